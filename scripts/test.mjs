@@ -119,7 +119,7 @@ async function runStage(stage, output) {
     case 'vitest': {
       const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
       // Nodes of a stage that runs beside others listen on other ports than theirs.
-      const ports = output === 'inherit' ? {} : { TEST_PORTS: 'upper' };
+      const ports = output === 'inherit' ? {} : { TEST_PORTS: '6' };
       const ending = await run([...stage.command, ...reporters], { CONFMAN_BUILD: 'none', ...ports }, stage, output);
       const report = /** @type {import('./tally.mjs').VitestReport | null} */ (readReport(file));
       return reconcile(report === null ? null : tallyVitest(report), ending);
