@@ -1,4 +1,4 @@
-/** `npm run bench` measures Confman on this machine as ratios to other programs on it. See docs/benchmarks.md. */
+/** `npm run bench` measures Confman on this machine as ratios to other programs on it. See docs/reference/benchmarks.md. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { findGenerator } from './load/generator.ts';

@@ -95,5 +95,5 @@ export async function buildClient() {
   declare();
   writeFileSync(join(CLIENT_DIR, 'package.json'), `${JSON.stringify(manifestOf(manifest), null, 2)}\n`);
   cpSync(join(ROOT, 'LICENSE'), join(CLIENT_DIR, 'LICENSE'));
-  cpSync(join(ROOT, 'docs', 'client.md'), join(CLIENT_DIR, 'README.md'));
+  cpSync(join(ROOT, 'docs', 'guides', 'client.md'), join(CLIENT_DIR, 'README.md'));
 }

@@ -1,5 +1,5 @@
 # Three nodes: sh make-secrets.sh && kubectl apply -k .
-# docs/deployment.md says what an update, a lost volume and another number of nodes take.
+# docs/operating/deployment.md says what an update, a lost volume and another number of nodes take.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -1,4 +1,4 @@
-/** Every answer to a demanded version (docs/consistency.md), by HTTP and on every node. */
+/** Every answer to a demanded version (docs/reference/consistency.md), by HTTP and on every node. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from '../cluster/cluster.ts';

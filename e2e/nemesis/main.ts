@@ -1,4 +1,4 @@
-/** `npm run faults` runs clients of all kinds and a nemesis against three real processes, once for each seed. See docs/testing.md. */
+/** `npm run faults` runs clients of all kinds and a nemesis against three real processes, once for each seed. See docs/internals/testing.md. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -1,4 +1,4 @@
-/** Exit codes of commands (docs/cli.md), and the errors that lead to them. */
+/** Exit codes of commands (docs/reference/cli.md), and the errors that lead to them. */
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { SettingsError } from '../config/sources.ts';
 

@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { nodeTable } from './node-table.ts';
 import type { Setting } from './setting.ts';
 
-const page = fileURLToPath(new URL('../../docs/settings.md', import.meta.url));
+const page = fileURLToPath(new URL('../../docs/reference/settings.md', import.meta.url));
 const [start, end] = ['<!-- settings: begin -->', '<!-- settings: end -->'];
 
-/** Returns the table of settings that docs/settings.md has to contain. */
+/** Returns the table of settings that docs/reference/settings.md has to contain. */
 function settingsTable(): string {
   const rows = Object.entries<Setting<unknown>>(nodeTable).map(([name, setting]) => {
     const fallback = setting.format(setting.fallback);
@@ -18,8 +18,8 @@ function settingsTable(): string {
   return ['| Setting | Notation | Default | Meaning |', '|---|---|---|---|', ...rows].join('\n');
 }
 
-/** Checks the table in docs/settings.md. With CONFMAN_REWRITE=1 it is written again, which is needed after every change of the settings. */
-test('shows every setting of a node, with its default, in docs/settings.md', () => {
+/** Checks the table in docs/reference/settings.md. With CONFMAN_REWRITE=1 it is written again, which is needed after every change of the settings. */
+test('shows every setting of a node, with its default, in docs/reference/settings.md', () => {
   const text = readFileSync(page, 'utf8');
   const [from, to] = [text.indexOf(start) + start.length, text.indexOf(end)];
   expect(from).toBeGreaterThan(start.length);

@@ -37,7 +37,7 @@ export function unformedStatus(node: string, clusterName: string, phase: NodePha
       ? 'This node has not joined yet.'
       : 'The cluster is not formed yet: all nodes of --initial-cluster are needed once.';
   const text = detail === '' ? silent : detail;
-  const help = phase === 'joining' ? 'See docs/members.md.' : 'See docs/operations.md, "Forming a cluster".';
+  const help = phase === 'joining' ? 'See docs/operating/members.md.' : 'See docs/operating/cluster.md, "Forming a cluster".';
   const reason = { code: phase, node, text, help };
   return {
     cluster: { id: '', lineage: '', name: clusterName, level: 0, verdict: 'unavailable', reasons: [reason], canLose: 0 },

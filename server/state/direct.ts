@@ -1,6 +1,6 @@
 /**
  * Runs statements that drizzle writes directly through the driver. drizzle fills in placeholders by name and wraps every call, which costs
- * a put more than SQLite does. Here the positions of the placeholders are found once, when a statement is prepared (docs/adr/0016).
+ * a put more than SQLite does. Here the positions of the placeholders are found once, when a statement is prepared (docs/internals/adr/0016).
  */
 import type { Database, RunResult, Statement } from 'better-sqlite3';
 import { Param, Placeholder, type Query, getTableColumns, is } from 'drizzle-orm';

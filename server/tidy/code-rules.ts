@@ -34,7 +34,7 @@ const STATE_MAY_IMPORT = new Set(['node:buffer', 'node:crypto', 'node:path', 'no
 const DEFAULT_EXPORTS =
   /^(?:[\w-]+\.config\.(?:ts|mjs)|scripts\/build-for-tests\.ts|app\/.*(?:page|layout|template|loading|error|global-error|not-found|default|icon|opengraph-image|sitemap|robots|manifest)\.tsx?)$/;
 
-const ARCHITECTURE = 'docs/architecture.md';
+const ARCHITECTURE = 'docs/internals/architecture.md';
 
 const FILE_NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.(?:api|sim|property|spec|test|config|d|setup))*\.[a-z]+$/;
 

@@ -89,26 +89,26 @@ describe('documents', () => {
     expect(named.length).toBeGreaterThan(20);
   });
 
-  test('tell of every metric, in docs/monitoring.md, and of no other', () => {
+  test('tell of every metric, in docs/operating/monitoring.md, and of no other', () => {
     const sources = ['server/node/metrics-lines.ts', 'server/replica/cluster/metrics-text.ts', 'server/metrics/api-metrics.ts']
       .map(textOf)
       .join('\n');
     const exported = [...sources.matchAll(/name: '(confman_[a-z_]+)'/g)].map(([, name]) => name);
-    const told = [...textOf('docs/monitoring.md').matchAll(/`(confman_[a-z_]+)`/g)].map(([, name]) => name);
+    const told = [...textOf('docs/operating/monitoring.md').matchAll(/`(confman_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(20);
     expect(new Set(told)).toEqual(new Set(exported));
   });
 
   test('tell of every metric of a shared log, and of no other', () => {
     const exported = [...textOf('server/shared-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
-    const told = [...textOf('docs/shared-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
+    const told = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(5);
     expect(new Set(told)).toEqual(new Set(exported));
   });
 
   test('list every decision record', () => {
-    const records = [...tree.keys()].filter((path) => /^docs\/adr\/\d{4}-/.test(path)).map((path) => posix.basename(path));
-    const listed = [...textOf('docs/adr/README.md').matchAll(/\]\((\d{4}-[^)]+)\)/g)].map(([, name]) => name);
+    const records = [...tree.keys()].filter((path) => /^docs\/internals\/adr\/\d{4}-/.test(path)).map((path) => posix.basename(path));
+    const listed = [...textOf('docs/internals/adr/README.md').matchAll(/\]\((\d{4}-[^)]+)\)/g)].map(([, name]) => name);
     expect(listed).toEqual(records.toSorted());
   });
 });

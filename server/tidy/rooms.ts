@@ -39,7 +39,7 @@ const REPLICA = [
   'server/node/threads',
 ] as const;
 
-/** Table of all rooms and the allowed imports between them. It is binding, and `docs/architecture.md` explains it. */
+/** Table of all rooms and the allowed imports between them. It is binding, and `docs/internals/architecture.md` explains it. */
 export const ROOMS: readonly Room[] = [
   // These rooms run anywhere: browser, node, command line.
   { path: 'lib/kernel', holds: 'assertions', mayImport: [], instead: 'The kernel is the bottom: what it needs belongs into it.' },

@@ -1,5 +1,5 @@
 /**
- * Applies the manifests to an API server of Kubernetes, as docs/deployment.md says: `npm run test:kubernetes`. No pod runs here. What its
+ * Applies the manifests to an API server of Kubernetes, as docs/operating/deployment.md says: `npm run test:kubernetes`. No pod runs here. What its
  * process does is tested by `kubernetes.test.ts`.
  */
 import { spawnSync } from 'node:child_process';

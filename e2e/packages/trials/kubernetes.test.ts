@@ -1,5 +1,5 @@
 /**
- * Tests the section about Kubernetes in docs/deployment.md, on processes that are started according to the manifests: `npm run
+ * Tests the section about Kubernetes in docs/operating/deployment.md, on processes that are started according to the manifests: `npm run
  * test:kubernetes`.
  */
 import { spawn, spawnSync } from 'node:child_process';

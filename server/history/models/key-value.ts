@@ -134,7 +134,7 @@ function describe(input: KeyValueInput, output: KeyValueOutput | null): string {
   }
 }
 
-/** Keys with versions and preconditions, as docs/api.md describes them. All keys of a history belong to one group and lineage. */
+/** Keys with versions and preconditions, as docs/reference/api.md describes them. All keys of a history belong to one group and lineage. */
 export const KEY_VALUE: Model<KeyValueState, KeyValueInput, KeyValueOutput> = {
   name: 'key-value',
   initial: UNTOUCHED,

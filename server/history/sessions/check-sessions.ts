@@ -13,7 +13,7 @@ export type SessionVerdict =
 const RULES = [checkDemands, checkSessionOrder, checkRecency, checkContents, checkOneLog] as const;
 
 /**
- * Checks whether the answers of a recorded history keep the promises for version tokens (docs/consistency.md). Time and memory grow with n
+ * Checks whether the answers of a recorded history keep the promises for version tokens (docs/reference/consistency.md). Time and memory grow with n
  * log n.
  */
 export function checkSessions(history: readonly RecordedOperation[]): SessionVerdict {

@@ -1,7 +1,7 @@
 import type { RecordedOperation } from '../record.ts';
 
 /**
- * Promise for version tokens (docs/consistency.md) that an answer has broken.
+ * Promise for version tokens (docs/reference/consistency.md) that an answer has broken.
  *
  * - `missed-demand`: the state that was read is older than the min-version, or belongs to another cluster;
  * - `went-back`: the state is older than one that the same session had been told before;

@@ -2,7 +2,7 @@
  * Decides when a state database gets a checkpoint. That makes it durable, so that the log before it can be cut.
  *
  * A checkpoint of many pages would stop the loop of every member at about the same time. Another thread therefore copies the pages first
- * (docs/adr/0027): most of them while the state goes on changing, then the rest while committed entries wait, if it is much. Only the
+ * (docs/internals/adr/0027): most of them while the state goes on changing, then the rest while committed entries wait, if it is much. Only the
  * writer's own checkpoint says what is durable; it has little or nothing left to copy.
  *
  * Before it copies anything, a checkpoint syncs the write-ahead log. Until that is done, a sync of the node's own log takes as long, and all

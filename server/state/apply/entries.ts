@@ -106,7 +106,7 @@ function moveHead(
   const { term, index } = context.position;
   const { revision, revisionId, type, deleted, createdAtMs } = next;
   const change = context.changeNumber();
-  // Objects that every put makes are spelled out, because spreading them costs more than SQLite does (docs/benchmarks.md).
+  // Objects that every put makes are spelled out, because spreading them costs more than SQLite does (docs/reference/benchmarks.md).
   if (head === null) {
     const { namespace, key } = at;
     context.statements.insertHead.run({ namespace, key, revision, revisionId, type, deleted, createdAtMs, term, index, change });
