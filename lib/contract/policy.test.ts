@@ -40,10 +40,34 @@ describe('what is in force', () => {
     expect(inForce('shopping', policies).protectedBy).toEqual(['']);
   });
 
-  test('masks by the words in a key until a policy says otherwise, and then by the nearest that fits', () => {
+  test.each([['stripe/id'], ['!TOKEN_TTL_SECONDS']])('keeps the default secrets masked beside the pattern %s', (pattern) => {
+    const policy = inForce('a', { a: { secret: [pattern] } });
+    expect(isSecretKey(policy, 'db/password')).toBe(true);
+    expect(isSecretKey(policy, pattern.replace('!', ''))).toBe(!pattern.startsWith('!'));
+  });
+
+  test.each([
+    ['STRIPE_API_KEY', 'x', true],
+    ['SMTP_PASS', 'x', true],
+    ['db/url', 'postgres://app:pw@db/shop', true],
+    ['cache', 'redis://:pw@cache', true],
+    ['smtp', '{"user": "a", "password": "b"}', true],
+    ['smtp', 'user: a\npassword: b', true],
+    ['dsn', 'Server=db;Pwd=b', true],
+    ['stripe', 'sk_test_12345678', true],
+    ['db/url', 'postgres://app@db:5432/shop', false],
+    ['link', 'https://example.com:8443/@ana', false],
+    ['smtp', '{"password": ""}', false],
+    ['cache/bypass', 'Forgot your password?', false],
+  ])('detects credentials: %s = %j is secret: %s', (key, value, secret) => {
+    expect(isSecretKey(inForce('a', {}), key, undefined, value)).toBe(secret);
+    expect(isSecretKey(inForce('a', { a: { secret: [`!${key}`] } }), key, value)).toBe(false);
+  });
+
+  test('masks by the nearest matching pattern, and otherwise by the name of the key', () => {
     expect(['db/PASSWORD', 'api-token', 'url'].map((key) => isSecretKey(inForce('a', {}), key))).toEqual([true, true, false]);
     const policies = { '': { secret: ['**key'] }, a: { secret: ['!public/*'] } };
-    expect(['public/key', 'key', 'password'].map((key) => isSecretKey(inForce('a', policies), key))).toEqual([false, true, false]);
+    expect(['public/key', 'key', 'password'].map((key) => isSecretKey(inForce('a', policies), key))).toEqual([false, true, true]);
     expect(isOwnKey(inForce('a/b', { a: { own: ['db/*'] } }), 'db/url')).toBe(true);
   });
 });
