@@ -1,16 +1,16 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { problem } from '../../lib/client/testing/scripted-server.ts';
-import { apiKey, MemoryApi } from './testing/memory-api.ts';
+import { eventText, problem } from '../../lib/client/testing/scripted-server.ts';
+import { apiKey, TestNode } from './testing/test-node.ts';
 import { TestBed } from './testing/test-io.ts';
 import type { Ended, TestProcess } from './testing/test-io.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 
-let api: MemoryApi;
+let api: TestNode;
 let bed: TestBed;
 beforeEach(async () => {
-  api = await MemoryApi.start();
+  api = await TestNode.start();
   bed = new TestBed();
 });
 afterEach(async () => {
@@ -60,10 +60,10 @@ describe('get and put', () => {
   });
 
   test('binds a write to a version, or to absence', async () => {
-    expect((await confman(['put', 'app', 'k', 'a', '--create'])).stdout).toContain('created, revision 1, version 1:1');
+    expect((await confman(['put', 'app', 'k', 'a', '--create'])).stdout).toContain('created, revision 1, version 1:3');
     expect((await confman(['put', 'app', 'k', 'b', '--create'])).code).toBe(4);
     expect((await confman(['put', 'app', 'k', 'b', '--if-match', '9:9'])).code).toBe(4);
-    expect((await confman(['put', 'app', 'k', 'b', '--if-match', '1:1'])).code).toBe(0);
+    expect((await confman(['put', 'app', 'k', 'b', '--if-match', '1:3'])).code).toBe(0);
     expect((await confman(['put', 'app', 'k', '-m', 'why', '--', '-5'])).code).toBe(0);
     expect(api.entry('app', 'k')).toMatchObject({ value: '-5', message: 'why' });
   });
@@ -78,9 +78,9 @@ describe('other commands on entries', () => {
     expect((await confman(['rm', 'app'])).code).toBe(2);
     expect((await confman(['rm', 'app', '--recursive'])).stderr).toContain('--yes');
     expect((await confman(['rm', 'app', '--recursive'], { terminal: true, typed: ['n'] })).code).toBe(1);
-    expect(api.revisions.has('app')).toBe(true);
+    expect(api.namespaces().includes('app')).toBe(true);
     expect((await confman(['rm', 'app', '--recursive'], { terminal: true, typed: ['y'] })).code).toBe(0);
-    expect(api.revisions.has('app')).toBe(false);
+    expect(api.namespaces().includes('app')).toBe(false);
   });
 
   test('lists, finds, tells history and differences', async () => {
@@ -134,10 +134,16 @@ describe('other commands on entries', () => {
   });
 
   test('prints changes as they come', async () => {
-    const ended = await confman(['watch', 'app']);
-    expect(ended.stdout).toBe('1:2  put app k revision 2 = line⏎break  by ann: why\n');
-    expect(ended.code).toBe(4);
-    expect(ended.stderr).toContain('list again');
+    api.put('app', 'k', 'one');
+    await confman(['put', 'app', 'k', 'line\nbreak', '-m', 'why']);
+    const stop = new AbortController();
+    const ended = await confman(['watch', 'app', '--since', '1:3', '--values'], { interrupted: stop.signal, onOutput: () => stop.abort() });
+    expect(ended.stdout).toBe('1:4  put app k revision 2 = line⏎break  by admin: why\n');
+    const body = eventText('compacted', null, { oldest: '1:9', token: '' });
+    api.intercept = () => ({ headers: { 'content-type': 'text/event-stream' }, body });
+    const compacted = await confman(['watch', 'app']);
+    expect(compacted.code).toBe(4);
+    expect(compacted.stderr).toContain('list again');
   });
 
   test('edits with the version that was read, and keeps the text when somebody was faster', async () => {
@@ -210,6 +216,7 @@ describe('how commands end', () => {
   });
 
   test('prints the problem itself where JSON was asked for', async () => {
+    api.put('app', 'k', 'x');
     const ended = await confman(['get', 'app', 'absent', '-o', 'json']);
     expect(JSON.parse(ended.stderr)).toMatchObject({ code: 'entry-not-found', status: 404 });
   });
@@ -244,20 +251,20 @@ describe('settings of commands', () => {
       '--consistency',
       'linearizable',
       '--min-version',
-      '1:1',
+      '1:3',
       '--max-wait',
       '2s',
       '--on-timeout',
       'forward',
       '--node',
-      'n3',
+      'n1',
     ]);
     expect(api.server.asked[0]?.headers).toMatchObject({
       'x-confman-consistency': 'linearizable',
-      'x-confman-min-version': '1:1',
+      'x-confman-min-version': '1:3',
       'x-confman-max-wait': '2000ms',
       'x-confman-on-timeout': 'forward',
-      'x-confman-node': 'n3',
+      'x-confman-node': 'n1',
     });
   });
 
@@ -310,24 +317,24 @@ describe('the version between calls', () => {
     await confman(['put', 'app', 'k', 'x']);
     expect(demanded()).toBeUndefined();
     await confman(['get', 'app', 'k']);
-    expect(demanded()).toBe('aaaaaaaa.00000001/1:1');
+    expect(demanded()).toBe('aaaaaaaa.00000001/1:3');
     expect(statSync(stateFile()).mode & 0o777).toBe(0o600);
-    expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:1\n');
+    expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:3\n');
     await confman(['token', 'clear']);
     await confman(['get', 'app', 'k']);
     expect(demanded()).toBeUndefined();
   });
 
   test('can be handed over', async () => {
-    await confman(['token', 'set', 'aaaaaaaa.00000001/1:40']);
+    await confman(['token', 'set', 'aaaaaaaa.00000001/1:3']);
     api.put('app', 'k', 'x');
     await confman(['get', 'app', 'k']);
-    expect(demanded()).toBe('aaaaaaaa.00000001/1:40');
+    expect(demanded()).toBe('aaaaaaaa.00000001/1:3');
   });
 
   test('does not meet that of another cluster', async () => {
     await confman(['put', 'app', 'k', 'x']);
-    const other = await MemoryApi.start();
+    const other = await TestNode.start({ clusterId: 'bbbbbbbb' });
     other.put('app', 'k', 'y');
     await bed.run(['get', 'app', 'k', '--endpoint', other.url, '--key', apiKey]);
     expect(other.server.asked.at(-1)?.headers['x-confman-min-version']).toBeUndefined();
@@ -343,18 +350,18 @@ describe('the version between calls', () => {
         : { headers: { 'x-confman-token': restored }, body: { value: 'y' } };
     const first = await confman(['get', 'app', 'k']);
     expect(first).toMatchObject({ code: 0, stdout: 'y' });
-    expect(first.stderr).toBe('confman: this cluster was restored; your change at 1:1 may be lost\n');
+    expect(first.stderr).toBe('confman: this cluster was restored; your change at 1:3 may be lost\n');
     expect((await confman(['get', 'app', 'k'])).stderr).toBe('');
     expect((await confman(['token', 'show'])).stdout).toBe(`${restored}\n`);
   });
 
   test('forgets what cannot be read', async () => {
     await confman(['put', 'app', 'k', 'x']);
-    writeFileSync(stateFile(), readFileSync(stateFile(), 'utf8').replace('/1:1', '/1:x'));
+    writeFileSync(stateFile(), readFileSync(stateFile(), 'utf8').replace('/1:3', '/1:x'));
     expect((await confman(['get', 'app', 'k'])).stdout).toBe('x');
     writeFileSync(stateFile(), '{');
     expect((await confman(['get', 'app', 'k'])).stdout).toBe('x');
-    expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:1\n');
+    expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:3\n');
   });
 
   test('is left alone when a later version has kept it', async () => {
@@ -369,7 +376,7 @@ describe('the version between calls', () => {
 
   test('survives commands that run at the same time', async () => {
     await Promise.all(Array.from({ length: 12 }, async (_, number) => confman(['put', 'app', `k${number}`, 'x'])));
-    expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:12\n');
+    expect((await confman(['token', 'show'])).stdout).toBe('aaaaaaaa.00000001/1:14\n');
     expect(existsSync(`${stateFile()}.lock`)).toBe(false);
   });
 });

@@ -3,16 +3,15 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { problem } from '../../lib/client/testing/scripted-server.ts';
 import { builtPrograms } from './testing/built-cli.ts';
-import { apiKey, MemoryApi } from './testing/memory-api.ts';
+import { apiKey, TestNode } from './testing/test-node.ts';
 import { TestBed } from './testing/test-io.ts';
 import type { Ended, TestProcess } from './testing/test-io.ts';
 
-let api: MemoryApi;
+let api: TestNode;
 let bed: TestBed;
 beforeEach(async () => {
-  api = await MemoryApi.start();
+  api = await TestNode.start();
   bed = new TestBed();
 });
 afterEach(async () => {
@@ -22,17 +21,6 @@ afterEach(async () => {
 
 async function confman(argv: readonly string[], process: TestProcess = {}): Promise<Ended> {
   return bed.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey, ...process.env } });
-}
-
-/** Refuses invalid numbers and JSON, as a node does. */
-function judgeTypes(): void {
-  api.intercept = ({ method, path, body }) => {
-    if (method !== 'PUT') return null;
-    const { value, type } = JSON.parse(body) as { readonly value: string; readonly type?: string };
-    const effective = type ?? api.entry('app', path.split('/').at(-1) ?? '')?.type;
-    const valid = effective === 'number' ? /^-?\d+$/.test(value) : effective !== 'json' || !value.startsWith('\ufeff');
-    return valid ? null : problem('invalid-value', { detail: 'line 1, column 1: refused' });
-  };
 }
 
 describe('values on the command line', () => {
@@ -105,7 +93,6 @@ describe('values on the command line', () => {
 
 describe('values from files and pipes', () => {
   test('lose the line end that echo adds where the type has none, and only there', async () => {
-    judgeTypes();
     expect((await confman(['put', 'app', 'port', '-', '--type', 'number'], { stdin: '10\n' })).code).toBe(0);
     expect((await confman(['put', 'app', 'port', '-'], { stdin: '11\r\n' })).code).toBe(0);
     expect(api.entry('app', 'port')).toMatchObject({ value: '11', type: 'number' });
@@ -115,7 +102,6 @@ describe('values from files and pipes', () => {
   });
 
   test('lose a byte order mark that the type refuses, and the command says so', async () => {
-    judgeTypes();
     const ended = await confman(['put', 'app', 'k', '-', '--type', 'json'], { stdin: '\ufeff{"a":1}' });
     expect(ended.stderr).toContain('byte order mark');
     expect(api.entry('app', 'k')?.value).toBe('{"a":1}');
@@ -170,7 +156,6 @@ describe('edit', () => {
 
   test('stores numbers, and keeps a line end that was there', async () => {
     api.put('app', 'k', '8080', 'number');
-    judgeTypes();
     expect((await edited('echo 8081 > "$1"')).code).toBe(0);
     expect(api.entry('app', 'k')?.value).toBe('8081');
     api.put('app', 'k', 'text\n', 'text');
@@ -183,7 +168,7 @@ describe('put', () => {
   test('of an equal value makes no revision, and says so', async () => {
     await confman(['put', 'app', 'k', 'x']);
     const again = await confman(['put', 'app', 'k', 'x', '-m', 'again']);
-    expect(again.stdout).toBe('app k: unchanged, still revision 1, version 1:1\n');
+    expect(again.stdout).toBe('app k: unchanged, still revision 1, version 1:3\n');
     expect(JSON.parse((await confman(['put', 'app', 'k', 'x', '-o', 'json'])).stdout)).toMatchObject({ revision: 1, unchanged: true });
     expect((await confman(['put', 'app', 'k', 'x', '--create'])).code).toBe(4);
     expect((await confman(['put', 'app', 'k', 'x', '--if-match', '9:9'])).code).toBe(4);
@@ -192,10 +177,10 @@ describe('put', () => {
 
   test('takes versions as they are shown, plain or in the quotes of an ETag', async () => {
     await confman(['put', 'app', 'k', 'a']);
-    expect((await confman(['put', 'app', 'k', 'b', '--if-match', '"1:1"'])).code).toBe(0);
-    expect((await confman(['put', 'app', 'k', 'c', '--if-match', '1:2'])).code).toBe(0);
-    expect((await confman(['get', 'app', 'k', '--min-version', '"1:3"'])).stdout).toBe('c');
-    expect((await confman(['rm', 'app', 'k', '--if-match', '"1:3"'])).code).toBe(0);
+    expect((await confman(['put', 'app', 'k', 'b', '--if-match', '"1:3"'])).code).toBe(0);
+    expect((await confman(['put', 'app', 'k', 'c', '--if-match', '1:4'])).code).toBe(0);
+    expect((await confman(['get', 'app', 'k', '--min-version', '"1:5"'])).stdout).toBe('c');
+    expect((await confman(['rm', 'app', 'k', '--if-match', '"1:5"'])).code).toBe(0);
   });
 });
 

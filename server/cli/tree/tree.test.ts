@@ -3,16 +3,16 @@ import { createServer } from 'node:net';
 import { dirname, join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { problem } from '../../../lib/client/testing/scripted-server.ts';
-import { apiKey, MemoryApi } from '../testing/memory-api.ts';
+import { apiKey, TestNode } from '../testing/test-node.ts';
 import { TestBed } from '../testing/test-io.ts';
 import { TreeWriter } from './write-tree.ts';
 import type { Ended, TestProcess } from '../testing/test-io.ts';
 import type { BatchRequest } from '../../../lib/contract/schemas/entries.ts';
 
-let api: MemoryApi;
+let api: TestNode;
 let bed: TestBed;
 beforeEach(async () => {
-  api = await MemoryApi.start();
+  api = await TestNode.start();
   bed = new TestBed();
 });
 afterEach(async () => {
@@ -114,7 +114,7 @@ describe('import', () => {
   test('puts files at the top where --namespace says, and folders below --prefix', async () => {
     plant({ 'README.md': '# top', 'app/k': 'x' });
     expect((await confman(['import', 'tree', '--namespace', 'docs', '--prefix', 'teams/a'])).code).toBe(0);
-    expect([...api.revisions.keys()].toSorted()).toEqual(['docs', 'teams/a/app']);
+    expect(api.namespaces().toSorted()).toEqual(['docs', 'teams/a/app']);
   });
 
   test('goes below --namespace as a whole, and asks before it changes what is there', async () => {
@@ -125,7 +125,7 @@ describe('import', () => {
     expect(first.stdout).toContain('2 new, 0 changed');
     expect(first.code).toBe(0);
     expect(first.stdout).toContain('note     .git: left out: it is not configuration');
-    expect([...api.revisions.keys()].toSorted()).toEqual(['orders', 'shop/x', 'shop/x/orders']);
+    expect(api.namespaces().toSorted()).toEqual(['orders', 'shop/x', 'shop/x/orders']);
     expect(api.entries('orders')).toMatchObject([{ value: 'not mine' }]);
 
     plant({ 'orders/application.yml': 'a: 3' });
@@ -173,7 +173,7 @@ describe('import', () => {
     api.put('app', 'a', '1');
     api.put('app', 'b', 'old');
     expect((await confman(['import', 'tree', '-y'])).stdout).toContain('1 new, 1 changed, 1 equal');
-    expect(api.revisions.get('app')?.get('a')).toHaveLength(1);
+    expect(api.entry('app', 'a')?.revision).toBe(1);
     api.server.asked.length = 0;
     expect((await confman(['import', 'tree'])).stdout).toContain('0 new, 0 changed, 3 equal');
     expect(batches()).toEqual([]);
@@ -184,7 +184,7 @@ describe('import', () => {
     const ended = await confman(['import', 'tree', '--dry-run']);
     expect(ended.stdout).toContain('add     app  a  text\n');
     expect(ended.stdout).toContain('2 new, 0 changed, 0 equal (would be imported), 0 refused');
-    expect(api.revisions.size).toBe(0);
+    expect(api.namespaces()).toHaveLength(0);
   });
 
   test('asks on a terminal, and takes no for an answer', async () => {
@@ -192,7 +192,7 @@ describe('import', () => {
     const refused = await confman(['import', 'tree'], { terminal: true, typed: ['no'] });
     expect(refused).toMatchObject({ code: 1 });
     expect(refused.stderr).toContain('add     app  a  text');
-    expect(api.revisions.size).toBe(0);
+    expect(api.namespaces()).toHaveLength(0);
     expect((await confman(['import', 'tree'], { terminal: true, typed: ['yes'] })).code).toBe(0);
     expect((await confman(['import', 'tree', '--yes'], { terminal: true })).code).toBe(0);
   });
@@ -207,20 +207,16 @@ describe('import', () => {
   });
 
   test('takes what the node refuses out of its batch, and stores the rest', async () => {
-    api.valueBytesMax = 100;
-    plant({ 'app/a': 'x', 'app/big': 'y'.repeat(101), 'app/odd.yaml': 'a: node-refuses', 'app/raced': '1', 'app/z': 'x' });
-    api.intercept = ({ body, path }) => {
-      if (!path.endsWith('/batch') || !body.includes('"raced"')) return null;
-      return problem('version-conflict', {
-        operation: (JSON.parse(body) as BatchRequest).operations.findIndex(({ key }) => key === 'raced'),
-      });
+    plant({ 'app/a': 'x', 'app/big': 'y'.repeat(1_100_000), 'app/raced': '1', 'app/z': 'x' });
+    api.intercept = ({ path }) => {
+      if (path.endsWith('/batch')) api.put('app', 'raced', '2');
+      return null;
     };
     const ended = await confman(['import', 'tree']);
     expect(ended.code).toBe(1);
-    expect(ended.stdout).toContain('refused  app/big: the value is too large (value-too-large)');
+    expect(ended.stdout).toContain('refused  app/big: the value of big has 1100000 bytes');
     expect(ended.stdout).toContain('refused  app/raced: somebody has changed this entry');
-    expect(ended.stdout).toContain('note     app/odd.yaml: not valid yaml (refused by the node), so it is kept as text');
-    expect(api.entries('app').map(({ key, type }) => `${key} ${type}`)).toEqual(['a text', 'odd.yaml text', 'z text']);
+    expect(api.entries('app').map(({ key, value }) => `${key} ${value}`)).toEqual(['a x', 'raced 2', 'z x']);
   });
 
   test('finds the culprit also where the node does not name it', async () => {
@@ -239,8 +235,8 @@ describe('import', () => {
     expect((await confman(['import', 'tree'])).code).toBe(5);
     down = false;
     expect((await confman(['import', 'tree'])).code).toBe(0);
-    expect(api.revisions.size).toBe(12);
-    expect([...api.revisions.values()].every((keys) => keys.get('k')?.length === 1)).toBe(true);
+    expect(api.namespaces()).toHaveLength(12);
+    expect(api.namespaces().every((namespace) => api.entry(namespace, 'k')?.revision === 1)).toBe(true);
   });
 
   test('refuses a folder that is none', async () => {
@@ -258,7 +254,7 @@ describe('import --from', () => {
     const refused = await confman(['import', '--from', 'etcd', 'tree/etcd.json']);
     expect(refused.code).toBe(1);
     expect(refused.stderr).toContain('1 settings cannot be imported, so nothing was;');
-    expect(api.revisions.size).toBe(0);
+    expect(api.namespaces()).toHaveLength(0);
     await confman(['import', '--from', 'etcd', 'tree/etcd.json', '--skip-refused']);
     expect(api.entries('shop')).toMatchObject([{ key: 'limits.json', type: 'json', value: '{"max": 1}' }]);
     expect((await confman(['import', 'tree/.env'])).stderr).toContain('use --from to say what has written it');
@@ -302,12 +298,12 @@ describe('export', () => {
     const before = { app: api.entries('app'), top: api.entries('top') };
     expect((await confman(['export', 'out'])).code).toBe(0);
     expect((await confman(['export', 'top-out', '--namespace', 'top'])).code).toBe(0);
-    api.revisions.clear();
+    api.clear();
     expect((await confman(['import', 'out', '--yes'])).code).toBe(0);
     const strip = (entries: typeof before.app): unknown => entries.map(({ key, value, type }) => [key, value, type]);
     expect(strip(api.entries('app'))).toEqual(strip(before.app));
     expect(strip(api.entries('top'))).toEqual(strip(before.top));
-    api.revisions.clear();
+    api.clear();
     expect((await confman(['import', 'top-out', '--namespace', 'top'])).code).toBe(0);
     expect(strip(api.entries('top'))).toEqual(strip(before.top));
   });
@@ -323,18 +319,14 @@ describe('export', () => {
       ['a', 'B'],
     ] as const)
       api.put(namespace, key, `${namespace} ${key}`);
-    const before = [...api.revisions.keys()].flatMap((namespace) =>
-      api.entries(namespace).map(({ key, value }) => `${namespace} ${key} ${value}`),
-    );
+    const before = api.namespaces().flatMap((namespace) => api.entries(namespace).map(({ key, value }) => `${namespace} ${key} ${value}`));
     expect((await confman(['export', 'out'])).code).toBe(0);
     const paths = Object.keys(harvest('out'));
     expect(new Set(paths.map((path) => path.toLowerCase())).size).toBe(7);
     expect(paths).toContain('a/b/c');
-    api.revisions.clear();
+    api.clear();
     expect((await confman(['import', 'out'])).code).toBe(0);
-    const after = [...api.revisions.keys()].flatMap((namespace) =>
-      api.entries(namespace).map(({ key, value }) => `${namespace} ${key} ${value}`),
-    );
+    const after = api.namespaces().flatMap((namespace) => api.entries(namespace).map(({ key, value }) => `${namespace} ${key} ${value}`));
     expect(after.toSorted()).toEqual(before.toSorted());
   });
 
@@ -343,7 +335,7 @@ describe('export', () => {
     api.put('app/sub', 'y', '1');
     expect((await confman(['export', 'out'])).code).toBe(0);
     plant({ 'app/mine': 'm' }, 'out');
-    api.revisions.clear();
+    api.clear();
     api.put('app', 'a', '2');
     api.put('app/b', 'now-a-folder', '3');
     const ended = await confman(['export', 'out', '--force']);

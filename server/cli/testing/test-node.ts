@@ -1,0 +1,85 @@
+/** The real API on an in-memory cluster, behind a proxy that records requests and can inject failures. */
+import { request } from 'node:http';
+import { pipeline } from 'node:stream';
+import { ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
+import { TEST_ADMIN_SECRET } from '../../engine/testing/test-cluster.ts';
+import { startTestApis } from '../../http/testing/test-api.ts';
+import { toEntry } from '../../services/rows.ts';
+import type { ServerResponse } from 'node:http';
+import type { Asked, Scripted } from '../../../lib/client/testing/scripted-server.ts';
+import type { Entry, EntryType } from '../../../lib/contract/model.ts';
+import type { TestApiOptions, TestApis } from '../../http/testing/test-api.ts';
+import type { CommandBody } from '../../state/types.ts';
+
+export const apiKey = TEST_ADMIN_SECRET;
+const ALL = { prefix: '', after: null, rowsMax: 100_000 } as const;
+
+export class TestNode {
+  readonly apis: TestApis;
+  /** The proxy. Its `asked` lists all requests. */
+  readonly server: ScriptedServer;
+  /** Runs before each request. Returns a response to send instead of the API's, or null. */
+  intercept: (asked: Asked) => Scripted | null = () => null;
+
+  private constructor(apis: TestApis, server: ScriptedServer, upstream: string) {
+    this.apis = apis;
+    this.server = server;
+    server.script((asked) => this.intercept(asked) ?? { handle: (response) => forward(upstream, asked, response) });
+  }
+
+  /** Starts a cluster. The proxy leads to its node `n1`. */
+  static async start(options: TestApiOptions = {}): Promise<TestNode> {
+    const apis = startTestApis({ clusterId: 'aaaaaaaa', ...options });
+    apis.cluster.raiseLevel();
+    const [upstream = ''] = await apis.listen();
+    return new TestNode(apis, await ScriptedServer.start(), upstream);
+  }
+
+  get url(): string {
+    return this.server.url;
+  }
+
+  async stop(): Promise<void> {
+    await this.server.stop();
+    await this.apis.close();
+  }
+
+  namespaces(): readonly string[] {
+    const { rows } = this.apis.cluster.engine('n1').read('default', { type: 'namespaces', scope: null, ...ALL }).data;
+    return rows.map(({ namespace }) => namespace);
+  }
+
+  entries(namespace: string): readonly Entry[] {
+    const { data } = this.apis.cluster
+      .engine('n1')
+      .read('default', { type: 'entries', namespace, values: true, asOf: null, bytesMax: 2 ** 30, ...ALL });
+    return data?.rows.map((row) => toEntry('default', row)) ?? [];
+  }
+
+  entry(namespace: string, key: string): Entry | null {
+    return this.entries(namespace).find((entry) => entry.key === key) ?? null;
+  }
+
+  /** Commits a value directly, without validation. */
+  put(namespace: string, key: string, value: string, type: EntryType = 'text'): void {
+    const operations = [{ op: 'put' as const, key, value, type, validFor: [type] }];
+    this.#commit({ type: 'write', namespace, operations, message: '', createNamespace: true });
+  }
+
+  /** Deletes all namespaces. */
+  clear(): void {
+    for (const namespace of this.namespaces()) this.#commit({ type: 'delete-namespace', namespace });
+  }
+
+  #commit(body: CommandBody): void {
+    this.apis.cluster.append({ level: 1, actor: { keyId: 'admin', name: 'tester' }, requestId: 'test', idempotency: null, body });
+  }
+}
+
+function forward(upstream: string, { method, path, headers, body }: Asked, response: ServerResponse): void {
+  const outgoing = request(upstream, { method, path, headers }, (incoming) => {
+    response.writeHead(incoming.statusCode ?? 502, incoming.headers).flushHeaders();
+    pipeline(incoming, response, () => undefined);
+  });
+  outgoing.on('error', () => response.destroy()).end(body);
+}
