@@ -1,10 +1,12 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { Database } from '../../sqlite/driver.ts';
+import { connectMemory } from '../database.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { SqliteStateReader } from '../sqlite-state-reader.ts';
 import { ALL_AUDIT, EXPIRE_NOTHING, GENESIS, Harness, START_MS, del, inTempDir, put, write } from '../testing/harness.ts';
 import type { AnswerOf, Queries } from '../types.ts';
+import { FindIndex } from './find-index.ts';
 
 const SEARCH = { prefix: '', scope: null, inKey: true, inValue: true, after: null, asOf: null, rowsMax: 100, bytesMax: 1e9 } as const;
 
@@ -65,6 +67,18 @@ describe('the index beside a state', () => {
       h.run({ type: 'delete-namespace', namespace: 'a' });
       expect(found(reader, 'needle')).toEqual([]);
     });
+  });
+
+  test('binds every rowid bound as an integer, so that FTS5 seeks instead of scanning', () => {
+    const h = new Harness();
+    for (const value of ['old', 'new']) h.run(write('a', [put('k', value)]));
+    const executed: unknown[] = [];
+    const index = new FindIndex(connectMemory(h.machine.serialize()), new Database(':memory:', { verbose: (sql) => executed.push(sql) }));
+    while (index.advance(10, () => false).isMore);
+    expect(index.eventsWith({ namespace: null, key: 'k', actor: null, action: null }, 0, Infinity, 10)).toHaveLength(2);
+    const bounds = [...executed.join('\n').matchAll(/rowid [<>=]+ (\S+)/g)].map(([, bound]) => bound);
+    expect(bounds).toEqual(['512', '1024', '0', String(Number.MAX_SAFE_INTEGER)]);
+    index.close();
   });
 
   test('grows in portions that end in time, and forgets expired events', () => {

@@ -56,6 +56,11 @@ export interface EventFilter {
   readonly action: string | null;
 }
 
+/** Bounds for a range of rowids. The driver binds a number as REAL, and FTS5 scans the whole table unless a bound is an INTEGER. */
+function rowidRange(from: number, below: number): readonly [bigint, bigint] {
+  return [BigInt(from), BigInt(Math.min(below, Number.MAX_SAFE_INTEGER))];
+}
+
 function folded(text: string): string {
   return text.toLowerCase().replaceAll('\0', ' ');
 }
@@ -182,7 +187,7 @@ export class FindIndex {
   }
 
   #take({ id, key, before, value }: UnseenRevision): void {
-    if (before !== null) this.#dropText.run(before * PIECES_MAX, (before + 1) * PIECES_MAX);
+    if (before !== null) this.#dropText.run(...rowidRange(before * PIECES_MAX, (before + 1) * PIECES_MAX));
     if (value === null) return;
     const text = folded(`${key}\n${value}`);
     for (let at = 0, piece = 0; piece === 0 || at + OVERLAP_LENGTH < text.length; at += PIECE_LENGTH, piece += 1)
@@ -209,7 +214,7 @@ export class FindIndex {
     if (key !== null) words.push(word('k', key));
     if (actor !== null) words.push(word('a', actor));
     if (action !== null) words.push(word('x', action));
-    return words.length === 0 ? null : (this.#events.all(words.join(' AND '), from, below, rows) as readonly number[]);
+    return words.length === 0 ? null : (this.#events.all(words.join(' AND '), ...rowidRange(from, below), rows) as readonly number[]);
   }
 
   close(): void {
