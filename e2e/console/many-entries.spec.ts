@@ -1,22 +1,19 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { HistoryPage } from '../pages/history-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
+import { writeSampleFiles } from '../support/sample-files.ts';
 
-/** Real configuration files, beside the project. */
-const REAL_FILES = join(import.meta.dirname, '..', '..', '..', 'shared', 'data', 'configs');
-
-test('imports a thousand real files, browses, searches and edits them', async ({ as, api, namespace }) => {
+test('imports a thousand files, browses, searches and edits them', async ({ as, api, namespace }) => {
   test.slow();
   await api.client.namespaces.put(namespace);
   const page = await as('editor');
   const config = new ConfigPages(page);
   await config.open(namespace);
   await page.getByRole('button', { name: 'Import', exact: true }).click();
-  await config.dialog.locator('input[webkitdirectory]').setInputFiles(REAL_FILES);
+  await config.dialog.locator('input[webkitdirectory]').setInputFiles(writeSampleFiles(test.info().outputPath('configs')));
   const submit = config.dialog.getByRole('button', { name: /^Import [\d,]+ entries/ });
   await expect(submit).toBeEnabled({ timeout: 60_000 });
   const planned = Number((/[\d,]+/.exec((await submit.textContent()) ?? '')?.[0] ?? '').replace(',', ''));
