@@ -4,7 +4,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
 import { useEnvironment } from '@/components/config/environment.tsx';
 import type { RunState } from '@/components/config/transfer/run-state.ts';
-import { inBatches } from '@/components/config/transfer/batches.ts';
+import { inBatches } from '@/lib/values/import/batches.ts';
 import { systemEnvironment } from '@/lib/client/environment.ts';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import type { BatchOperation } from '@/lib/contract/schemas/entries.ts';

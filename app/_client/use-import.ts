@@ -6,8 +6,8 @@ import type { ImportSource } from '@/components/config/dialogs/import-source.tsx
 import { emptySource, SOURCE_MIB_MAX } from '@/components/config/dialogs/import-source.tsx';
 import { fileEntries } from '@/components/config/transfer/file-entries.ts';
 import { parseDocument } from '@/components/config/transfer/parse-import.ts';
-import type { ImportRow } from '@/components/config/transfer/plan-import.ts';
-import { planImport } from '@/components/config/transfer/plan-import.ts';
+import type { ImportRow } from '@/lib/values/import/plan-import.ts';
+import { planImport } from '@/lib/values/import/plan-import.ts';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import { useConsole } from './console.tsx';
 

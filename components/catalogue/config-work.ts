@@ -118,7 +118,7 @@ export const workText = {
     paste: 'Document (JSON, YAML, .env or properties)',
     pasteHint: 'A map of keys to values, or a file exported from Confman.',
     format: 'Format',
-    formats: { json: 'JSON', yaml: 'YAML', env: '.env', properties: 'Java properties' },
+    formats: { json: 'JSON', yaml: 'YAML', env: '.env', properties: 'Java properties', toml: 'TOML', ini: 'INI' },
     asDocument: 'One entry per key in this file',
     asFiles: 'One entry per file',
     source: (files: number) => count(files, 'file', 'files'),

@@ -11,7 +11,7 @@ import { ChangesIn, useEnvironment } from '../config/environment.tsx';
 import { oneLine } from '../config/one-line.ts';
 import { BlankValue } from '../config/plain-value.tsx';
 import { SecretLine } from '../config/secret.tsx';
-import { inBatches } from '../config/transfer/batches.ts';
+import { inBatches } from '@/lib/values/import/batches.ts';
 import { RunFooter } from '../config/transfer/run-footer.tsx';
 import { RunNotice } from '../config/transfer/run-notice.tsx';
 import type { RunState } from '../config/transfer/run-state.ts';

@@ -1,11 +1,6 @@
 import type { EntryType } from '../../lib/contract/model.ts';
-import type { ValueFault } from '@/lib/values/fault.ts';
-import { plainFault } from '@/lib/values/plain-fault.ts';
 
-/** Checks a value by the same rules as the node. The YAML parser is loaded only when it is needed. */
-export async function checkValue(type: EntryType, value: string): Promise<ValueFault | null> {
-  return type === 'yaml' ? (await import('@/lib/values/yaml.ts')).yamlFault(value) : plainFault(type, value);
-}
+export { checkValue } from '@/lib/values/check-value.ts';
 
 /**
  * Formats a value in the usual layout of its type. Only white space changes. Returns null if the type has no layout, or the value is

@@ -20,7 +20,7 @@ describe('documents', () => {
   });
 
   test('that are plain maps keep the kind of their values', async () => {
-    expect(await parseDocument('json', '{"a": "x", "b": 1.5, "c": true, "d": {"e": [1]}, "f": null}')).toEqual({
+    expect(await parseDocument('json', '{"a": "x", "b": 1.5, "c": true, "d": {"e": [1]}, "f": null}')).toMatchObject({
       kind: 'entries',
       entries: [
         { key: 'a', value: 'x', type: 'text' },
@@ -30,7 +30,7 @@ describe('documents', () => {
         { key: 'f', value: 'null', type: 'json' },
       ],
     });
-    expect(await parseDocument('yaml', 'a: x\nd:\n  e: [1]\n')).toEqual({
+    expect(await parseDocument('yaml', 'a: x\nd:\n  e: [1]\n')).toMatchObject({
       kind: 'entries',
       entries: [
         { key: 'a', value: 'x', type: 'text' },
@@ -51,7 +51,7 @@ describe('documents', () => {
 
   test('of JSON may have comments, as the settings of .NET have', async () => {
     const text = '// all\n{\n  "Urls": "http://*:80", // "open"\n  /* "Old": 1,\n */ "Log": {"Level": "a,]//b", /* c */ },\n}\n';
-    expect(await parseDocument('json', text)).toEqual({
+    expect(await parseDocument('json', text)).toMatchObject({
       kind: 'entries',
       entries: [
         { key: 'Urls', value: 'http://*:80', type: 'text' },
@@ -77,7 +77,7 @@ describe('documents', () => {
   test('of YAML that earlier exports have written come back', async () => {
     const text =
       'confman: 1\nnamespace: shop\nentries:\n  - key: a\n    type: text\n    value: NO\n  - key: b\n    type: json\n    value: |\n      {}\n';
-    expect(await parseDocument('yaml', text)).toEqual({
+    expect(await parseDocument('yaml', text)).toMatchObject({
       kind: 'entries',
       namespace: 'shop',
       entries: [
@@ -108,7 +108,8 @@ describe('documents', () => {
     ['.env.local', 'env'],
     ['prod.env', 'env'],
     ['a.PROPERTIES', 'properties'],
-    ['a.toml', null],
+    ['a.toml', 'toml'],
+    ['a.xml', null],
   ])('have their form by name: %s', (name, format) => {
     expect(formatOfName(name)).toBe(format);
   });

@@ -1,12 +1,13 @@
 /** Reads and writes documents that hold many entries: exports, and plain maps of keys to values. */
 import { ENTRY_TYPES } from '../contract/model.ts';
 import type { EntryType } from '../contract/model.ts';
+import { checkValue } from './check-value.ts';
 import type { ParsedEntry } from './entry.ts';
 import { writeEnv, readEnv } from './env.ts';
 import { isFault } from './fault.ts';
-import type { ValueFault } from './fault.ts';
 import { typeOfFile } from './file-type.ts';
-import { formatJson, jsonMembers } from './format-json.ts';
+import { readIni } from './ini.ts';
+import { jsonEntries } from './json-entries.ts';
 import { withoutComments } from './json.ts';
 import type { Found } from './moving/found.ts';
 import { plainFault } from './plain-fault.ts';
@@ -16,6 +17,9 @@ import { yamlString } from './yaml-text.ts';
 
 export const TRANSFER_FORMATS = ['json', 'yaml', 'env', 'properties'] as const;
 export type TransferFormat = (typeof TRANSFER_FORMATS)[number];
+/** Formats that can be read. Exports write only `TRANSFER_FORMATS`. */
+export const IMPORT_FORMATS = [...TRANSFER_FORMATS, 'toml', 'ini'] as const;
+export type ImportFormat = (typeof IMPORT_FORMATS)[number];
 
 export type Parsed =
   | {
@@ -35,7 +39,9 @@ const FORM = 1;
 const NO_MAP: Parsed = { kind: 'fault', message: 'it must be a map of keys to values, or what an export has written' };
 
 /** Returns the format that a file name suggests; null if it suggests none. */
-export function formatOfName(name: string): TransferFormat | null {
+export function formatOfName(name: string): ImportFormat | null {
+  if (/\.toml$/i.test(name)) return 'toml';
+  if (/\.ini$/i.test(name)) return 'ini';
   if (/\.json$/i.test(name)) return 'json';
   if (/\.ya?ml$/i.test(name)) return 'yaml';
   if (/\.properties$/i.test(name)) return 'properties';
@@ -65,9 +71,25 @@ export function formatOfExport(text: string): 'json' | 'yaml' | null {
   return /^confman: \d+\r?\nnamespace: /.test(text) ? 'yaml' : null;
 }
 
-/** Parses a document into entries, whose values are copied from its text. An object becomes one entry in the language of the document. */
-export async function parseDocument(format: TransferFormat, source: string): Promise<Parsed> {
-  const text = withPlainLines(source.replace(/^\ufeff/, ''));
+/**
+ * Parses a document into entries, whose values are copied from its text.
+ *
+ * @param separator flattens nested maps by joining their keys; with null, a nested map becomes one entry
+ */
+export async function parseDocument(format: ImportFormat, source: string, separator: string | null = null): Promise<Parsed> {
+  const parsed = await parseText(format, withPlainLines(source.replace(/^\ufeff/, '')), separator);
+  if (parsed.kind === 'fault' || separator === null || !['json', 'yaml', 'toml'].includes(format)) return parsed;
+  // Flattening can give two different settings the same key.
+  const lines = new Map<string, number | undefined>();
+  for (const { key, line } of parsed.entries) {
+    const other = lines.get(key);
+    if (other !== undefined) return { kind: 'fault', message: `line ${line}: the key ${key} is also set in line ${other}` };
+    lines.set(key, line);
+  }
+  return parsed;
+}
+
+async function parseText(format: ImportFormat, text: string, separator: string | null): Promise<Parsed> {
   if (text.trim() === '' && (format === 'json' || format === 'yaml')) return { kind: 'fault', message: 'there is nothing in it' };
   switch (format) {
     case 'env':
@@ -75,9 +97,15 @@ export async function parseDocument(format: TransferFormat, source: string): Pro
     case 'properties':
       return readLines(readProperties, text);
     case 'json':
-      return parseJson(text);
+      return parseJson(text, separator);
     case 'yaml':
-      return parseYaml(text);
+      return parseYaml(text, separator);
+    case 'ini':
+      return readLines((lines) => readIni(lines, separator ?? '/'), text);
+    case 'toml': {
+      const { readToml } = await import('./toml.ts');
+      return readLines((lines) => readToml(lines, separator), text);
+    }
   }
 }
 
@@ -94,28 +122,20 @@ function readLines(read: (text: string) => readonly ParsedEntry[], text: string)
   }
 }
 
-async function parseJson(source: string): Promise<Parsed> {
+async function parseJson(source: string, separator: string | null): Promise<Parsed> {
   const text = plainFault('json', source) === null ? source : withoutComments(source);
   const fault = plainFault('json', text);
   if (fault !== null) return { kind: 'fault', message: `line ${fault.line}, column ${fault.column}: ${fault.detail}` };
   const content: unknown = JSON.parse(text);
   const known = fromExport(content) ?? (await fromAnswer(content, text));
   if (known !== null) return known;
-  const members = jsonMembers(text);
-  if (members === null) return NO_MAP;
-  return { kind: 'entries', entries: members.map(({ name, value }) => ({ key: name, ...jsonValue(value) })) };
+  const entries = jsonEntries(text, separator);
+  return entries === null ? NO_MAP : { kind: 'entries', entries };
 }
 
-function jsonValue(source: string): Omit<ParsedEntry, 'key'> {
-  if (source.startsWith('"')) return { value: JSON.parse(source) as string, type: 'text' };
-  if (source === 'true' || source === 'false') return { value: source, type: 'boolean' };
-  if (/^[-\d]/.test(source)) return { value: source, type: 'number' };
-  return { value: formatJson(source)?.trimEnd() ?? source, type: 'json' };
-}
-
-async function parseYaml(text: string): Promise<Parsed> {
+async function parseYaml(text: string, separator: string | null): Promise<Parsed> {
   const { yamlData, yamlEntries } = await import('./yaml-entries.ts');
-  const entries = yamlEntries(text);
+  const entries = yamlEntries(text, separator);
   if (entries === null) return NO_MAP;
   if (isFault(entries) && /^kind: *(?:ConfigMap|Secret)\b/m.test(text)) {
     // Manifests often have several documents, which other maps may not have.
@@ -149,12 +169,8 @@ function readFound(read: () => Found): Found | null {
 async function entriesOf({ settings, refused }: Found): Promise<Parsed> {
   const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));
   for (const { path, value, type } of settings)
-    entries.push({ key: path, value, type: type ?? (await typeOfFile(path, value, judge)).type });
+    entries.push({ key: path, value, type: type ?? (await typeOfFile(path, value, checkValue)).type, explicitType: type !== null });
   return { kind: 'entries', entries };
-}
-
-async function judge(type: EntryType, value: string): Promise<ValueFault | null> {
-  return type === 'yaml' ? (await import('./yaml.ts')).yamlFault(value) : plainFault(type, value);
 }
 
 /** Parses the document of an export; null if no export has written it. */
@@ -164,7 +180,7 @@ function fromExport(content: unknown): Parsed | null {
   const entries: ParsedEntry[] = [];
   for (const [at, item] of (content.entries as readonly unknown[]).entries()) {
     if (!isEntry(item)) return { kind: 'fault', message: `entry ${at + 1} needs a key, a value and a type, all of them text` };
-    entries.push({ key: item.key, value: item.value, type: item.type });
+    entries.push({ key: item.key, value: item.value, type: item.type, explicitType: true });
   }
   const namespace = 'namespace' in content && typeof content.namespace === 'string' ? content.namespace : undefined;
   return { kind: 'entries', entries, ...(namespace === undefined ? {} : { namespace }) };
@@ -195,4 +211,12 @@ export function writeDocument(format: TransferFormat, namespace: string, entries
     case 'properties':
       return writeProperties(entries);
   }
+}
+
+/** Writes entries as a map of keys to values, for other programs. Numbers and booleans are bare; all other values are strings. */
+export function writePlainDocument(format: 'json' | 'yaml', entries: readonly ParsedEntry[]): string {
+  if (entries.length === 0) return '{}\n';
+  const quote = format === 'json' ? (text: string): string => JSON.stringify(text) : (text: string): string => yamlString(text, 2);
+  const lines = entries.map(({ key, type, value }) => `${quote(key)}: ${type === 'number' || type === 'boolean' ? value : quote(value)}`);
+  return format === 'json' ? `{\n  ${lines.join(',\n  ')}\n}\n` : `${lines.join('\n')}\n`;
 }

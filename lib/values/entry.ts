@@ -4,7 +4,14 @@ import type { EntryType } from '../contract/model.ts';
 export interface ParsedEntry {
   readonly key: string;
   readonly value: string;
+  /** Type for a new entry. An existing entry keeps its own, unless `explicitType` is set. */
   readonly type: EntryType;
+  /** Whether the source states the type, as an export or a JSON number does. */
+  readonly explicitType?: boolean | undefined;
+  /** Line of the key in its document, from 1. */
+  readonly line?: number | undefined;
   /** Reason why this cannot become an entry, if the document alone shows it. */
   readonly fault?: string | undefined;
+  /** Warning for the user. It never quotes the value. */
+  readonly note?: string | undefined;
 }

@@ -113,7 +113,7 @@ describe('reading .env', () => {
   });
 
   test('reads what earlier exports have written', () => {
-    expect(readEnv('A="\\$x \\"y\\" \\\\n\\n\\r"\n# confman: {"key":"db/url","type":"json"}\nDB_URL="{}"\n')).toEqual([
+    expect(readEnv('A="\\$x \\"y\\" \\\\n\\n\\r"\n# confman: {"key":"db/url","type":"json"}\nDB_URL="{}"\n')).toMatchObject([
       { key: 'A', type: 'text', value: '$x "y" \\n\n\r' },
       { key: 'db/url', type: 'json', value: '{}' },
     ]);
@@ -189,7 +189,7 @@ describe('writing .env', () => {
     });
     fc.assert(
       fc.property(fc.uniqueArray(entry, { maxLength: 6, selector: ({ key }) => key }), (entries) => {
-        expect(readEnv(writeEnv(entries))).toEqual(entries);
+        expect(readEnv(writeEnv(entries))).toMatchObject(entries);
       }),
       { seed: 7, numRuns: 60 },
     );

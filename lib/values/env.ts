@@ -1,5 +1,7 @@
 /** Reads and writes `.env` files as shells, Node.js, dotenv and Compose do. Where these disagree, a value is never cut or executed. */
 import type { ParsedEntry } from './entry.ts';
+import { expandReferences } from './env-references.ts';
+import type { Expanded } from './env-references.ts';
 import { markedEntry, readMark, writeMark } from './marks.ts';
 import type { Mark } from './marks.ts';
 import { isSection, sectionFault } from './whole-file.ts';
@@ -11,6 +13,7 @@ const QUOTES: readonly string[] = ['"', "'", '`'];
 const LINE_END = /[^\S\n]*;?[^\S\n]*(?:\n|$)|[^\S\n]+#/y;
 /** Matches a line that has no value, and passes on what other lines have set. */
 const EXPORT = /^\s*export(?:[^\S\n]+[A-Za-z_]\w*)+[^\S\n]*;?[^\S\n]*(?:#.*)?$/;
+const UNRESOLVED = 'it refers to a variable that no line above sets, or to a shell feature: the reference is stored as written';
 
 /** @throws Error naming the first invalid line */
 export function readEnv(source: string): readonly ParsedEntry[] {
@@ -29,9 +32,11 @@ export function readEnv(source: string): readonly ParsedEntry[] {
       const found = readValue(text, at + name, line);
       end = endOfLine(text, found.end);
       const key = /\w[\w.\-/]*(?=[^\S\n]*=$)/.exec(text.slice(at, at + name))?.[0] ?? '';
-      const value = found.pieces.map((piece) => textOf(piece, variables)).join('');
+      const pieces = found.pieces.map((piece) => expand(piece, variables));
+      const value = pieces.map((piece) => piece.text).join('');
+      const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : undefined;
       variables.set(key, value);
-      entries.push(markedEntry({ key, value, source: text.slice(at + name, found.end) }, mark, quoted));
+      entries.push({ ...markedEntry({ key, value, source: text.slice(at + name, found.end) }, mark, quoted), line, note });
       mark = {};
     }
     for (let each = text.indexOf('\n', at); each !== -1 && each <= end; each = text.indexOf('\n', each + 1)) line += 1;
@@ -132,23 +137,13 @@ function joinedValue(text: string, start: number): Found | null {
   }
 }
 
-const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r' };
-/**
- * Matches an escape, `$$`, and a reference to another variable, which may have a default: `$HOST`, `${HOST}`, `${PORT:-80}`.
- */
-const SPECIAL = /\\([^])|\$\$|\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:(:?)-([^${}]*))?\})/g;
-
 /**
  * Returns the text that a piece stands for. As in shells and Compose, a variable that the lines above have set is replaced by its value,
  * except between single quotes.
  */
-function textOf({ quote, text }: Piece, variables: ReadonlyMap<string, string>): string {
-  if (quote !== '' && quote !== '"') return text.replaceAll(`\\${quote}`, quote);
-  return text.replaceAll(SPECIAL, (all, letter?: string, plain?: string, braced?: string, orEmpty?: string, other?: string) => {
-    if (letter !== undefined) return quote === '"' && /[\\"$`nr]/.test(letter) ? (ESCAPED[letter] ?? letter) : all;
-    const value = variables.get(plain ?? braced ?? '');
-    return (orEmpty === ':' && value === '' ? other : (value ?? other)) ?? all;
-  });
+function expand({ quote, text }: Piece, variables: Map<string, string>): Expanded {
+  if (quote !== '' && quote !== '"') return { text: text.replaceAll(`\\${quote}`, quote), unresolved: false };
+  return expandReferences(text, variables, quote === '"');
 }
 
 /** Writes entries as a `.env` file: `db/url` becomes `DB_URL`, with a comment above that keeps the original key. */

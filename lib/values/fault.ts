@@ -28,3 +28,17 @@ export function faultAt(text: string, at: number, detail: string): ValueFault {
   }
   return { detail, line, column: offset - lineStart + 1, offset };
 }
+
+/** Returns a function that gives the line of an offset, from 1, by binary search. */
+export function lineFinder(text: string): (offset: number) => number {
+  const ends = Array.from(text.matchAll(/\n/g), ({ index }) => index);
+  return (offset) => {
+    let [low, high] = [0, ends.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((ends[middle] ?? 0) < offset) low = middle + 1;
+      else high = middle;
+    }
+    return low + 1;
+  };
+}

@@ -21,9 +21,10 @@ export function typeOfName(name: string): EntryType {
   return extension === 'yaml' || extension === 'yml' ? 'yaml' : 'text';
 }
 
-/** Converts the text of a file into a value. For JSON, numbers and booleans the byte order mark is removed. */
+/** Converts the text of a file into a value, without a byte order mark or final line end that the type does not allow. */
 export function valueOfFile(type: EntryType, text: string): string {
-  return type === 'text' || type === 'yaml' ? text : text.replace(/^\ufeff/, '');
+  if (type === 'text' || type === 'yaml') return text;
+  return text.replaceAll(type === 'json' ? /^\ufeff/g : /^\ufeff|\r?\n$/g, '');
 }
 
 export interface FileType {

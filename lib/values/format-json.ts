@@ -28,6 +28,8 @@ export function formatJson(text: string): string | null {
 export interface JsonMember {
   readonly name: string;
   readonly value: string;
+  /** Position of the value in the text. */
+  readonly offset: number;
 }
 
 /** Returns the members of an object in their order, repeated names included; null when the text is not a JSON object. */
@@ -44,7 +46,7 @@ export function jsonMembers(text: string): readonly JsonMember[] | null {
     else if (level === 1 && name !== null && kind !== ':' && kind !== ',') {
       if (valueStart === -1) valueStart = start;
       if (kind !== '{' && kind !== '[') {
-        members.push({ name, value: text.slice(valueStart, end) });
+        members.push({ name, value: text.slice(valueStart, end), offset: valueStart });
         [name, valueStart] = [null, -1];
       }
     }

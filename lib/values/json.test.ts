@@ -76,7 +76,7 @@ describe('laying JSON out', () => {
   });
 
   test('takes members apart by their source', () => {
-    expect(jsonMembers(' {"a": {"b": [1, 2]}, "\\u0061": 1.10 }')).toEqual([
+    expect(jsonMembers(' {"a": {"b": [1, 2]}, "\\u0061": 1.10 }')).toMatchObject([
       { name: 'a', value: '{"b": [1, 2]}' },
       { name: 'a', value: '1.10' },
     ]);

@@ -4,6 +4,7 @@
  */
 import { ENTRY_TYPES } from '../contract/model.ts';
 import type { EntryType } from '../contract/model.ts';
+import { typeOfName } from './file-type.ts';
 
 export const MANIFEST_NAME = '.confman.json';
 
@@ -20,6 +21,24 @@ export interface Manifest {
   readonly scope: string | null;
   /** Files by their path within the tree, with `/`. Version 1 lists only files that have such properties. */
   readonly files: ReadonlyMap<string, ManifestFile>;
+  /** Whether every exported file is listed, so that any other file was added later. */
+  readonly complete?: boolean | undefined;
+}
+
+/** Returns the folder, the key and the stated type of a file in a tree. */
+export function entryOfPath(
+  path: string,
+  manifest: Manifest | null,
+): { readonly folder: string; readonly key: string; readonly type: EntryType | null } {
+  const slash = path.lastIndexOf('/');
+  const [folder, name] = [path.slice(0, Math.max(0, slash)), path.slice(slash + 1)];
+  // Some file systems return names with their accents as separate characters.
+  const listed = manifest?.files.get(path) ?? manifest?.files.get(path.normalize('NFC'));
+  if (listed !== undefined)
+    return { folder: listed.folder ?? folder, key: listed.key ?? name.normalize('NFC'), type: listed.type ?? typeOfName(path) };
+  // A file that was added to an export is escaped like its neighbours.
+  const escaped = manifest?.complete === true && /%2F/i.test(name);
+  return { folder, key: escaped ? name.replaceAll(/%2[F5]/gi, (code) => decodeURIComponent(code)) : name, type: null };
 }
 
 /** Parses a manifest; null if no export has written the text. */
@@ -33,7 +52,11 @@ export function parseManifest(text: string): Manifest | null {
   if (!isRecord(content) || (content['format'] !== 'confman-export-1' && content['format'] !== 'confman-export-2')) return null;
   const { scope, files } = content;
   if (!isRecord(files) || !Object.values(files).every(isFile)) return null;
-  return { scope: typeof scope === 'string' ? scope : null, files: new Map(Object.entries(files as Record<string, ManifestFile>)) };
+  return {
+    scope: typeof scope === 'string' ? scope : null,
+    files: new Map(Object.entries(files as Record<string, ManifestFile>)),
+    complete: content['format'] !== 'confman-export-1',
+  };
 }
 
 function isRecord(value: unknown): value is Record<string, unknown> {

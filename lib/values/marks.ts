@@ -44,5 +44,5 @@ export function markedEntry(
   const { key, type = 'text', value } = mark;
   // An edited line takes precedence over the value in the comment.
   const untouched = value !== undefined && written(value).replaceAll('\r\n', '\n') === line.source;
-  return { key: key ?? line.key, value: untouched ? value : line.value, type };
+  return { key: key ?? line.key, value: untouched ? value : line.value, type, explicitType: mark.type !== undefined };
 }

@@ -36,7 +36,10 @@ export function readProperties(source: string): readonly ParsedEntry[] {
     if (isSection(whole)) throw new Error(sectionFault(first));
     const [head = '', key = ''] = KEY.exec(whole) ?? [];
     const value = whole.slice(head.length);
-    entries.push(markedEntry({ key: unescaped(key, first), value: unescaped(value, first), source: value }, mark, escapedValue));
+    entries.push({
+      ...markedEntry({ key: unescaped(key, first), value: unescaped(value, first), source: value }, mark, escapedValue),
+      line: first,
+    });
     mark = {};
   }
   documentStarts.delete(entries.length);

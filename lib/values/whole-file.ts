@@ -9,7 +9,7 @@ export function isSection(line: string): boolean {
 }
 
 export function sectionFault(line: number): string {
-  return `line ${line} begins a section, as in INI and TOML, where names mean nothing without it: ${ADVICE}`;
+  return `line ${line} begins a section, as in INI and TOML, where names mean nothing without it: choose one of these formats, or ${ADVICE}`;
 }
 
 export function documentsFault(count: number): string {

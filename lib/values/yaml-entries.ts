@@ -2,7 +2,7 @@
 import { isAlias, isCollection, isMap, isScalar, isSeq, visit } from 'yaml';
 import type { Node, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import type { ParsedEntry } from './entry.ts';
-import { faultAt, isFault } from './fault.ts';
+import { faultAt, isFault, lineFinder } from './fault.ts';
 import type { ValueFault } from './fault.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
 import { documentsFault } from './whole-file.ts';
@@ -12,14 +12,20 @@ import { yamlString } from './yaml-text.ts';
 
 /** Limit on the text copied for aliases, which could make a document many times as long. */
 const COPIED_CHARS_MAX = 64 * 1024 * 1024;
+/** Limit on the entries that aliases may add to a flattened document. */
+const COPIED_ENTRIES_MAX = 100_000;
 /** Aliases become references to one object, so their number does not matter. */
 const ANY_ALIASES = { maxAliasCount: -1 } as const;
 const CORE_TAG = 'tag:yaml.org,2002:';
 
 type Item = Pair<Node, Node | null>;
 
-/** Returns the entries of the map in a text; null when it contains none. */
-export function yamlEntries(text: string): readonly ParsedEntry[] | ValueFault | null {
+/**
+ * Returns the entries of the map in a text; null when it contains none.
+ *
+ * @param separator joins the keys of nested maps; null keeps each of them as one entry
+ */
+export function yamlEntries(text: string, separator: string | null = null): readonly ParsedEntry[] | ValueFault | null {
   const composed = composeYaml(text);
   if (isFault(composed)) return composed;
   const documents = composed.filter(({ contents }) => !isEmpty(contents));
@@ -27,7 +33,7 @@ export function yamlEntries(text: string): readonly ParsedEntry[] | ValueFault |
   if (second !== undefined) {
     return faultAt(text, second.contents?.range?.[0] ?? 0, documentsFault(documents.length));
   }
-  return isMap(document?.contents) ? new Reader(text, document).entries(document.contents) : null;
+  return isMap(document?.contents) ? new Reader(text, document).entries(document.contents, separator) : null;
 }
 
 /** Returns the content of the first document by the rules of YAML 1.2; null when the text is not YAML. */
@@ -73,22 +79,46 @@ class Reader {
     visit(document, { Node: meet });
   }
 
-  entries(map: YAMLMap): readonly ParsedEntry[] | ValueFault {
-    const found = new Map<string, ParsedEntry>();
+  entries(root: YAMLMap, separator: string | null): readonly ParsedEntry[] | ValueFault {
+    const entries: ParsedEntry[] = [];
+    const lineAt = lineFinder(this.#text);
+    const add = (map: YAMLMap, prefix: string, level: number): ValueFault | null => {
+      for (const [name, item] of this.#items(map)) {
+        const offset = item.key.range?.[0] ?? 0;
+        const node = this.#resolved(item.value);
+        if (this.#copied > COPIED_CHARS_MAX || level > YAML_LEVELS_MAX || entries.length > COPIED_ENTRIES_MAX + this.#text.length) {
+          const detail = 'its aliases, written out, are more than an import can hold: import it as a file, which stays as it is';
+          return faultAt(this.#text, offset, detail);
+        }
+        if (separator !== null && isMap(node) && node.tag === undefined && this.#items(node).size > 0) {
+          const fault = add(node, prefix + name + separator, level + 1);
+          if (fault !== null) return fault;
+          continue;
+        }
+        const value = this.#value(node);
+        this.#copied += value.value.length;
+        // Strings and null state no type, so that a typo cannot turn a number into text.
+        const explicitType = isCollection(node) || value.type === 'number' || value.type === 'boolean';
+        entries.push({ key: prefix + name, ...value, explicitType, line: lineAt(offset) });
+      }
+      return null;
+    };
+    return add(root, '', 0) ?? entries;
+  }
+
+  /** Returns the items of a map by their keys, with merge keys resolved. */
+  #items(map: YAMLMap): ReadonlyMap<string, Item> {
+    const found = new Map<string, Item>();
     const items = map.items as Item[];
     const own = new Set(items.filter(({ key }) => !isMergeKey(key)).map(({ key }) => this.#key(key)));
     for (const item of items) {
       const merged = isMergeKey(item.key) ? this.#merged(item.value, [map]) : null;
-      for (const { key: node, value } of merged ?? [item]) {
-        const key = this.#key(node);
-        if (merged === null || (!own.has(key) && !found.has(key))) found.set(key, { key, ...this.#value(value) });
-      }
-      if (this.#copied > COPIED_CHARS_MAX) {
-        const detail = 'its aliases, written out, are more than an import can hold: import it as a file, which stays as it is';
-        return faultAt(this.#text, item.key.range?.[0] ?? 0, detail);
+      for (const each of merged ?? [item]) {
+        const key = this.#key(each.key);
+        if (merged === null || (!own.has(key) && !found.has(key))) found.set(key, each);
       }
     }
-    return [...found.values()];
+    return found;
   }
 
   /** Returns the entries of a merge key. Of two equal keys the first counts. */
@@ -121,7 +151,7 @@ class Reader {
     if (slice !== null) return { value: slice, type: 'yaml' };
     const copy = new Copy(this.#text, this.#targets);
     const written = copy.write(node);
-    this.#copied += written.length;
+    if (copy.tooDeep) this.#copied += written.length;
     return copy.tooDeep
       ? { value: '', type: 'yaml', fault: `with its aliases written out it is nested too deeply: at most ${YAML_LEVELS_MAX} levels` }
       : { value: written, type: 'yaml' };

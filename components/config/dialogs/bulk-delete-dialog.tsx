@@ -10,7 +10,7 @@ import { TypedName } from '../../ui/typed-name.tsx';
 import { ChangesIn, useEnvironment } from '../environment.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
-import { inBatches } from '../transfer/batches.ts';
+import { inBatches } from '@/lib/values/import/batches.ts';
 import { RunFooter } from '../transfer/run-footer.tsx';
 import { RunNotice } from '../transfer/run-notice.tsx';
 import type { RunState } from '../transfer/run-state.ts';

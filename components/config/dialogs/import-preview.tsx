@@ -10,7 +10,7 @@ import { entryText } from '../../catalogue/entry.ts';
 import type { Tone } from '../../ui/badge.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { cx } from '../../ui/cx.ts';
-import type { ImportKind, ImportRow } from '../transfer/plan-import.ts';
+import type { ImportKind, ImportRow } from '@/lib/values/import/plan-import.ts';
 
 /** Number of rows that are shown. Nobody reads more, and the numbers above the list count all rows. */
 const SHOWN = 200;
@@ -93,6 +93,7 @@ function Values({ row: { kind, now, wanted } }: { readonly row: ImportRow }): Re
   const [old, young] = cutToDifference(before, after, PREVIEW_CHARS);
   return (
     <>
+      {now.type === wanted.type ? null : `${entryText.review.typeChange(text.types[now.type], text.types[wanted.type])} `}
       <Line value={now.value ?? ''}>{old}</Line> <span aria-hidden>→</span>{' '}
       <span className="text-ink">
         <Line value={wanted.value}>{young}</Line>

@@ -9,14 +9,14 @@ import { cx } from '../../ui/cx.ts';
 import { Field, NativeSelect, TextArea } from '../../ui/field.tsx';
 import type { TextFile } from '../transfer/file-entries.ts';
 import { readTextFile } from '../transfer/file-entries.ts';
-import type { TransferFormat } from '../transfer/parse-import.ts';
-import { formatOfName, formatOfText, TRANSFER_FORMATS } from '../transfer/parse-import.ts';
+import type { ImportFormat } from '../transfer/parse-import.ts';
+import { formatOfName, formatOfText, IMPORT_FORMATS } from '../transfer/parse-import.ts';
 
 /** Source of an import: a document with many entries, or files with one entry each. */
 export interface ImportSource {
   readonly kind: 'document' | 'files';
   readonly document: string;
-  readonly format: TransferFormat;
+  readonly format: ImportFormat;
   readonly files: readonly TextFile[];
   /** Whether the selected files are larger than an import may be. */
   readonly tooLarge: boolean;
@@ -132,7 +132,7 @@ export function ImportSourceFields({ source, onSource, first }: ImportSourceFiel
 function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'source' | 'onSource'>): ReactElement {
   // The format follows from the name of a file until the reader selects another one.
   const [isChosen, setChosen] = useState(false);
-  const formatOf = (document: string): TransferFormat =>
+  const formatOf = (document: string): ImportFormat =>
     isChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);
   return (
     <>
@@ -154,11 +154,11 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
           value={source.format}
           onChange={(event) => {
             setChosen(true);
-            onSource({ ...source, format: event.target.value as TransferFormat });
+            onSource({ ...source, format: event.target.value as ImportFormat });
           }}
           className="w-auto"
         >
-          {TRANSFER_FORMATS.map((each) => (
+          {IMPORT_FORMATS.map((each) => (
             <option key={each} value={each}>
               {workText.import.formats[each]}
             </option>

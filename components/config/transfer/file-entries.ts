@@ -1,7 +1,7 @@
 import { decodeText as decode } from '@/lib/values/decode-text.ts';
 import type { ParsedEntry } from '@/lib/values/entry.ts';
 import { isLeftOut, typeOfFile, valueOfFile } from '@/lib/values/file-type.ts';
-import { MANIFEST_NAME, parseManifest } from '@/lib/values/manifest.ts';
+import { entryOfPath, MANIFEST_NAME, parseManifest } from '@/lib/values/manifest.ts';
 import { checkValue } from '../../entry/check-value.ts';
 
 /** A file that was selected or dropped. */
@@ -27,16 +27,14 @@ export async function fileEntries(files: readonly TextFile[]): Promise<readonly 
     }
     const listed = manifest?.files.get(path);
     if ((manifest !== null && path === MANIFEST_NAME) || (listed === undefined && path.split('/').some(isLeftOut))) continue;
-    const slash = path.lastIndexOf('/');
-    const folder = listed?.folder ?? path.slice(0, Math.max(0, slash));
-    const name = listed?.key ?? path.slice(slash + 1);
+    const { folder, key: name, type: stated } = entryOfPath(path, manifest);
     const key = (folder === '' ? name : `${folder}/${name}`).normalize('NFC');
     if (text === null || typeof fault === 'string') {
       entries.push({ key, value: '', type: 'text', fault: fault ?? 'it is not UTF-8 text: save it as UTF-8' });
       continue;
     }
-    const type = listed?.type ?? (await typeOfFile(path, text, checkValue)).type;
-    entries.push({ key, value: valueOfFile(type, text), type });
+    const type = stated ?? (await typeOfFile(path, text, checkValue)).type;
+    entries.push({ key, value: valueOfFile(type, text), type, explicitType: stated !== null });
   }
   return entries;
 }
@@ -49,7 +47,7 @@ async function archiveEntries(path: string, bytes: Uint8Array): Promise<readonly
     const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));
     for (const { namespace, path: inner, value, type } of settings) {
       const key = namespace === undefined ? inner : `${namespace}/${inner}`;
-      entries.push({ key, value, type: type ?? (await typeOfFile(key, value, checkValue)).type });
+      entries.push({ key, value, type: type ?? (await typeOfFile(key, value, checkValue)).type, explicitType: type !== null });
     }
     return entries;
   } catch (error) {

@@ -1,9 +1,9 @@
 import { strToU8, zipSync } from 'fflate';
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '@/lib/contract/model.ts';
-import { inBatches } from './batches.ts';
+import { inBatches } from '@/lib/values/import/batches.ts';
 import { decodeText, fileEntries, readTextFile } from './file-entries.ts';
-import { importOperations, planImport } from './plan-import.ts';
+import { importOperations, planImport } from '@/lib/values/import/plan-import.ts';
 
 const entry = (key: string, value: string, type: Entry['type'] = 'text'): Entry => ({
   namespace: 'shop',
@@ -68,7 +68,7 @@ test('files become entries of the type that their content has', async () => {
       { path: 'h.json', text: '\ufeff{}' },
       { path: 'a/.git/config', text: '' },
     ]),
-  ).toEqual([
+  ).toMatchObject([
     { key: 'a/b.json', value: '{"a": 1}', type: 'json' },
     { key: 'a/c.json', value: '// comment\n{}', type: 'text' },
     { key: 'd.yml', value: 'a: 1\n', type: 'yaml' },
@@ -87,7 +87,7 @@ test('a folder that the command line has exported comes back with its keys and t
       { path: 'db%2Furl', text: 'postgres://db' },
       { path: 'sub/pool', text: decodeText(new Uint8Array([0x35]).buffer) },
     ]),
-  ).toEqual([
+  ).toMatchObject([
     { key: 'db/url', value: 'postgres://db', type: 'text' },
     { key: 'sub/pool', value: '5', type: 'number' },
   ]);
@@ -97,7 +97,7 @@ test('archives of other systems come apart into their settings', async () => {
   const apollo = zipSync({ 'ann/shop/PROD/shop+default+application.properties': strToU8('timeout=5') });
   const nacos = zipSync({ 'G/limits.json': strToU8('{}'), '.meta.yml': strToU8('') });
   const read = (bytes: Uint8Array) => readTextFile('export.zip', new Uint8Array(bytes).buffer);
-  expect(await fileEntries([read(apollo), read(nacos)])).toEqual([
+  expect(await fileEntries([read(apollo), read(nacos)])).toMatchObject([
     { key: 'shop/PROD/timeout', value: '5', type: 'text' },
     { key: 'G/limits.json', value: '{}', type: 'json' },
   ]);

@@ -81,7 +81,7 @@ export function readApollo(files: readonly SourceFile[]): Found {
     const namespace = [...place, ...(shared === 'application' ? [] : [shared])].join('/');
     try {
       for (const { key, value } of items ?? readProperties(text))
-        found.settings.push({ at: `${path}: ${key}`, namespace, path: key, value, type: 'text' });
+        found.settings.push({ at: `${path}: ${key}`, namespace, path: key, value, type: null });
     } catch (error) {
       found.refused.push({ at: path, text: error instanceof Error ? error.message : String(error) });
     }

@@ -12,7 +12,7 @@ import { ExportDialog } from '@/components/config/dialogs/export-dialog.tsx';
 import { PolicyDialog } from '@/components/config/dialogs/policy-dialog.tsx';
 import { ImportDialog } from '@/components/config/dialogs/import-dialog.tsx';
 import type { RunState } from '@/components/config/transfer/run-state.ts';
-import { importOperations } from '@/components/config/transfer/plan-import.ts';
+import { importOperations } from '@/lib/values/import/plan-import.ts';
 import { paths } from '@/components/paths.ts';
 import { toast } from '@/components/ui/toast.ts';
 import type { Entry, Namespace } from '@/lib/contract/model.ts';

@@ -1,4 +1,4 @@
-import type { BatchOperation } from '@/lib/contract/schemas/entries.ts';
+import type { BatchOperation } from '../../contract/schemas/entries.ts';
 
 /**
  * Limits of the API for one batch. They are the same as in `lib/contract/schemas/common.ts`, which browsers do not load because it imports
@@ -9,8 +9,14 @@ const BYTES_MAX = 4 * 1024 * 1024;
 
 const encoder = new TextEncoder();
 
+/** Returns the bytes that count against the limit. The request body, with its JSON escapes, may be twice as large. */
 function bytesOf(operation: BatchOperation): number {
-  return encoder.encode(operation.key).length + (operation.op === 'put' ? encoder.encode(operation.value).length : 0);
+  const plain = encoder.encode(operation.key).length + (operation.op === 'put' ? encoder.encode(operation.value).length : 0);
+  return Math.max(plain, encoder.encode(JSON.stringify(operation)).length / 2);
+}
+
+export function fitsInBatch(operation: BatchOperation): boolean {
+  return bytesOf(operation) <= BYTES_MAX;
 }
 
 /**

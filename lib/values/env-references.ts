@@ -1,0 +1,69 @@
+/** Expands variable references in the values of `.env` files, as shells and Compose do. */
+
+/** The largest value that any node accepts. References can double a value with each line. */
+const EXPANDED_CHARS_MAX = 8 * 1024 * 1024;
+const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r' };
+/** Matches an escape, `$$`, `$NAME`, `${NAME}`, the start of `${NAME:-word}` or of an unknown form, or a brace. */
+const TOKEN = /\\([^])|\$\$|\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)(\}|:?[-+=?])|\$[{(]|[{}]/g;
+
+export interface Expanded {
+  readonly text: string;
+  /** Whether the text still contains a reference or a command substitution. */
+  readonly unresolved: boolean;
+}
+
+/** An open brace, with the expanded text that has followed it so far. */
+interface Frame {
+  readonly opening: string;
+  readonly name: string;
+  readonly operator: string;
+  text: string;
+  unresolved: boolean;
+}
+
+/**
+ * Expands references to `variables`. Other references stay as they are written.
+ *
+ * @param escapes whether backslash escapes apply, as between double quotes
+ * @throws Error if the result is larger than any value may be
+ */
+export function expandReferences(source: string, variables: Map<string, string>, escapes: boolean): Expanded {
+  const root: Frame = { opening: '', name: '', operator: '', text: '', unresolved: false };
+  const open: Frame[] = [];
+  const add = (text: string, unresolved = false): void => {
+    const frame = open.at(-1) ?? root;
+    frame.text += text;
+    frame.unresolved ||= unresolved;
+    if (frame.text.length > Math.max(EXPANDED_CHARS_MAX, source.length)) throw new Error('a variable expands to more than 8 MiB');
+  };
+  let at = 0;
+  for (const match of source.matchAll(TOKEN)) {
+    const [token, letter, plain, braced, operator = ''] = match;
+    const name = plain ?? braced ?? '';
+    add(source.slice(at, match.index));
+    at = match.index + token.length;
+    const closed = token === '}' ? open.pop() : undefined;
+    if (closed !== undefined) {
+      const { text, unresolved } = resolve(closed, variables);
+      add(text, unresolved);
+    } else if (letter !== undefined) add(escapes && /[\\"$`nr]/.test(letter) ? (ESCAPED[letter] ?? letter) : token);
+    else if (plain !== undefined || operator === '}') add(variables.get(name) ?? token, !variables.has(name));
+    else if (token.includes('{')) open.push({ opening: token, name, operator, text: '', unresolved: token === '${' });
+    else add(token, token === '$(');
+  }
+  add(source.slice(at));
+  for (const frame of open.splice(0)) add(frame.opening + frame.text, frame.unresolved || frame.name !== '');
+  return root;
+}
+
+function resolve(word: Frame, variables: Map<string, string>): Expanded {
+  const { opening, name, operator } = word;
+  const literal = `${opening}${word.text}}`;
+  if (name === '') return { text: literal, unresolved: word.unresolved };
+  const value = variables.get(name);
+  const isSet = value !== undefined && (value !== '' || !operator.startsWith(':'));
+  if (operator.endsWith('+')) return isSet ? word : { text: '', unresolved: false };
+  if (isSet) return { text: value, unresolved: false };
+  if (operator.endsWith('=')) variables.set(name, word.text);
+  return operator.endsWith('?') ? { text: literal, unresolved: true } : word;
+}

@@ -1,0 +1,74 @@
+/** Reads the entries of a TOML document. Numbers and dates keep their digits; tables and arrays become JSON. */
+import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
+import { jsonValue } from './json-entries.ts';
+import { JSON_NUMBER } from './plain-fault.ts';
+import type { AST } from 'toml-eslint-parser';
+import type { ParsedEntry } from './entry.ts';
+
+/** A table (children by name), an array (children by index) or a scalar. */
+interface Item {
+  readonly line: number;
+  readonly children: Map<string | number, Item>;
+  /** The item as JSON, if it has no children. */
+  leaf: string;
+}
+
+/**
+ * @param separator joins the names of nested tables; null keeps each top-level table as one entry
+ * @throws Error naming the first invalid line
+ */
+export function readToml(text: string, separator: string | null): readonly ParsedEntry[] {
+  const root: Item = { line: 1, children: new Map(), leaf: '{}' };
+  const entriesOf = ({ children }: Item, prefix: string): readonly ParsedEntry[] =>
+    [...children].flatMap(([name, item]) =>
+      separator !== null && item.children.size > 0 && !item.children.has(0)
+        ? entriesOf(item, `${prefix}${name}${separator}`)
+        : [{ key: `${prefix}${name}`, line: item.line, ...jsonValue(jsonOf(item)) }],
+    );
+  try {
+    fill(root, parseTOML(text, { tomlVersion: '1.1' }).body[0]);
+    return entriesOf(root, '');
+  } catch (cause) {
+    if (cause instanceof ParseError) throw new Error(`line ${cause.lineNumber}, column ${cause.column + 1}: ${cause.message}`, { cause });
+    throw cause instanceof RangeError ? new Error('it is nested too deeply, or a string in it is too long', { cause }) : cause;
+  }
+}
+
+function fill(item: Item, node: AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLContentNode): void {
+  if (node.type === 'TOMLValue') item.leaf = scalarJson(node);
+  else if (node.type === 'TOMLArray') {
+    item.leaf = '[]';
+    for (const [at, element] of node.elements.entries()) fill(itemAt(item, [at], element), element);
+  } else {
+    for (const member of node.body) {
+      if (member.type === 'TOMLTable') fill(itemAt(item, member.resolvedKey, member), member);
+      else fill(itemAt(item, getStaticTOMLValue(member.key), member), member.value);
+    }
+  }
+}
+
+/** Returns the item at a path, and creates what is missing. */
+function itemAt(from: Item, path: readonly (string | number)[], { loc }: AST.TOMLNode): Item {
+  let item = from;
+  for (const name of path) {
+    const child = item.children.get(name) ?? { line: loc.start.line, children: new Map(), leaf: '{}' };
+    item.children.set(name, child);
+    item = child;
+  }
+  return item;
+}
+
+function scalarJson(node: AST.TOMLValue): string {
+  if (node.kind === 'string' || node.kind === 'boolean') return JSON.stringify(node.value);
+  if (node.kind === 'integer') return String(node.bigint);
+  if (node.kind !== 'float') return JSON.stringify(node.datetime);
+  const digits = node.number.replaceAll(/^\+|_/g, '');
+  // JSON has neither inf nor nan.
+  return JSON_NUMBER.test(digits) ? digits : JSON.stringify(digits);
+}
+
+function jsonOf({ children, leaf }: Item): string {
+  if (children.size === 0) return leaf;
+  if (children.has(0)) return `[${Array.from(children.values(), jsonOf).join(',')}]`;
+  return `{${Array.from(children, ([name, child]) => `${JSON.stringify(name)}:${jsonOf(child)}`).join(',')}}`;
+}
