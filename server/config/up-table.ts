@@ -10,6 +10,7 @@ export const upTable = {
     parse: whole(1, 64_000),
     doc: 'Port of the first node; the others follow in steps of 100 (6100 at first).',
   }),
+  demo: switched({ fallback: false, doc: 'Fill an empty cluster with a sample shop.' }),
   json: switched({ fallback: false, doc: 'Print one line of JSON when every node is ready.' }),
   lab: switched({ fallback: false, doc: 'Offer fault injection to administrators.' }),
   web: switched({ fallback: true, doc: 'Serve the console.' }),

@@ -1,4 +1,5 @@
 import { join, resolve as resolvePath } from 'node:path';
+import { createClient } from '../../../lib/client/create-client.ts';
 import { everyName } from '../../config/every-name.ts';
 import { resolveSettings, variableName } from '../../config/sources.ts';
 import { upTable } from '../../config/up-table.ts';
@@ -7,6 +8,7 @@ import { CommandError, EXIT } from '../exit.ts';
 import { settleLog } from './log.ts';
 import { Child, describeExit } from '../up/child.ts';
 import { forgetSecrets, keepShape, settleSecrets, settleShape } from '../up/cluster-file.ts';
+import { loadDemo } from '../up/demo.ts';
 import { checkPortsAreFree, layOut } from '../up/ports.ts';
 import { untilReady } from '../up/readiness.ts';
 import type { Late } from '../up/readiness.ts';
@@ -54,6 +56,7 @@ export async function up(run: Run): Promise<number> {
     // Scripts rely on all nodes.
     const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
     const late = await untilReady(children, times, io.interrupted);
+    if (values.demo) await fillWithDemo(nodes, secrets, io);
     await io.stdout.write(values.json ? readyLine(children, secrets) : welcome(children, late, secrets, directory, values.web, io));
     for (const { reason } of late) await io.stderr.write(`confman: ${reason}\n`);
     return await superviseUntilInterrupted(children, io);
@@ -63,6 +66,13 @@ export async function up(run: Run): Promise<number> {
   } finally {
     await stopAll(children, io);
   }
+}
+
+async function fillWithDemo(nodes: readonly LocalNode[], { adminKey }: ClusterSecrets, io: Io): Promise<void> {
+  const loaded = await loadDemo(createClient({ endpoints: nodes.map(({ url }) => url), key: adminKey, source: 'cli' }));
+  await io.stderr.write(
+    loaded ? 'confman: loaded the demo into shop/\n' : 'confman: the demo was not loaded, because this cluster already has data\n',
+  );
 }
 
 async function resolveUpSettings(run: Run): Promise<UpValues> {
