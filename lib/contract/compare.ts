@@ -41,6 +41,11 @@ function stateOf(left: Compared | null, right: Compared | null): ComparedState {
   return left.type === right.type ? 'same' : 'type';
 }
 
+/** Whether both sides have the key with the same type. Marking a key as environment-specific excuses only this kind of difference. */
+export function differsInValueOnly({ state, left, right }: ComparedKey): boolean {
+  return state === 'value' && left?.type === right?.type;
+}
+
 /** Returns keys by their values, for values that are long enough to identify an entry; null for a value that several keys have. */
 function byTellingValue(keys: readonly ComparedKey[], state: ComparedState): ReadonlyMap<string, string | null> {
   const found = new Map<string, string | null>();

@@ -6,6 +6,8 @@ export interface PrintRow extends EntryState {
   readonly print: string;
   /** Length of the value in characters of JavaScript. */
   readonly length: number;
+  /** Start of the value, if the query asks for it. */
+  readonly preview?: string | undefined;
 }
 
 export interface CompareQueries {
@@ -21,6 +23,7 @@ export interface CompareQueries {
       readonly asOf: number | null;
       readonly rowsMax: number;
       readonly bytesMax: number;
+      readonly previews?: boolean | undefined;
     };
     readonly a: {
       readonly rows: readonly PrintRow[];

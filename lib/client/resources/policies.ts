@@ -1,7 +1,7 @@
 import { namespacePath } from '../../contract/api-paths.ts';
 import type { PolicyAnswer, PolicyChange, PolicyList, PutPolicyRequest } from '../../contract/schemas/policies.ts';
 import type { Exchange } from '../exchange.ts';
-import type { Answer, ReadOptions, WriteOptions } from '../types.ts';
+import type { Answer, ReadOptions, ConditionalWriteOptions } from '../types.ts';
 
 /** Methods of `/policies` and `/namespaces/{path}/policy`: settings that apply to a path and everything below it. */
 export class Policies {
@@ -21,8 +21,8 @@ export class Policies {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: `${namespacePath(path)}/policy`, options, cacheable: true });
   }
 
-  /** Replaces the policy of a path. */
-  async put(path: string, body: PutPolicyRequest, options: WriteOptions = {}): Promise<Answer<PolicyChange>> {
+  /** Replaces the policy of a path. `ifMatch` takes the revision that the policy must have. */
+  async put(path: string, body: PutPolicyRequest, options: ConditionalWriteOptions = {}): Promise<Answer<PolicyChange>> {
     return this.#exchange.call({
       kind: 'write',
       method: 'PUT',

@@ -1,4 +1,4 @@
-/** Schemas for the comparison of namespaces. It contains no values, because the console reads only those that are on the screen. */
+/** Schemas for the comparison of namespaces. */
 import * as z from 'zod';
 import { PrefixQuery } from './queries.ts';
 import { EntryType, NamespaceName, NextCursor, Time, Version } from './common.ts';
@@ -8,10 +8,22 @@ export const COMPARED_MAX = 6;
 
 export const CompareQuery = PrefixQuery.extend({
   namespace: z
-    .array(NamespaceName, { error: 'name two to six namespaces: namespace=…&namespace=…' })
-    .min(2, 'name two to six namespaces: namespace=…&namespace=…')
-    .max(COMPARED_MAX, 'name two to six namespaces: namespace=…&namespace=…'),
+    .array(NamespaceName, { error: 'name one to six namespaces: namespace=…&namespace=…' })
+    .min(1, 'name one to six namespaces: namespace=…&namespace=…')
+    .max(COMPARED_MAX, 'name one to six namespaces: namespace=…&namespace=…'),
   only: z.enum(['differences'], { error: 'it must be differences' }).optional(),
+  search: z.string().max(500).default('').meta({ description: 'Only keys that contain this text, ignoring case' }),
+  offset: z
+    .string()
+    .regex(/^\d{1,7}$/, 'it must be a number of rows from 0')
+    .meta({ description: 'Rows to skip' })
+    .transform(Number)
+    .prefault('0'),
+  previews: z
+    .enum(['true', 'false'], { error: 'it must be true or false' })
+    .meta({ description: '`true`: include the first 200 characters of each value' })
+    .transform((text) => text === 'true')
+    .prefault('false'),
 });
 export type CompareQuery = z.infer<typeof CompareQuery>;
 
@@ -23,6 +35,8 @@ export const ComparedCell = z
     version: Version.nullable(),
     changedAt: Time.nullable().meta({ description: 'Of a missing entry: when it was deleted' }),
     changedBy: z.string().nullable(),
+    preview: z.string().optional().meta({ description: 'With `previews=true`: the start of the value' }),
+    truncated: z.boolean().optional().meta({ description: 'Whether the value is longer than `preview`' }),
     renamed: z
       .string()
       .nullable()
@@ -35,7 +49,9 @@ export const ComparedRow = z
   .object({
     key: z.string(),
     state: z.enum(['missing', 'type', 'different', 'same']).meta({ description: 'The greatest difference between any two' }),
-    own: z.boolean().meta({ description: 'A policy says that values differ here on purpose: not counted as a difference' }),
+    own: z
+      .boolean()
+      .meta({ description: 'The key is environment-specific: different values are not counted, but a missing key or another type is' }),
     cells: z.array(ComparedCell).meta({ description: 'In the order of `namespaces`' }),
   })
   .meta({ id: 'ComparedRow' });
@@ -48,6 +64,7 @@ export const Comparison = z
     counts: z
       .object({ missing: z.int(), type: z.int(), different: z.int(), same: z.int(), own: z.int() })
       .meta({ description: 'Of all keys' }),
+    total: z.int().meta({ description: 'Rows that match `only` and `search`, on all pages' }),
     nextCursor: NextCursor,
   })
   .meta({ id: 'Comparison' });

@@ -1,4 +1,4 @@
-import { bringOperations, compareEntries } from '../../../lib/contract/compare.ts';
+import { bringOperations, compareEntries, differsInValueOnly } from '../../../lib/contract/compare.ts';
 import type { Compared, ComparedKey } from '../../../lib/contract/compare.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { PolicyInForce } from '../../../lib/contract/policy.ts';
@@ -16,7 +16,7 @@ const VALUE_CHARS = 40;
 const NO_POLICY: PolicyInForce = { label: null, colour: null, protectedBy: [], own: [], secret: [] };
 
 interface Row extends ComparedKey {
-  /** Whether the values differ on purpose, according to the policy of either namespace. */
+  /** Whether the values are environment-specific, according to the policy of either namespace. */
   readonly own: boolean;
   readonly secret: boolean;
 }
@@ -32,14 +32,11 @@ export async function diffEnv(run: Run, [fromText, toText, ...keyTexts]: readonl
     if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
     const named = keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key));
     if (flagOption(run, 'bring')) {
-      // Deletions, secrets and keys that differ on purpose are included only if they are named.
-      await bring(
-        run,
-        connection,
-        from,
-        to,
-        keys.length > 0 ? named : named.filter(({ own, secret, state }) => !own && !secret && state !== 'only-right'),
-      );
+      // Deletions, secrets and environment-specific values are included only if they are named.
+      const candidates = named.filter(({ own, state }) => !own && state !== 'only-right' && state !== 'same');
+      const skipped = keys.length > 0 ? [] : candidates.filter(({ secret }) => secret).map(({ key }) => key);
+      if (skipped.length > 0) await run.io.stderr.write(`confman: secrets are promoted only when named; skipped: ${skipped.join(', ')}\n`);
+      await bring(run, connection, from, to, keys.length > 0 ? named : candidates.filter(({ secret }) => !secret));
       return;
     }
     const shown = flagOption(run, 'all') ? named : named.filter(({ state }) => state !== 'same');
@@ -64,8 +61,8 @@ async function compare({ client, read }: Connection, from: string, to: string): 
   ]);
   return compareEntries(left, right).map((compared) => ({
     ...compared,
-    own: compared.state !== 'same' && policies.some((policy) => isOwnKey(policy, compared.key)),
-    secret: policies.some((policy) => isSecretKey(policy, compared.key)),
+    own: differsInValueOnly(compared) && policies.some((policy) => isOwnKey(policy, compared.key)),
+    secret: policies.some((policy) => isSecretKey(policy, compared.key, compared.left?.value, compared.right?.value)),
   }));
 }
 
@@ -82,14 +79,14 @@ async function policyOf({ client, read }: Pick<Connection, 'client' | 'read'>, n
 async function bring(run: Run, { client, write, output }: Connection, from: string, to: string, rows: readonly Row[]): Promise<void> {
   const operations = bringOperations(rows);
   if (operations.length === 0) {
-    await run.io.stderr.write(`confman: nothing to bring over from ${from} to ${to}\n`);
+    await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
     return;
   }
   if (operations.length > BATCH_OPERATIONS_MAX)
     throw new CommandError(`${operations.length} keys differ, and one change takes ${BATCH_OPERATIONS_MAX}: name the keys, in parts`);
   const list = rows.filter(({ state }) => state !== 'same').map(({ key, left }) => `  ${key}${left === null ? ' (deleted)' : ''}\n`);
   if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list.join('')}`)))
-    throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, bringing values over needs --yes');
+    throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
   const message = textOption(run, 'message') ?? `From ${from}`;
   const { data } = await client.config.batch(to, { operations: [...operations], message }, write);
   await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n`);
@@ -104,7 +101,7 @@ function told({ key, state, own, left, right, renamed }: Row): unknown {
 }
 
 function words({ state, own, renamed }: Row, to: string): string {
-  if (own) return 'on purpose';
+  if (own) return 'environment-specific';
   const said = { same: 'same', value: 'different', type: 'other type', 'only-left': `missing in ${to}`, 'only-right': `only in ${to}` }[
     state
   ];

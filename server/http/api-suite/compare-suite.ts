@@ -32,7 +32,7 @@ export function compareSuite(api: SuiteApi): void {
       const { token } = await write(prod, { same: 'x', other: '2', own: '2', 'database/url': LONG, gone: 'v', number: '1' });
       await api.put(`/api/v1/namespaces/${staging}/config/number`, { value: '1', type: 'number' });
       const deleted = await api.delete(`/api/v1/namespaces/${prod}/config/gone`, { headers: { 'x-confman-min-version': token } });
-      await api.put(`/api/v1/namespaces/${staging}/policy`, { own: ['own'] });
+      await api.put(`/api/v1/namespaces/${staging}/policy`, { own: ['own', 'é', 'number'] });
       const read = { headers: { 'x-confman-consistency': 'linearizable' } };
       const path = `/api/v1/compare?namespace=${staging}&namespace=${prod}`;
       const answer = await api.get(`${path}&only=differences`, read);
@@ -41,10 +41,10 @@ export function compareSuite(api: SuiteApi): void {
         ['database/url', 'missing', false],
         ['db/url', 'missing', false],
         ['gone', 'missing', false],
-        ['number', 'type', false],
+        ['number', 'type', true],
         ['other', 'different', false],
         ['own', 'different', true],
-        ['é', 'missing', false],
+        ['é', 'missing', true],
       ]);
       const [database, db, gone] = rowsOf(answer);
       expect([database?.cells[0]?.renamed, db?.cells[1]?.renamed, gone?.cells[1]?.renamed]).toEqual(['db/url', 'database/url', null]);
@@ -61,7 +61,22 @@ export function compareSuite(api: SuiteApi): void {
       expect(keys).toEqual(['database/url', 'db/url', 'gone', 'number', 'other', 'own', 'same', 'é']);
     });
 
-    test('are asked by two to six names, each readable', async () => {
+    test('return a window of the matching rows, with previews on request', async () => {
+      const namespace = fresh('window');
+      const { token } = await write(namespace, { a: '0', 'db/a': '1', 'db/b': `${'x'.repeat(199)}𝄞`, 'db/c': '3', 'db/d': '4' });
+      const { json } = await api.get(`/api/v1/compare?namespace=${namespace}&search=DB&offset=1&limit=2&previews=true`, {
+        headers: { 'x-confman-min-version': token },
+      });
+      expect(json).toMatchObject({
+        total: 4,
+        items: [
+          { key: 'db/b', cells: [{ preview: 'x'.repeat(199), truncated: true }] },
+          { key: 'db/c', cells: [{ preview: '3', truncated: false }] },
+        ],
+      });
+    });
+
+    test('are asked by one to six names, each readable', async () => {
       const [a, b] = [fresh('a'), fresh('b')];
       await write(a, { k: 'v' });
       await write(b, { k: 'v' });
@@ -70,7 +85,7 @@ export function compareSuite(api: SuiteApi): void {
         code: 'forbidden',
         detail: expect.stringContaining(b) as string,
       });
-      expect((await api.get(`/api/v1/compare?namespace=${a}`)).json['detail']).toContain('two to six');
+      expect((await api.get(`/api/v1/compare`)).json['detail']).toContain('one to six');
       expect((await api.get(`/api/v1/compare?namespace=${a}&namespace=${a}`)).json['detail']).toContain('named twice');
       expect((await api.get(`/api/v1/compare?namespace=${a}&namespace=${fresh('no')}`)).json['code']).toBe('namespace-not-found');
     });

@@ -11,7 +11,7 @@ export const compareRoutes = [
     path: '/api/v1/compare',
     right: 'read',
     kind: 'read',
-    summary: 'Two to six namespaces side by side: states, types and revisions of their keys, no values',
+    summary: 'Up to six namespaces side by side: states, types and revisions of their keys',
     query: CompareQuery,
     queryLists: ['namespace'],
     answers: { 200: { description: 'A page of keys, and how many there are of each state', schema: Comparison } },

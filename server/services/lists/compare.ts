@@ -1,5 +1,5 @@
 /**
- * Compares namespaces key by key: states, types and revisions, no values. One page compares one state of each namespace; the next page may
+ * Compares namespaces key by key: states, types, revisions and previews. One page compares one state of each namespace; the next page may
  * compare later ones.
  */
 import { isOwnKey } from '../../../lib/contract/policy.ts';
@@ -25,6 +25,9 @@ export interface CompareInput {
   readonly namespaces: readonly string[];
   readonly onlyDifferences: boolean;
   readonly prefix: string;
+  readonly search: string;
+  readonly previews: boolean;
+  readonly offset: number;
   readonly limit: number;
   /** Last key of the previous page. */
   readonly cursor: string | null;
@@ -37,13 +40,13 @@ interface Side {
   readonly keysOf: ReadonlyMap<string, readonly string[]>;
 }
 
-async function sideOf(services: Services, call: Call, namespace: string, prefix: string): Promise<Side> {
+async function sideOf(services: Services, call: Call, namespace: string, { prefix, previews }: CompareInput): Promise<Side> {
   const entries = new Map<string, PrintRow>();
   const keysOf = new Map<string, string[]>();
   let after: string | null = null;
   let asOf: number | null = null;
   for (;;) {
-    const query = { type: 'prints', namespace, prefix, after, asOf, rowsMax: PAGE_ROWS, bytesMax: PAGE_BYTES } as const;
+    const query = { type: 'prints', namespace, prefix, previews, after, asOf, rowsMax: PAGE_ROWS, bytesMax: PAGE_BYTES } as const;
     const read: ReadResult<{ rows: readonly PrintRow[]; more: boolean; asOfGone: boolean; namespaceExists: boolean }> =
       await services.reads.scan(namespace, query, call);
     const { rows, more, asOfGone, namespaceExists } = read.data;
@@ -87,9 +90,10 @@ function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Revis
   const { group } = side.read;
   const entry = side.entries.get(key);
   if (entry !== undefined) {
-    const { type, revision, position, updatedAtMs, updatedBy } = entry;
+    const { type, revision, position, updatedAtMs, updatedBy, preview, length } = entry;
+    const shown = preview === undefined ? {} : { preview, truncated: preview.length < length };
     const version = formatVersion(entry.group ?? group, position);
-    return { state: 'present', type, revision, version, changedAt: timeOf(updatedAtMs), changedBy: updatedBy, renamed: null };
+    return { state: 'present', type, revision, version, changedAt: timeOf(updatedAtMs), changedBy: updatedBy, renamed: null, ...shown };
   }
   const renamed = renamedIn(side, sides, key);
   if (deletion === undefined)
@@ -131,22 +135,26 @@ function newestOfGroups(sides: readonly Side[]): readonly ReadResult<unknown>[] 
 }
 
 export async function compareNamespaces(services: Services, call: Call, input: CompareInput): Promise<ReadResult<Comparison>> {
-  const { namespaces, onlyDifferences, prefix, limit, cursor } = input;
+  const { namespaces, onlyDifferences, offset, limit, cursor } = input;
+  const search = input.search.toLowerCase();
   for (const namespace of namespaces) requireNamespace(call.principal, 'read', namespace);
   const twice = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
   if (twice !== undefined) throw new ServiceError('invalid-parameter', `${twice} is named twice: choose different namespaces`);
-  const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, prefix)));
+  const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, input)));
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
   const counts = { missing: 0, type: 0, different: 0, same: 0, own: 0 };
   const chosen: { readonly key: string; readonly state: ComparedRow['state']; readonly own: boolean }[] = [];
   // The cursor is compared, not looked up: its key may have been deleted since.
   const isBehind = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
+  let total = 0;
   for (const key of allKeys(sides)) {
     const state = stateOf(sides.map(({ entries }) => entries.get(key)));
     const own = policies.some((policy) => isOwnKey(policy, key));
-    counts[own && state !== 'same' ? 'own' : state] += 1;
-    if (chosen.length <= limit && (state !== 'same' || !onlyDifferences) && isBehind(key)) chosen.push({ key, state, own });
+    counts[own && state === 'different' ? 'own' : state] += 1;
+    if ((onlyDifferences && state === 'same') || !key.toLowerCase().includes(search)) continue;
+    total += 1;
+    if (total > offset && chosen.length <= limit && isBehind(key)) chosen.push({ key, state, own });
   }
   const shown = chosen.slice(0, limit);
   const keys = shown.map(({ key }) => key);
@@ -156,5 +164,5 @@ export async function compareNamespaces(services: Services, call: Call, input: C
     cells: sides.map((side, at) => cellOf(side, sides, row.key, deletions[at]?.get(row.key))),
   }));
   const nextCursor = chosen.length > limit ? (keys.at(-1) ?? null) : null;
-  return { ...factsOf(newestOfGroups(sides)), data: { namespaces: [...namespaces], items, counts, nextCursor } };
+  return { ...factsOf(newestOfGroups(sides)), data: { namespaces: [...namespaces], items, counts, total, nextCursor } };
 }

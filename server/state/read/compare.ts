@@ -11,6 +11,7 @@ import type { HistoryReader } from './history.ts';
 import { type EntryScan, listEntries } from './list.ts';
 import type { Moment } from './moment.ts';
 import type { ValueReader } from './revision-rows.ts';
+import { previewOf } from '../../../lib/contract/preview.ts';
 
 type Readers = { readonly [N in keyof CompareQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
 
@@ -26,7 +27,12 @@ export function prepareCompare(db: BetterSQLite3Database, scan: EntryScan, histo
     prints: (query, moment) => {
       const { rows, ...rest } = listEntries(scan, valueOf, { ...query, type: 'entries', values: true }, moment);
       const prints = rows.map(({ value = '', namespace: _namespace, ...row }): PrintRow => {
-        return { ...row, print: hash('sha256', value, 'base64url'), length: value.length };
+        return {
+          ...row,
+          print: hash('sha256', value, 'base64url'),
+          length: value.length,
+          ...(query.previews === true ? { preview: previewOf(value) } : {}),
+        };
       });
       return { ...rest, rows: prints };
     },
