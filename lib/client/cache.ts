@@ -1,4 +1,7 @@
 /** Cache of the last answers, so that services can start while the cluster is down. */
+import { entryPath, namespacePath } from '../contract/api-paths.ts';
+import type { WriteScope } from './request.ts';
+
 export interface KeptAnswer {
   /** Path and query of the request. */
   readonly path: string;
@@ -18,6 +21,31 @@ export interface AnswerCache {
    * fail.
    */
   store(answer: KeptAnswer): Promise<void>;
-  /** Removes the answers whose path starts with `pathPrefix`, because a write may have changed them. Never rejects. */
-  drop(pathPrefix: string): Promise<void>;
+  /**
+   * Removes the answers whose path starts with `pathPrefix`, because a write may have changed them. Those for which `only` is false may
+   * stay. Never rejects.
+   */
+  drop(pathPrefix: string, only?: (path: string) => boolean): Promise<void>;
+}
+
+/** Path under which the 404 of `path` is cached. */
+export function absencePath(path: string): string {
+  return `${path}#absent`;
+}
+
+/**
+ * Drops the responses that a write has outdated. If its outcome is unknown, only its own entries go: lists also hold other keys, which a
+ * service needs in the outage that made the write fail.
+ */
+export async function dropWritten(cache: AnswerCache, { namespace, keys }: WriteScope, acknowledged: boolean): Promise<void> {
+  const base = namespacePath(namespace);
+  const written = new Set(keys?.map((key) => entryPath(namespace, key)));
+  const lists = acknowledged ? [base, `${base}/config`] : [];
+  // Without keys, the write concerns the namespace itself.
+  const root = written.size === 0 ? '/api/v1/namespaces' : base;
+  await cache.drop(root, (path) => {
+    const resource = path.replace(/[?#].*/, '');
+    if (keys === undefined && `${resource}/`.startsWith(`${base}/`)) return true;
+    return written.has(resource) || lists.includes(resource) || (acknowledged && resource === root);
+  });
 }

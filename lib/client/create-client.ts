@@ -23,6 +23,7 @@ import type { ConsoleEvent, EventsOptions } from './console-events.ts';
 import type { FollowItem, FollowOptions } from './follow.ts';
 import type { PageOptions } from './listing.ts';
 import type { Answer, ClientOptions, ReadOptions } from './types.ts';
+import type { SubscribeOptions, View } from './view/view.ts';
 import type { WatchItem, WatchOptions } from './watch.ts';
 
 export interface SearchOptions extends ReadOptions, PageOptions {
@@ -166,7 +167,12 @@ export class ConfmanClient {
   /** Yields the entries of a namespace, then every change to them. See `follow`. */
   async *follow(namespace: string, options: FollowOptions = {}): AsyncGenerator<FollowItem, void, undefined> {
     const { follow } = await import('./follow.ts');
-    yield* follow(this.#exchange, this.config, namespace, options);
+    yield* follow(this.#exchange, namespace, options);
+  }
+
+  /** Returns a live view of a namespace, which is read without requests. See `View`. */
+  async subscribe(namespace: string, options: SubscribeOptions = {}): Promise<View> {
+    return (await import('./view/view.ts')).View.open(this.#exchange, namespace, options);
   }
 
   /** Yields the console's events: status, changes, audit and moves. See `consoleEvents`. */

@@ -21,6 +21,7 @@ export interface ConfmanErrorDetails extends ErrorOptions {
   readonly requestId?: string | undefined;
   readonly endpoint?: string | undefined;
   readonly retryAfterMs?: number | undefined;
+  readonly token?: string | undefined;
 }
 
 export class ConfmanError extends Error {
@@ -36,6 +37,8 @@ export class ConfmanError extends Error {
   readonly endpoint: string | null;
   /** Pause that the server asks for before the next attempt; null when it names none. */
   readonly retryAfterMs: number | null;
+  /** Version token of the response; null when it has none. */
+  readonly token: string | null;
 
   constructor(code: ProblemCode | ClientCode, message: string, details: ConfmanErrorDetails = {}) {
     super(message, 'cause' in details ? { cause: details.cause } : undefined);
@@ -46,11 +49,21 @@ export class ConfmanError extends Error {
     this.requestId = details.requestId ?? details.problem?.instance ?? null;
     this.endpoint = details.endpoint ?? null;
     this.retryAfterMs = details.retryAfterMs ?? null;
+    this.token = details.token ?? null;
   }
 }
 
 export function isConfmanError(error: unknown, code?: ProblemCode | ClientCode): error is ConfmanError {
   return error instanceof ConfmanError && (code === undefined || error.code === code);
+}
+
+export function staleReplicaError(): ConfmanError {
+  return new ConfmanError('no-leader', 'the node is out of contact with the leader, or lags behind it', { retryable: true });
+}
+
+/** Whether the cluster has responded that an entry or its namespace does not exist. */
+export function isAbsence(error: unknown): error is ConfmanError {
+  return isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'namespace-not-found');
 }
 
 /** Returns the error for an unsuccessful answer. */

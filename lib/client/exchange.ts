@@ -9,10 +9,11 @@ import { startDeadline } from './deadline.ts';
 import { checkedEndpoints, checkedKey } from './checked-options.ts';
 import { Endpoints } from './endpoints.ts';
 import { pause, systemEnvironment } from './environment.ts';
-import { ConfmanError } from './errors.ts';
+import { absencePath, dropWritten } from './cache.ts';
+import { ConfmanError, errorOfAnswer, isAbsence } from './errors.ts';
 import { attemptOnce, openStream } from './http.ts';
 import { metaOfKept } from './meta.ts';
-import { headersOf } from './request.ts';
+import { acceptsCached, headersOf } from './request.ts';
 import { Session } from './session.ts';
 import type { ProblemCode } from '../contract/problems.ts';
 import type { AnswerCache } from './cache.ts';
@@ -27,7 +28,17 @@ const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCa
 /** Time that a node waits for a version if the request names no other. */
 const holdMsDefault = 5000;
 
+/** An open view or follower of a namespace. */
+export interface Subscription {
+  readonly namespace: string;
+  /** Called after a write to the namespace, which resolves when this has. Never rejects. */
+  readonly afterWrite?: (token: string) => Promise<void>;
+  readonly close: () => void;
+}
+
 export class Exchange {
+  readonly subscriptions: Set<Subscription>;
+  readonly cache: AnswerCache | null;
   readonly session: Session;
   readonly environment: Environment;
   readonly timeouts: Timeouts;
@@ -40,7 +51,9 @@ export class Exchange {
   /** Sum of the writes that have begun and those that have ended. It changes whenever a write begins or ends. */
   #writes = 0;
 
-  constructor(options: ClientOptions) {
+  constructor(options: ClientOptions, subscriptions: Set<Subscription> = new Set()) {
+    this.subscriptions = subscriptions;
+    this.cache = options.cache ?? null;
     this.#options = options;
     this.environment = options.environment ?? systemEnvironment;
     this.timeouts = { ...defaultTimeouts, ...options.timeouts };
@@ -59,7 +72,11 @@ export class Exchange {
 
   /** Returns an exchange with another session and everything else shared. */
   withSession(session: Session): Exchange {
-    return new Exchange({ ...this.#options, session });
+    return new Exchange({ ...this.#options, session }, this.subscriptions);
+  }
+
+  get canFailOver(): boolean {
+    return this.#endpoints.count > 1;
   }
 
   notify(notice: Notice): void {
@@ -131,34 +148,39 @@ export class Exchange {
   }
 
   async #write(request: WriteRequest, deadline: Deadline): Promise<RawAnswer> {
-    this.#writes++;
+    const { changes } = request;
+    if (changes !== undefined) this.#writes++;
     const requestId = request.options.requestId ?? `${this.#options.source ?? 'sdk'}-${this.environment.uniqueId()}`;
+    let answer: RawAnswer | null = null;
     try {
-      return await this.#attempts({ ...request, options: { ...request.options, requestId } }, deadline);
+      answer = await this.#attempts({ ...request, options: { ...request.options, requestId } }, deadline);
     } catch (error) {
       if (!(error instanceof ConfmanError) || error.code !== 'deadline') throw error;
       throw new ConfmanError('deadline', `${error.message}; the change may have been made all the same`, { retryable: true, cause: error });
     } finally {
-      this.#writes++;
+      if (changes !== undefined) this.#writes++;
       // The kept answers are removed even after a failure, because the write may have taken effect.
-      if (request.changes !== undefined) await this.#options.cache?.drop(request.changes);
+      if (changes !== undefined && this.cache !== null) await dropWritten(this.cache, changes, answer !== null);
     }
+    const { token } = answer.meta;
+    const views = [...this.subscriptions].filter(({ namespace }) => namespace === changes?.namespace);
+    if (token !== null) await Promise.all(views.map(async ({ afterWrite }) => afterWrite?.(token)));
+    return answer;
   }
 
   async #read(request: ReadRequest, deadline: Deadline): Promise<RawAnswer> {
-    const { consistency, minVersion, node } = request.options;
-    const mayBeOld = request.cacheable && consistency !== 'linearizable' && minVersion === undefined && node === undefined;
-    const cache = mayBeOld ? this.#options.cache : undefined;
+    const cache = request.cacheable && acceptsCached(request.options) ? this.#options.cache : undefined;
     if (cache === undefined) return this.#attempts(request, deadline);
     const first = startDeadline(this.environment, Math.min(this.timeouts.beforeCacheMs, deadline.remainingMs()), deadline.signal);
     try {
       return await this.#readAndKeep(request, first, cache);
     } catch (error) {
       if (!(error instanceof ConfmanError) || !error.retryable) throw deadline.signal.aborted ? deadline.error(error) : error;
-      const kept = await cache.load(request.path);
+      const kept = (await cache.load(request.path)) ?? (await cache.load(absencePath(request.path)));
       if (kept === null) return await this.#readAndKeep(request, deadline, cache);
       const meta = metaOfKept(kept, this.environment.now(), 1);
       this.notify({ type: 'from-cache', path: request.path, ageMs: meta.ageMs, code: error.code });
+      if (kept.path === absencePath(request.path)) throw errorOfAnswer(404, kept.body, {});
       return { body: kept.body, meta };
     } finally {
       first.close();
@@ -167,7 +189,13 @@ export class Exchange {
 
   async #readAndKeep(request: ReadRequest, deadline: Deadline, cache: AnswerCache): Promise<RawAnswer> {
     const writesBefore = this.#writes;
-    const { body, meta } = await this.#attempts(request, deadline);
+    const { body, meta } = await this.#attempts(request, deadline).catch(async (error: unknown) => {
+      if (!isAbsence(error)) throw error;
+      if ((await cache.load(request.path)) !== null) await cache.drop(request.path, (path) => path === request.path);
+      const absence = { path: absencePath(request.path), body: JSON.stringify(error.problem), token: error.token };
+      if (this.#writes === writesBefore) await cache.store({ ...absence, version: null, etag: null, atMs: this.environment.now() });
+      throw error;
+    });
     // An answer read during a write may be older than the write, and must not be kept after it.
     if (meta.status === 200 && this.#writes === writesBefore) {
       const { version, token, etag } = meta;

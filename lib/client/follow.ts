@@ -1,13 +1,16 @@
 /** Follows a namespace: lists its entries and then watches for changes. Lists them again if the watch cannot resume. */
-import { watch } from './watch.ts';
+import { SnapshotSource } from './view/source.ts';
+import { NamespaceState } from './view/state.ts';
+import { Throttle } from './view/throttle.ts';
+import { watchLive } from './watch.ts';
 import type { Entry } from '../contract/schemas/entries.ts';
 import type { WatchEvent } from '../contract/schemas/audit.ts';
 import type { Exchange } from './exchange.ts';
-import type { Config } from './resources/config.ts';
+import type { ReadOptions } from './types.ts';
 
-export interface FollowOptions {
+/** The read options apply to the first snapshot. */
+export interface FollowOptions extends ReadOptions {
   readonly prefix?: string | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export type FollowItem =
@@ -24,26 +27,39 @@ export type FollowItem =
   | { readonly type: 'change'; readonly change: WatchEvent; readonly token: string };
 
 /** @throws ConfmanError when reading is refused or the caller aborts */
-export async function* follow(
-  exchange: Exchange,
-  config: Config,
-  namespace: string,
-  options: FollowOptions,
-): AsyncGenerator<FollowItem, void, undefined> {
-  for (;;) {
-    const entries: Entry[] = [];
-    let since: string | undefined;
-    let fromCache = false;
-    for await (const page of config.list(namespace, { prefix: options.prefix, signal: options.signal, limit: 1000 }).pages()) {
-      entries.push(...page.data.items);
-      fromCache ||= page.meta.fromCache;
-      // Later pages show the same state as the first one, so the watch begins at its token.
-      since ??= page.meta.token ?? undefined;
+export async function* follow(exchange: Exchange, namespace: string, options: FollowOptions): AsyncGenerator<FollowItem, void, undefined> {
+  const { prefix, signal } = options;
+  const { environment, subscriptions } = exchange;
+  const source = new SnapshotSource(exchange, namespace, { prefix });
+  const saving = new Throttle(environment);
+  const close = (): void => {
+    saving.flush();
+    source.refresh(0);
+  };
+  const subscription = { namespace, close };
+  subscriptions.add(subscription);
+  try {
+    for (let { snapshot } = await source.first(options); ; { snapshot } = await source.list({ signal })) {
+      const { token, fromCache } = snapshot;
+      const state = source.isPersistent ? new NamespaceState(snapshot) : null;
+      saving.flush();
+      if (state !== null) source.save(state.snapshot());
+      yield { type: 'snapshot', entries: [...snapshot.entries.values()], token, fromCache };
+      for await (const item of watchLive(exchange, { namespace, prefix, since: token ?? undefined, signal })) {
+        if (item.type === 'heartbeat' && !item.stale) {
+          state?.confirm(item.token, environment.now());
+          source.refresh();
+        }
+        if (item.type !== 'change') continue;
+        if (state !== null) {
+          state.apply(item.change, item.token, environment.now());
+          saving.schedule(state.entries.size, () => source.save(state.snapshot()));
+        }
+        yield { type: 'change', change: item.change, token: item.token };
+      }
     }
-    yield { type: 'snapshot', entries, token: since ?? null, fromCache };
-    for await (const item of watch(exchange, { namespace, prefix: options.prefix, since, values: true, signal: options.signal })) {
-      if (item.type === 'compacted') break;
-      if (item.type === 'change') yield { type: 'change', change: item.change, token: item.token };
-    }
+  } finally {
+    subscriptions.delete(subscription);
+    close();
   }
 }

@@ -6,6 +6,7 @@ import { startDeadline } from './deadline.ts';
 import { metaOfAnswer } from './meta.ts';
 import type { Deadline } from './deadline.ts';
 import type { Environment } from './environment.ts';
+import type { ConfmanErrorDetails } from './errors.ts';
 import type { Fetch, FetchAnswer, FetchInit } from './fetch.ts';
 import type { Session } from './session.ts';
 import type { AnswerMeta, Notice } from './types.ts';
@@ -148,12 +149,9 @@ function observe(parts: HttpParts, answer: FetchAnswer): void {
   parts.session.observeClock(answer.headers.get('x-confman-clock'));
 }
 
-function detailsOf(
-  parts: HttpParts,
-  answer: FetchAnswer,
-  attempt: Attempt,
-): { readonly requestId: string | undefined; readonly endpoint: string; readonly retryAfterMs: number | undefined } {
+function detailsOf(parts: HttpParts, answer: FetchAnswer, attempt: Attempt): ConfmanErrorDetails {
   return {
+    token: answer.headers.get('x-confman-token') ?? undefined,
     requestId: answer.headers.get('x-request-id') ?? undefined,
     endpoint: attempt.endpoint,
     retryAfterMs: retryAfter((name) => answer.headers.get(name), parts.environment.now()) ?? undefined,

@@ -34,8 +34,14 @@ export interface WriteRequest {
    * has the effect of sending it once. `never`: there is one attempt.
    */
   readonly repeatable: 'key' | 'always' | 'never';
-  /** Start of the paths whose kept answers the write may change. */
-  readonly changes?: string | undefined;
+  /** What the write may change. Cached responses for it are dropped, and views of the namespace are awaited. */
+  readonly changes?: WriteScope | undefined;
+}
+
+export interface WriteScope {
+  readonly namespace: string;
+  /** Keys that may change; by default all. */
+  readonly keys?: readonly string[] | undefined;
 }
 
 export type Request = ReadRequest | WriteRequest;
@@ -44,6 +50,11 @@ export type Request = ReadRequest | WriteRequest;
 export function query(parameters: Readonly<Record<string, string | number | boolean | undefined>>): string {
   const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
   return given.length === 0 ? '' : `?${new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString()}`;
+}
+
+/** Whether a read makes no demand that a cached response would break. */
+export function acceptsCached({ consistency, minVersion, node }: ReadOptions): boolean {
+  return consistency !== 'linearizable' && minVersion === undefined && node === undefined;
 }
 
 /** Returns the token that a read demands, merged from the caller's and the session's; null if neither demands one. */

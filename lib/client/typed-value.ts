@@ -1,5 +1,5 @@
 /** Converts values for programs: they are parsed and checked, and may have a default. */
-import { ConfmanError, isConfmanError } from './errors.ts';
+import { ConfmanError, isAbsence } from './errors.ts';
 import type { FullEntry } from './resources/config.ts';
 import type { Answer, ReadOptions } from './types.ts';
 
@@ -36,6 +36,9 @@ export type PlainValueOptions = Omit<TypedValueOptions<unknown>, 'schema'>;
 /** Parsers for types that JavaScript cannot parse, or not exactly. */
 type Parsers = Pick<TypedValueOptions<unknown>, 'parseYaml' | 'parseNumber' | 'parseJson'>;
 
+/** How an entry becomes a value. */
+export type Conversion = Parsers & { readonly schema?: ValueSchema<unknown> | undefined };
+
 /** Accepts every value. */
 const anything: ValueSchema<unknown> = { safeParse: (data) => ({ success: true, data }) };
 
@@ -48,10 +51,14 @@ export async function typedValue(
   try {
     entry = (await read()).data;
   } catch (error) {
-    const absent = isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'namespace-not-found');
-    if (absent && options.fallback !== undefined) return options.fallback;
+    if (isAbsence(error) && options.fallback !== undefined) return options.fallback;
     throw error;
   }
+  return convertValue(entry, options);
+}
+
+/** @throws ConfmanError `invalid-value` when the value does not fit the schema */
+export function convertValue(entry: FullEntry, options: Conversion): unknown {
   const parsed = (options.schema ?? anything).safeParse(plainValue(entry, options));
   if (parsed.success) return parsed.data;
   throw new ConfmanError(

@@ -113,6 +113,8 @@ export type Notice =
   | { readonly type: 'retry'; readonly endpoint: string; readonly attempt: number; readonly delayMs: number; readonly code: string }
   /** The cluster could not be reached, and a kept answer was returned. */
   | { readonly type: 'from-cache'; readonly path: string; readonly ageMs: number; readonly code: string }
+  /** A listener or the `apply` of a view has thrown `error`. */
+  | { readonly type: 'callback-failed'; readonly namespace: string; readonly message: string; readonly error: unknown }
   /** The last-known-good file could not be read or written, so after a restart its answers may be old or missing. `message` is for people. */
   | { readonly type: 'file-failed'; readonly file: string; readonly message: string };
 

@@ -4,7 +4,7 @@ import { formatToken, mergeTokens, parseToken, TokenError } from '../contract/to
 import { pauseBefore } from './backoff.ts';
 import { startDeadline } from './deadline.ts';
 import { pause } from './environment.ts';
-import { ConfmanError } from './errors.ts';
+import { ConfmanError, staleReplicaError } from './errors.ts';
 import { query } from './request.ts';
 import { readEvents } from './sse.ts';
 import { type NamespaceFilter, askingFor, isMeant } from './subtree.ts';
@@ -13,8 +13,9 @@ import type { WatchBookmark, WatchCompacted, WatchEvent } from '../contract/sche
 import type { Deadline } from './deadline.ts';
 import type { Exchange } from './exchange.ts';
 import type { ServerEvent } from './sse.ts';
+import type { ReadOptions } from './types.ts';
 
-export interface WatchOptions extends NamespaceFilter {
+export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consistency' | 'minVersion' | 'maxWaitMs'> {
   /** Only keys that start with this text. */
   readonly prefix?: string | undefined;
   /** Token after which the watch resumes. By default it begins with the present state. */
@@ -36,20 +37,37 @@ export type WatchItem =
    */
   | { readonly type: 'compacted'; readonly reason: 'retention' | 'history-changed'; readonly message: string };
 
+/** Items for a consumer that has to know how current it is. */
+export type LiveItem =
+  | WatchItem
+  /** The stream has caught up with its node. `stale`: that node may lack changes. */
+  | { readonly type: 'heartbeat'; readonly token: string; readonly stale: boolean }
+  | { readonly type: 'disconnected'; readonly error: ConfmanError };
+
 /**
  * Yields changes in the order of the log. Ends after `compacted`, by `break`, or by the caller's signal.
  *
  * @throws ConfmanError if the watch is refused (rights, names) or aborted, but never because a node is down
  */
 export async function* watch(exchange: Exchange, options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
+  for await (const item of reconnecting(exchange, options, false))
+    if (item.type !== 'heartbeat' && item.type !== 'disconnected') yield item;
+}
+
+/** Like `watch` with values. It yields heartbeats in place of bookmarks, reports lost connections, and leaves a stale node. */
+export function watchLive(exchange: Exchange, options: WatchOptions): AsyncGenerator<LiveItem, void, undefined> {
+  return reconnecting(exchange, { ...options, values: true }, true);
+}
+
+async function* reconnecting(exchange: Exchange, options: WatchOptions, live: boolean): AsyncGenerator<LiveItem, void, undefined> {
   const lifetime = startDeadline(exchange.environment, Number.POSITIVE_INFINITY, options.signal);
   const position = new Position(options.since);
   let failures = 0;
   try {
     for (;;) {
       try {
-        for await (const item of watchOnce(exchange, options, position, lifetime)) {
-          failures = 0;
+        for await (const item of watchOnce(exchange, options, position, lifetime, live)) {
+          failures = item.type === 'heartbeat' && item.stale ? failures : 0;
           yield item;
         }
         return;
@@ -60,6 +78,7 @@ export async function* watch(exchange: Exchange, options: WatchOptions): AsyncGe
           return;
         }
         if (!isRetryable(error)) throw error;
+        yield { type: 'disconnected', error };
         const delayMs = pauseBefore(failures++, exchange.retry, error.retryAfterMs, () => exchange.environment.random());
         exchange.notify({ type: 'retry', endpoint: error.endpoint ?? '', attempt: failures, delayMs, code: error.code });
         await pauseOr(exchange, delayMs, lifetime);
@@ -97,20 +116,33 @@ async function* watchOnce(
   options: WatchOptions,
   position: Position,
   lifetime: Deadline,
-): AsyncGenerator<WatchItem, void, undefined> {
+  live: boolean,
+): AsyncGenerator<LiveItem, void, undefined> {
   const resume = position.resumeText();
   const since = resume === null ? options.since : undefined;
   const headers = { accept: 'text/event-stream', ...(resume === null ? {} : { 'last-event-id': resume }) };
-  const { namespace, prefix, values } = options;
+  const { namespace, prefix, values, consistency, minVersion, maxWaitMs } = options;
+  const read = { session: false, consistency, minVersion, maxWaitMs };
   const { answer, close, endpoint } = await askingFor(options, async (subtree) => {
     const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since })}`;
-    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: { session: false }, cacheable: false }, lifetime);
+    return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: read, cacheable: false }, lifetime);
   });
   // This token is the start of the watch. Without it, changes would be lost if the connection broke before the first event.
   const start = answer.headers.get('x-confman-token');
   if (position.isOpen() && start !== null) position.advance(start);
+  let events = 0;
   try {
     for await (const event of readEvents(answer, exchange.timeouts.streamIdleMs, exchange.environment)) {
+      events++;
+      if (live && event.event === 'bookmark') {
+        // The first bookmark precedes the changes that the consumer has missed, so it proves nothing.
+        if (events === 1) continue;
+        const { version, stale = false } = parseData(event) as WatchBookmark;
+        position.advance(event.id ?? version);
+        yield { type: 'heartbeat', token: position.text(), stale };
+        if (stale && exchange.canFailOver) throw staleReplicaError();
+        continue;
+      }
       const item = meant(toItem(event, position, exchange), options);
       if (item === null) continue;
       yield item;

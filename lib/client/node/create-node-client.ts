@@ -1,11 +1,11 @@
 /** The client for Node.js. It reuses connections, and can keep the last answers in a file for times when the cluster is down. */
 import { hostname } from 'node:os';
-import { createClient } from '../create-client.ts';
+import { ConfmanClient } from '../create-client.ts';
+import { Exchange } from '../exchange.ts';
 import { LastKnownGood } from './last-known-good.ts';
 import { tokenIn } from './token-file.ts';
 import { undiciFetch } from './undici-fetch.ts';
-import type { ConfmanClient } from '../create-client.ts';
-import type { ClientOptions } from '../types.ts';
+import type { ClientOptions, Notice } from '../types.ts';
 
 export interface NodeClientOptions extends Omit<ClientOptions, 'fetch' | 'cache'> {
   /** File that keeps the last answers (mode 0600). Answers from it are marked `fromCache`. */
@@ -24,7 +24,7 @@ export interface NodeClientOptions extends Omit<ClientOptions, 'fetch' | 'cache'
 
 export interface NodeClient {
   readonly client: ConfmanClient;
-  /** Closes the connections and writes the file of last answers. */
+  /** Closes the views and connections, and writes the file of last answers. */
   close(): Promise<void>;
 }
 
@@ -41,13 +41,20 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
   };
   const cache = file === undefined ? undefined : new LastKnownGood({ file, scope, bytesMax: options.lastKnownGoodBytesMax, onError });
   const name = options.name ?? `${hostname()}/${process.pid}`;
+  const headers = { 'x-confman-client': name, ...options.headers };
+  const exchange = new Exchange({ ...options, key, headers, fetch, cache, onNotice: options.onNotice ?? warnOfCallback });
   return {
-    client: createClient({ ...options, key, headers: { 'x-confman-client': name, ...options.headers }, fetch, cache }),
+    client: new ConfmanClient(exchange),
     close: async () => {
+      for (const subscription of exchange.subscriptions) subscription.close();
       cache?.flush();
       await close();
     },
   };
+}
+
+function warnOfCallback(notice: Notice): void {
+  if (notice.type === 'callback-failed') process.emitWarning(notice.message, { type: 'ConfmanWarning', code: 'CONFMAN_CALLBACK_FAILED' });
 }
 
 /**

@@ -148,6 +148,10 @@ describe('a client with the file', () => {
     server.script(() => problem('entry-not-found'));
     await expect(client.config.get('app', 'k')).rejects.toMatchObject({ code: 'entry-not-found' });
     server.script(() => problem('no-leader'));
+    await expect(client.config.get('app', 'k')).rejects.toMatchObject({ code: 'entry-not-found' });
+    server.script(() => versioned(`${history}/1:1`, entry));
+    await client.config.get('app', 'k');
+    server.script(() => problem('no-leader'));
     expect((await client.config.get('app', 'k')).meta.fromCache).toBe(true);
     await expect(client.config.get('app', 'k', { consistency: 'linearizable' })).rejects.toMatchObject({ code: 'no-leader' });
     await expect(client.config.get('app', 'k', { minVersion: '1:1' })).rejects.toMatchObject({ code: 'no-leader' });

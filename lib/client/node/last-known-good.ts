@@ -55,8 +55,8 @@ export class LastKnownGood implements AnswerCache {
     return Promise.resolve();
   }
 
-  drop(pathPrefix: string): Promise<void> {
-    const paths = [...this.#kept.keys()].filter((path) => path.startsWith(pathPrefix));
+  drop(pathPrefix: string, only: (path: string) => boolean = () => true): Promise<void> {
+    const paths = [...this.#kept.keys()].filter((path) => path.startsWith(pathPrefix) && only(path));
     for (const path of paths) this.#forget(path);
     // The file is written at once, because after a crash it must not contain answers that a write has changed.
     if (paths.length > 0) this.flush();

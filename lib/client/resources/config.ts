@@ -98,7 +98,7 @@ export class Config {
       body,
       options,
       repeatable: 'key',
-      changes: changedBy(namespace),
+      changes: { namespace, keys: [key] },
     });
   }
 
@@ -126,7 +126,7 @@ export class Config {
       path: entryPath(namespace, key),
       options,
       repeatable: 'key',
-      changes: changedBy(namespace),
+      changes: { namespace, keys: [key] },
     });
   }
 
@@ -174,7 +174,7 @@ export class Config {
       body,
       options,
       repeatable: 'key',
-      changes: changedBy(namespace),
+      changes: { namespace, keys: [key] },
     });
   }
 
@@ -187,12 +187,7 @@ export class Config {
       body,
       options,
       repeatable: 'key',
-      changes: changedBy(namespace),
+      changes: { namespace, keys: body.operations.map(({ key }) => key) },
     });
   }
-}
-
-/** Start of the paths whose kept answers a write may change: everything below its namespace. */
-function changedBy(namespace: string): string {
-  return `${namespacePath(namespace)}/`;
 }

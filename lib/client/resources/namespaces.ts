@@ -42,7 +42,7 @@ export class Namespaces {
       body,
       options,
       repeatable: 'key',
-      changes: '/api/v1/namespaces',
+      changes: { namespace, keys: [] },
     });
   }
 
@@ -54,7 +54,7 @@ export class Namespaces {
       path: `${namespacePath(namespace)}${query({ confirm })}`,
       options,
       repeatable: 'key',
-      changes: '/api/v1/namespaces',
+      changes: { namespace },
     });
   }
 }

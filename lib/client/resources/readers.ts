@@ -1,7 +1,10 @@
 import { query } from '../request.ts';
-import type { ReaderList, ReportReaderAnswer } from '../../contract/schemas/readers.ts';
+import type { ReaderList, ReportReaderAnswer, ReportReaderRequest } from '../../contract/schemas/readers.ts';
 import type { Exchange } from '../exchange.ts';
 import type { Answer, CallOptions, ReadOptions } from '../types.ts';
+
+/** The keys for which a report counts. */
+export type ReaderUsage = Pick<ReportReaderRequest, 'keys' | 'pinned'>;
 
 /** Methods of `/readers`: the programs that follow a namespace, and the version that each has reached. */
 export class Readers {
@@ -24,8 +27,12 @@ export class Readers {
   }
 
   /** Reports that this program uses the namespace as it was at `version`. */
-  async report(namespace: string, version: string, options: CallOptions = {}): Promise<Answer<ReportReaderAnswer>> {
-    const body = { namespace, version };
+  async report(
+    namespace: string,
+    version: string,
+    { keys, pinned, ...options }: CallOptions & ReaderUsage = {},
+  ): Promise<Answer<ReportReaderAnswer>> {
+    const body = { namespace, version, keys, pinned };
     return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/readers', body, options, repeatable: 'always' });
   }
 }

@@ -57,7 +57,12 @@ export const WatchEvent = z
 export type WatchEvent = z.infer<typeof WatchEvent>;
 
 /** Data of the event `bookmark`: every change up to this version has been sent. */
-export const WatchBookmark = z.object({ version: Version }).meta({ id: 'WatchBookmark' });
+export const WatchBookmark = z
+  .object({
+    version: Version,
+    stale: z.boolean().optional().meta({ description: 'True if the node is out of contact with the leader, or lags behind it' }),
+  })
+  .meta({ id: 'WatchBookmark' });
 export type WatchBookmark = z.infer<typeof WatchBookmark>;
 
 /**

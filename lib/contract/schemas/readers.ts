@@ -7,6 +7,9 @@ export const READER_STATES = ['has', 'told', 'behind'] as const;
 /** Allowed names of readers, which they send in the header `X-Confman-Client`. */
 export const READER_NAME = /^[\w.:@/+-]{1,128}$/;
 
+/** Most key patterns in one list of a report. */
+export const READER_KEYS_MAX = 256;
+
 export const ReaderRow = z
   .object({
     name: z.string().meta({ description: 'As the reader calls itself, or else the name of its API key' }),
@@ -33,7 +36,19 @@ export const ReaderList = z
   .meta({ id: 'ReaderList' });
 export type ReaderList = z.infer<typeof ReaderList>;
 
-export const ReportReaderRequest = z.strictObject({ namespace: NamespaceName, version: Version }).meta({ id: 'ReportReaderRequest' });
+const KeyPatterns = z.array(z.string().max(600)).max(READER_KEYS_MAX);
+
+export const ReportReaderRequest = z
+  .strictObject({
+    namespace: NamespaceName,
+    version: Version,
+    keys: KeyPatterns.optional().meta({ description: 'Keys that the reader uses, with `*` for any characters; by default all' }),
+    pinned: z
+      .strictObject({ version: Version, keys: KeyPatterns })
+      .optional()
+      .meta({ description: 'Keys that it still uses at an older version' }),
+  })
+  .meta({ id: 'ReportReaderRequest' });
 export type ReportReaderRequest = z.infer<typeof ReportReaderRequest>;
 
 export const ReportReaderAnswer = z.object({ name: z.string() }).meta({ id: 'ReportReaderAnswer' });

@@ -102,8 +102,14 @@ async function* changeEvents(
     bytesMax: PAGE_BYTES,
   };
   const feed = new ChangeFeed(services, call, query, start, alarm);
-  const bookmark = (): StreamEvent => ({ event: 'bookmark', id: feed.token, data: { version: feed.version } });
-  let saidAtMs = sources.tickMs();
+  const bookmark = (stale = false): StreamEvent => ({
+    event: 'bookmark',
+    id: feed.token,
+    data: { version: feed.version, ...(stale ? { stale } : {}) },
+  });
+  const isStale = staleCheck(services, input);
+  // The second bookmark is due as soon as the stream has caught up.
+  let saidAtMs = -Infinity;
   try {
     yield bookmark();
     while (!signal.aborted) {
@@ -115,7 +121,6 @@ async function* changeEvents(
           return;
         }
         yield { event: 'change', id: feed.token, data: toWatchEvent(item.group, item.command) };
-        saidAtMs = sources.tickMs();
       }
       if (feed.behind) {
         await nextTurn();
@@ -123,7 +128,7 @@ async function* changeEvents(
       }
       const idleMs = sources.tickMs() - saidAtMs;
       if (idleMs >= BOOKMARK_MS) {
-        yield bookmark();
+        yield bookmark(isStale());
         saidAtMs = sources.tickMs();
       }
       const sleepMs = Math.max(1, BOOKMARK_MS - (sources.tickMs() - saidAtMs));
@@ -132,6 +137,18 @@ async function* changeEvents(
   } finally {
     feed.close();
   }
+}
+
+/** Returns a check whether a replica behind a watch has lost its leader, or has not applied what was committed at the previous check. */
+function staleCheck({ engine, map, remote }: Services, { namespace, subtree }: Pick<WatchInput, 'namespace' | 'subtree'>): () => boolean {
+  let committed = new Map<string, number>();
+  return () => {
+    const groups = namespace === null || subtree ? map.groups : [map.place(namespace)];
+    const views = groups.filter((group) => remote.isHere(group)).map((group) => engine.view(group));
+    const isStale = views.some(({ group, stale, appliedIndex }) => stale || appliedIndex < (committed.get(group) ?? 0));
+    committed = new Map(views.map(({ group, commitIndex }) => [group, commitIndex]));
+    return isStale;
+  };
 }
 
 export function toWatchEvent(group: string, { position, changes, actor, message, hlc }: WatchCommand): WatchEvent {

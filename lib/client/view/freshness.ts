@@ -1,0 +1,75 @@
+/** Tracks the versions that a view has reached, and the callers that wait for one. */
+import { formatToken, parseToken, REGISTRY_GROUP, TokenError } from '../../contract/token.ts';
+import { ConfmanError } from '../errors.ts';
+import type { Token } from '../../contract/token.ts';
+
+export interface Demand {
+  readonly token: Token;
+  /** A version of the namespace that satisfies `token`, as the cluster has resolved it. */
+  resolved: Token | null;
+  /** Whether a stream has been opened for `resolved`. */
+  requested: boolean;
+  readonly onReached: () => void;
+}
+
+export class Freshness {
+  readonly demands = new Set<Demand>();
+  #reached: Token = [];
+
+  /** @returns null if the version has been reached already */
+  demand(text: string, onReached: () => void): Demand | null {
+    const demand: Demand = { token: parseDemanded(text), resolved: null, requested: false, onReached };
+    if (this.#covers(demand.token)) return null;
+    this.demands.add(demand);
+    return demand;
+  }
+
+  /** Records that the view has every change up to `token`. */
+  advance(token: string | null): void {
+    this.#reached = token === null ? [] : parseToken(token);
+    for (const demand of this.demands) this.#check(demand);
+  }
+
+  resolve(demand: Demand, token: string): void {
+    demand.resolved = parseToken(token);
+    this.#check(demand);
+  }
+
+  release(demand: Demand): void {
+    if (this.demands.delete(demand)) demand.onReached();
+  }
+
+  /** Returns the next version for which a stream should be opened; null if there is none. */
+  takeRequest(): string | null {
+    const demand = [...this.demands].findLast(({ resolved, requested }) => resolved !== null && !requested);
+    if (demand === undefined) return null;
+    demand.requested = true;
+    return formatToken(demand.resolved ?? []);
+  }
+
+  #check(demand: Demand): void {
+    if (this.#covers(demand.token) || (demand.resolved !== null && this.#covers(demand.resolved, true))) this.release(demand);
+  }
+
+  /** Only the cluster knows whether a position of another term is in the log. @param isVerified whether the token came from it */
+  #covers(token: Token, isVerified = false): boolean {
+    return token.every(
+      ({ history, group, term, index }) =>
+        group === REGISTRY_GROUP ||
+        index === 0n ||
+        this.#reached.some(
+          (own) =>
+            own.group === group && own.history === (history ?? own.history) && (isVerified || own.term === term) && own.index >= index,
+        ),
+    );
+  }
+}
+
+function parseDemanded(text: string): Token {
+  try {
+    return parseToken(text);
+  } catch (cause) {
+    const reason = cause instanceof TokenError ? cause.message : 'expected a version token, such as meta.token of a write';
+    throw new ConfmanError('invalid-options', `atLeast: ${reason}`, { cause });
+  }
+}

@@ -1,0 +1,159 @@
+/** Reads the snapshot of a namespace from the cluster or from the last known good state, and saves that state. */
+import { namespacePath } from '../../contract/api-paths.ts';
+import { type ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
+import { acceptsCached, query } from '../request.ts';
+import type { AnswerCache, KeptAnswer } from '../cache.ts';
+import type { Exchange } from '../exchange.ts';
+import type { Page } from '../listing.ts';
+import type { FullEntry } from '../resources/config.ts';
+import type { Answer, ReadOptions } from '../types.ts';
+import type { Snapshot } from './state.ts';
+
+export interface SourceOptions {
+  /** Only keys that start with this text. */
+  readonly prefix?: string | undefined;
+  /** Store of the last known good state: by default the client's, and none with `null`. */
+  readonly cache?: AnswerCache | null | undefined;
+  /** Greatest age of a last known good state to start from. */
+  readonly maxAgeMs?: number | undefined;
+}
+
+export interface Loaded {
+  readonly snapshot: Snapshot;
+  /** Why the snapshot may be out of date; null if it is current. */
+  readonly error: ConfmanError | null;
+}
+
+/** How often a list starts again when its cursor has expired. */
+const restartsMax = 3;
+/** Interval at which an unchanged state is saved again, to record its age. */
+const refreshMs = 60_000;
+
+/** Returns a snapshot in the form in which caches store it. */
+export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Snapshot, prefix?: string): KeptAnswer {
+  const body = JSON.stringify({ items: [...entries.values()], nextCursor: null });
+  return { path: snapshotPath(namespace, prefix), body, token, version: null, etag: null, atMs: confirmedAtMs };
+}
+
+/** It is no path of the API, so neither reads nor writes replace a snapshot. */
+function snapshotPath(namespace: string, prefix: string | undefined): string {
+  return `snapshot:${namespace}${query({ prefix })}`;
+}
+
+export class SnapshotSource {
+  readonly #exchange: Exchange;
+  readonly #namespace: string;
+  readonly #options: SourceOptions;
+  readonly #cache: AnswerCache | null;
+  #saved: { readonly snapshot: Snapshot; readonly atMs: number } | null = null;
+
+  constructor(exchange: Exchange, namespace: string, options: SourceOptions) {
+    this.#exchange = exchange;
+    this.#namespace = namespace;
+    this.#options = options;
+    this.#cache = options.cache === undefined ? exchange.cache : options.cache;
+  }
+
+  get isPersistent(): boolean {
+    return this.#cache !== null;
+  }
+
+  /** Reads the first snapshot. The last known good state stands in for an unavailable cluster, unless `options` demand freshness. */
+  async first(options: ReadOptions): Promise<Loaded> {
+    const snapshot = acceptsCached(options) ? await this.#load() : null;
+    if (snapshot === null) return this.list(options);
+    const { timeouts, environment } = this.#exchange;
+    const timeoutMs = Math.min(timeouts.beforeCacheMs + (options.maxWaitMs ?? 0), options.timeoutMs ?? timeouts.totalMs);
+    try {
+      return await this.list({ ...options, timeoutMs });
+    } catch (error) {
+      if (!isConfmanError(error) || !error.retryable) throw error;
+      const ageMs = Math.max(0, environment.now() - snapshot.confirmedAtMs);
+      if (ageMs > (this.#options.maxAgeMs ?? Infinity)) return this.list(options);
+      this.#exchange.notify({ type: 'from-cache', path: this.#listPath(undefined), ageMs, code: error.code });
+      return { snapshot, error };
+    }
+  }
+
+  /** Reads a snapshot from the cluster. */
+  async list(options: ReadOptions, restarts = 0): Promise<Loaded> {
+    const page = async (cursor?: string): Promise<Answer<Page<FullEntry>>> =>
+      this.#exchange.call({ kind: 'read', method: 'GET', path: this.#listPath(cursor), options, cacheable: false });
+    // Later pages show the state of the first one.
+    const { data, meta } = await page();
+    const nowMs = this.#exchange.environment.now();
+    const pages = [data];
+    try {
+      for (let cursor = data.nextCursor; cursor !== null; cursor = pages.at(-1)?.nextCursor ?? null) pages.push((await page(cursor)).data);
+    } catch (error) {
+      if (restarts < restartsMax && isConfmanError(error, 'cursor-expired')) return this.list(options, restarts + 1);
+      throw error;
+    }
+    const snapshot = this.#snapshotOf(pages, meta.token, nowMs);
+    const isolated = meta.replicas.find(({ stale }) => stale);
+    if (isolated === undefined) return { snapshot, error: null };
+    const lastWriteMs = [...snapshot.entries.values()].reduce((last, { updatedAt }) => Math.max(last, Date.parse(updatedAt)), 0);
+    const confirmedAtMs = isolated.contactMs === null ? lastWriteMs : nowMs - isolated.contactMs;
+    return { snapshot: { ...snapshot, confirmedAtMs }, error: staleReplicaError() };
+  }
+
+  /** Reads a later snapshot, which is empty if the namespace has been deleted. */
+  async relist(signal: AbortSignal): Promise<Loaded> {
+    try {
+      return await this.list({ signal });
+    } catch (error) {
+      if (!isConfmanError(error, 'namespace-not-found') || error.token === null) throw error;
+      return { snapshot: { ...this.#snapshotOf([], error.token, this.#exchange.environment.now()), deleted: true }, error: null };
+    }
+  }
+
+  /** Returns a version of the namespace that satisfies `token`. Only the cluster can tell, because namespaces move between groups. */
+  async resolve(token: string, signal: AbortSignal): Promise<string> {
+    const options = { minVersion: token, consistency: 'read-your-writes', signal } as const;
+    const path = namespacePath(this.#namespace);
+    try {
+      return (await this.#exchange.raw({ kind: 'read', method: 'GET', path, options, cacheable: false })).meta.token ?? token;
+    } catch (error) {
+      if (isConfmanError(error, 'namespace-not-found') && error.token !== null) return error.token;
+      throw error;
+    }
+  }
+
+  /** Makes a snapshot the last known good state. */
+  save(snapshot: Snapshot): void {
+    // A state that was only loaded must not replace what another process has saved since.
+    const isNews = !snapshot.fromCache || (this.#saved?.snapshot === snapshot && this.#saved.atMs < snapshot.confirmedAtMs);
+    this.#saved = { snapshot, atMs: snapshot.confirmedAtMs };
+    if (isNews) void this.#cache?.store(storedSnapshot(snapshot, this.#options.prefix));
+  }
+
+  /** Updates the age of the saved state, if the cluster has confirmed it more than `afterMs` later. */
+  refresh(afterMs: number = refreshMs): void {
+    if (this.#saved !== null && this.#saved.snapshot.confirmedAtMs - this.#saved.atMs > afterMs) this.save(this.#saved.snapshot);
+  }
+
+  /** Loads the saved snapshot, or else the cached pages of a list, which is what earlier releases saved. */
+  async #load(): Promise<Snapshot | null> {
+    const cache = this.#cache;
+    if (cache === null) return null;
+    const first = (await cache.load(snapshotPath(this.#namespace, this.#options.prefix))) ?? (await cache.load(this.#listPath(undefined)));
+    if (first === null) return null;
+    const pages: Page<FullEntry>[] = [];
+    for (let kept: KeptAnswer | null = first; kept !== null;) {
+      const page = JSON.parse(kept.body) as Page<FullEntry>;
+      pages.push(page);
+      if (page.nextCursor === null) return { ...this.#snapshotOf(pages, first.token, first.atMs), fromCache: true };
+      kept = await cache.load(this.#listPath(page.nextCursor));
+    }
+    return null;
+  }
+
+  #listPath(cursor: string | undefined): string {
+    return `${namespacePath(this.#namespace)}/config${query({ prefix: this.#options.prefix, limit: 1000, cursor })}`;
+  }
+
+  #snapshotOf(pages: readonly Page<FullEntry>[], token: string | null, confirmedAtMs: number): Snapshot {
+    const entries = new Map(pages.flatMap(({ items }) => items).map((entry) => [entry.key, entry]));
+    return { namespace: this.#namespace, token, entries, confirmedAtMs, deleted: false, fromCache: false };
+  }
+}

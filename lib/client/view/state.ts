@@ -1,0 +1,99 @@
+/** The entries of one namespace in memory, and immutable snapshots of them. */
+import type { WatchEvent } from '../../contract/schemas/audit.ts';
+import type { FullEntry } from '../resources/config.ts';
+
+/** All entries of a namespace at one version. Later changes do not affect it. */
+export interface Snapshot {
+  readonly namespace: string;
+  readonly token: string | null;
+  readonly entries: ReadonlyMap<string, FullEntry>;
+  /** Whether the namespace was deleted and has had no entry since. */
+  readonly deleted: boolean;
+  /** Whether it was loaded from the last known good state. */
+  readonly fromCache: boolean;
+  /** When the cluster last confirmed these entries, in milliseconds since 1970. It advances until the next change. */
+  readonly confirmedAtMs: number;
+}
+
+/** A change of one key. `entry` is null after a deletion, and `previous` for a new key. */
+export interface EntryChange {
+  readonly key: string;
+  readonly entry: FullEntry | null;
+  readonly previous: FullEntry | null;
+}
+
+/** A change costs only its own size: entries are copied when somebody asks for a snapshot. */
+export class NamespaceState {
+  #entries: Map<string, FullEntry>;
+  #head: Omit<Snapshot, 'entries'>;
+  #changeToken: string | null;
+  #snapshot: (Omit<Snapshot, 'confirmedAtMs'> & { confirmedAtMs: number }) | null = null;
+
+  constructor({ entries, ...head }: Snapshot) {
+    this.#entries = new Map(entries);
+    this.#head = head;
+    this.#changeToken = head.token;
+  }
+
+  /** Token of the last `apply` or `replace`. */
+  get changeToken(): string | null {
+    return this.#changeToken;
+  }
+
+  get entries(): ReadonlyMap<string, FullEntry> {
+    return this.#entries;
+  }
+
+  get head(): Omit<Snapshot, 'entries'> {
+    return this.#head;
+  }
+
+  /** Returns the same object until the next `apply` or `replace`. */
+  snapshot(): Snapshot {
+    return (this.#snapshot ??= { ...this.#head, token: this.#changeToken, entries: new Map(this.#entries) });
+  }
+
+  /** Records that nothing has changed up to `token`. @param atMs null if the node cannot tell whether that is current */
+  confirm(token: string, atMs: number | null): void {
+    this.#head = { ...this.#head, token, confirmedAtMs: atMs ?? this.#head.confirmedAtMs };
+    if (this.#snapshot !== null) this.#snapshot.confirmedAtMs = this.#head.confirmedAtMs;
+  }
+
+  /** Applies all changes of one command. */
+  apply({ changes, version, actor, message, hlc }: WatchEvent, token: string, nowMs: number): readonly EntryChange[] {
+    // The hybrid clock begins with the time of the write. A replayed change is only as fresh as that.
+    const writtenMs = Number.parseInt(hlc, 10) || 0;
+    const updatedAt = new Date(writtenMs).toISOString();
+    const written = { namespace: this.#head.namespace, version, updatedAt, updatedBy: actor, message };
+    const applied: EntryChange[] = [];
+    for (const { op, key, type, value, revision } of changes) {
+      if (op === 'delete-namespace') {
+        for (const previous of this.#entries.values()) applied.push({ key: previous.key, entry: null, previous });
+        this.#entries.clear();
+      } else if (key !== null) {
+        const previous = this.#entries.get(key) ?? null;
+        const createdAt = previous?.createdAt ?? updatedAt;
+        const entry =
+          op === 'put' ? { ...written, key, type: type ?? 'text', value: value ?? '', revision: revision ?? 0, createdAt } : null;
+        if (entry === null) this.#entries.delete(key);
+        else this.#entries.set(key, entry);
+        applied.push({ key, entry, previous });
+      }
+    }
+    const confirmedAtMs = Math.max(this.#head.confirmedAtMs, Math.min(nowMs, writtenMs));
+    this.#head = { ...this.#head, token, confirmedAtMs, fromCache: false, deleted: changes.at(-1)?.op === 'delete-namespace' };
+    this.#snapshot = null;
+    this.#changeToken = token;
+    return applied;
+  }
+
+  /** Replaces all entries, and returns the differences. */
+  replace({ entries, ...head }: Snapshot): readonly EntryChange[] {
+    const changes = [...new Set([...this.#entries.keys(), ...entries.keys()])]
+      .map((key) => ({ key, entry: entries.get(key) ?? null, previous: this.#entries.get(key) ?? null }))
+      .filter(({ entry, previous }) => entry?.version !== previous?.version || entry?.value !== previous?.value);
+    [this.#entries, this.#head, this.#snapshot] = [new Map(entries), head, null];
+    this.#changeToken = head.token;
+    return changes;
+  }
+}
