@@ -1,13 +1,14 @@
 /**
  * Looks API keys up in the replicated table. Results are cached until the replica has applied a command that may have changed the table.
  */
+import { LRUCache } from 'lru-cache';
 import { FIRST_KEY_ID } from '../../lib/contract/names.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { Engine } from '../engine/types.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 
 const GROUP = 'default';
-const KEPT_MAX = 1_000;
+const KEPT_MAX = 10_000;
 
 export interface KeyLookup {
   readonly row: ApiKeyRow | null;
@@ -17,7 +18,7 @@ export interface KeyLookup {
 
 export class KeyTable {
   readonly #engine: Engine;
-  readonly #kept = new Map<string, KeyLookup>();
+  readonly #kept = new LRUCache<string, KeyLookup>({ maxSize: KEPT_MAX, sizeCalculation: () => 1 });
   #keptAt = -1;
 
   constructor(engine: Engine) {
@@ -53,7 +54,7 @@ export class KeyTable {
     if (kept !== undefined) return kept;
     const { data, applied } = read();
     const lookup: KeyLookup = { row: data, applied };
-    if (applied.index >= this.#keptAt && this.#kept.size < KEPT_MAX) this.#kept.set(name, lookup);
+    if (applied.index >= this.#keptAt) this.#kept.set(name, lookup);
     return lookup;
   }
 }

@@ -14,7 +14,7 @@ export interface WroteFacts {
 }
 
 export type Body =
-  | { readonly kind: 'text'; readonly text: string; readonly contentType: string }
+  | { readonly kind: 'text'; readonly text: string; readonly contentType: string; readonly bytes?: number }
   | { readonly kind: 'events'; readonly events: AsyncIterable<StreamEvent> }
   | { readonly kind: 'lines'; readonly lines: AsyncIterable<unknown> }
   /** Content of a file. The answer has its size in `Content-Length`. */
@@ -37,6 +37,16 @@ export const JSON_TYPE = 'application/json; charset=utf-8';
 
 export function jsonBody(value: unknown): Body {
   return { kind: 'text', text: JSON.stringify(value), contentType: JSON_TYPE };
+}
+
+/** JSON that is rendered once while the result of `read` stays cached. `render` must not depend on the caller, the request or other state. */
+export function cachedJsonBody({ rendered }: ReadResult<unknown>, render: () => unknown): Body {
+  if (rendered === undefined) return jsonBody(render());
+  if (rendered.json === null) {
+    const text = JSON.stringify(render());
+    rendered.json = { text, bytes: Buffer.byteLength(text) };
+  }
+  return { kind: 'text', text: rendered.json.text, contentType: JSON_TYPE, bytes: rendered.json.bytes };
 }
 
 /** Answer to a read: its data as JSON. */

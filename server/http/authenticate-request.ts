@@ -1,5 +1,4 @@
 /** Authenticates each request before its body is read. Every route needs an API key, token or session unless it is declared open. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 import { isOwnOrigin } from '../auth/origin.ts';
 import { shownSecret } from '../auth/authenticate.ts';
@@ -32,8 +31,6 @@ declare module 'fastify' {
   interface FastifyInstance {
     /** Answers requests that other nodes relay to this one. */
     relay: (request: RelayRequest) => Promise<RelayAnswer>;
-    /** Answers a request of an HTTP server. Unlike `routing`, it knows reads that repeat an earlier one. */
-    serve: (request: IncomingMessage, response: ServerResponse) => void;
   }
 }
 

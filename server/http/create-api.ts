@@ -2,7 +2,6 @@
  * The REST API as one Fastify application. It does not listen: the node's own HTTP server routes requests into it, and the Next.js
  * catch-all route calls it through `inject()`. `ready()` starts its background tasks, and `close()` ends all streams and waits.
  */
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import Fastify, { LogController } from 'fastify';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
 import { withNamesInPath } from '../../lib/contract/api-paths.ts';
@@ -52,7 +51,6 @@ import { sendProblem } from './respond.ts';
 import type { AnyRoute } from './route.ts';
 import { routeTable } from './routes/table.ts';
 import type { ApiRuntime, ApiSettings } from './runtime.ts';
-import { RepeatedReads } from './repeated-reads.ts';
 import { VersionHeaders } from './version-headers.ts';
 
 export interface ApiOptions {
@@ -109,8 +107,6 @@ export function createApi(options: ApiOptions): FastifyInstance {
   app.decorateRequest('caller', null);
   app.decorateRequest('startedMs', 0);
   app.decorate('relay', relayHandler(app, api));
-  const route = (request: IncomingMessage, response: ServerResponse): void => app.routing(request, response);
-  app.decorate('serve', (request: IncomingMessage, response: ServerResponse) => api.repeated.serve(request, response, route));
   acceptBodies(app);
   app.addHook('onRequest', authenticateRequest(api));
   app.setErrorHandler((error, request, reply) => {
@@ -231,7 +227,6 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     readers: new Readers(sources.tickMs, Buffer.from(sources.randomBytes(6)).toString('hex')),
     metrics,
     headers,
-    repeated: new RepeatedReads({ services, authenticator, headers, stopping, keepAliveMs: settings.keepAliveMs }),
     logger: options.logger,
     relayed: new Map(),
     stopping,

@@ -26,10 +26,7 @@ export function handlerOf(api: ApiRuntime, route: AnyRoute): Handler {
       const answered = answerOf(api, route, names, request, reply, call);
       // Reads on the hot path return their answer without a promise.
       if (answered instanceof Promise) void finish(api, request, reply, call, caller, answered);
-      else {
-        const sent = sendAnswer(api, request, reply, call, caller, answered);
-        if (sent !== null && caller !== null && answered.read !== null) api.repeated.keep(request.raw, caller, answered.read, sent);
-      }
+      else sendAnswer(api, request, reply, call, caller, answered);
     } catch (error) {
       void fail(api, request, reply, call, caller, error);
     }

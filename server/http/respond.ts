@@ -9,7 +9,6 @@ import { encodeEvents, encodeLines, pumpStream } from './event-stream.ts';
 import { PROBLEM_TYPE, problemOf, toServiceError } from './problem-body.ts';
 import type { Caller } from './request-context.ts';
 import { header } from './request-context.ts';
-import type { SentAnswer } from './repeated-reads.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { commonHeaders } from './version-headers.ts';
 import type { AnswerFacts, HeaderList } from './version-headers.ts';
@@ -18,24 +17,29 @@ const REPLAYED = HEADERS.idempotentReplayed.toLowerCase();
 const VARY = 'Accept, Authorization, X-Api-Key, Cookie, X-Confman-Min-Version, X-Confman-Consistency';
 const NO_STORE = 'private, no-store';
 
+interface TextBody {
+  readonly text: string;
+  /** Length in UTF-8, if it is known. */
+  readonly bytes?: number;
+}
+
 /**
  * Sends a complete answer. Fastify's reply pipeline is left out: it adds nothing here, and costs more than the rest of a read.
  *
  * @param headers those that other answers do not have
  */
-function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: number, headers: HeaderList, text: string): SentAnswer {
+function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: number, headers: HeaderList, body: TextBody): void {
+  const { text, bytes = Buffer.byteLength(text) } = body;
   const { raw } = reply;
-  const bytes = Buffer.byteLength(text);
   if (status !== 304 && status !== 204) headers.push('content-length', String(bytes));
   const all = commonHeadersOf(request);
   for (const part of headers) all.push(part);
   if (api.stopping.aborted) all.push('connection', 'close');
   reply.hijack();
   raw.writeHead(status, all);
-  raw.end(text);
-  const durations = api.metrics.durations(request.method, request.routeOptions.url ?? 'none', status);
-  durations.answered(request.startedMs);
-  return { status, headers, text, isAscii: bytes === text.length, durations };
+  // ASCII needs no conversion.
+  raw.end(text, bytes === text.length ? 'latin1' : 'utf8');
+  api.metrics.durations(request.method, request.routeOptions.url ?? 'none', status).answered(request.startedMs);
 }
 
 /** Sends an answer of another protocol, with the headers that all answers carry. */
@@ -48,7 +52,7 @@ export function answerText(
   const { caller } = request;
   const headers: HeaderList = [];
   if (caller !== null && (answer.read !== null || answer.wrote !== null)) api.headers.write(headers, factsOf(api, caller, answer));
-  write(api, request, reply, answer.status, [...headers, ...answer.headers], answer.text);
+  write(api, request, reply, answer.status, [...headers, ...answer.headers], answer);
 }
 
 function commonHeadersOf(request: ApiRequest): HeaderList {
@@ -60,7 +64,7 @@ function pushAll(headers: HeaderList, more: Readonly<Record<string, string>> | n
   for (const name of Object.keys(more)) headers.push(name, more[name] ?? '');
 }
 
-/** Sends the answer to a call, and returns what it has sent. Null for a stream, which stays open until its source ends. */
+/** Sends the answer to a call. A stream stays open until its source ends. */
 export function sendAnswer(
   api: ApiRuntime,
   request: ApiRequest,
@@ -68,7 +72,7 @@ export function sendAnswer(
   call: Call | null,
   caller: Caller | null,
   answer: Answer,
-): SentAnswer | null {
+): void {
   const { body, wrote, seen } = answer;
   const headers: HeaderList = [];
   if (caller !== null) api.headers.write(headers, factsOf(api, caller, answer));
@@ -88,22 +92,22 @@ export function sendAnswer(
   for (const cookie of answer.cookies ?? []) headers.push('set-cookie', cookie);
   switch (body.kind) {
     case 'none':
-      return write(api, request, reply, answer.status, headers, '');
+      return write(api, request, reply, answer.status, headers, { text: '' });
     case 'text':
       headers.push('content-type', body.contentType);
-      return write(api, request, reply, answer.status, headers, body.text);
+      return write(api, request, reply, answer.status, headers, body);
     case 'events':
       headers.push('content-type', 'text/event-stream; charset=utf-8');
       void pump(api, request, reply, headers, encodeEvents(body.events));
-      return null;
+      return;
     case 'lines':
       headers.push('content-type', 'application/x-ndjson; charset=utf-8');
       void pump(api, request, reply, headers, encodeLines(body.lines));
-      return null;
+      return;
     case 'bytes':
       headers.push('content-type', body.contentType, 'content-length', String(body.sizeBytes));
       void pump(api, request, reply, headers, body.chunks);
-      return null;
+      return;
   }
 }
 
@@ -194,7 +198,7 @@ export function sendProblem(
   }
   if (problem.status === 401) headers.push('www-authenticate', 'Bearer realm="confman"');
   pushAll(headers, more);
-  write(api, request, reply, problem.status, headers, JSON.stringify(problem));
+  write(api, request, reply, problem.status, headers, { text: JSON.stringify(problem) });
 }
 
 /** Sends the caller to the leader (307) with the same path and query. */
@@ -204,5 +208,5 @@ export function sendRedirect(api: ApiRuntime, request: ApiRequest, reply: ApiRep
   // The address as the caller spelled it: a proxy that refuses another spelling may stand before the leader too.
   const { originalUrl, url = '/' } = request.raw as typeof request.raw & { readonly originalUrl?: string };
   headers.push('cache-control', NO_STORE, 'vary', VARY, 'location', `${leaderUrl.replace(/\/$/, '')}${originalUrl ?? url}`);
-  write(api, request, reply, 307, headers, '');
+  write(api, request, reply, 307, headers, { text: '' });
 }

@@ -14,7 +14,6 @@ import type { PathWaits } from '../services/paths/path-waits.ts';
 import type { Readers } from '../services/streams/readers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
 import type { LateKeys } from './late-key.ts';
-import type { RepeatedReads } from './repeated-reads.ts';
 import type { VersionHeaders } from './version-headers.ts';
 
 export interface ApiSettings extends ServiceSettings {
@@ -28,8 +27,6 @@ export interface ApiSettings extends ServiceSettings {
   readonly oidc: OidcSettings | null;
   /** Most blocking queries of Consul's protocol that may wait at the same time. */
   readonly blockingQueriesMax: number;
-  /** Time after which the public port closes a connection without requests. */
-  readonly keepAliveMs: number;
   /** Lifetime of a session of the console. */
   readonly sessionMs: number;
 }
@@ -53,7 +50,6 @@ export interface ApiRuntime {
   /** Blocking queries that wait for changes by path. */
   readonly pathWaits: PathWaits;
   readonly headers: VersionHeaders;
-  readonly repeated: RepeatedReads;
   readonly logger: FastifyBaseLogger;
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;

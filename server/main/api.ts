@@ -23,7 +23,6 @@ function apiSettings(settings: NodeSettings): ApiSettings {
     allowedOrigins: settings.publicUrls,
     trustedIssuersFile: settings.trustedIssuersFile,
     oidc: settings.oidc,
-    keepAliveMs: settings.keepAliveMs,
     sessionMs: SESSION_MS,
   };
 }

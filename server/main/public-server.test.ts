@@ -32,7 +32,7 @@ async function serve(
   { connectionsMax = 1_000, onRefused = () => undefined }: Partial<PublicServerOptions> = {},
 ): Promise<number> {
   const [port = 0] = await freePorts(1);
-  const api = { serve: (_request: unknown, response: { end(text: string): void }) => response.end('ok') };
+  const api = { routing: (_request: unknown, response: { end(text: string): void }) => response.end('ok') };
   const settings = { tls, apiDoor: 'node', listen: { host: HOST, port }, hstsMaxAgeMs: 0, keepAliveMs: 65_000, ...more };
   const server = new PublicServer({ settings, api, web, connectionsMax, onRefused } as unknown as PublicServerOptions);
   await server.listen();

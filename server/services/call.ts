@@ -45,11 +45,18 @@ export interface WriteResult<T> {
   readonly clockIgnored: boolean;
 }
 
+/** Slot for the response body of a cached result. All callers share it, so the body may depend on nothing but that result. */
+export interface Rendered {
+  json: { readonly text: string; readonly bytes: number } | null;
+}
+
 /** Result of a read, with the state that it was read from. */
 export interface ReadResult<T> extends ReadFacts {
   readonly data: T;
   /** Index at which the set of namespaces that the group keeps last changed (`ReadAnswer.ownershipIndex`). */
   readonly ownershipIndex?: number | undefined;
+  /** Present if the data is in the read cache. */
+  readonly rendered?: Rendered | undefined;
   /** Whether the data came from the archive of a retired group, which `default` keeps. The answer then carries no version of `group`. */
   readonly archived?: boolean | undefined;
 }

@@ -311,6 +311,11 @@ export type Scope = readonly string[] | null;
  */
 export interface Queries extends CompareQueries, ShardQueries, PeopleQueries, PathQueries {
   entry: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryRow | null };
+  /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if there are more than `rowsMax`, or the state does not have them all. */
+  touched: {
+    readonly q: { readonly afterIndex: number; readonly toIndex: number; readonly rowsMax: number };
+    readonly a: { readonly position: LogPosition; readonly rows: readonly Readonly<Record<'namespace' | 'key', string | null>>[] } | null;
+  };
   /** Type of a live entry, without its value. */
   entryType: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryType | null };
   revision: { readonly q: { readonly namespace: string; readonly key: string; readonly revision: number }; readonly a: RevisionRow | null };

@@ -1,8 +1,8 @@
 /** Routes of entries: single ones, lists, history, restores, batches and search. */
 import * as z from 'zod';
-import type { Entry } from '../../../lib/contract/model.ts';
 import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
 import type { ReadResult } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { deleteEntry } from '../../services/entries/delete-entry.ts';
@@ -14,7 +14,9 @@ import { dryRunPut, putEntry } from '../../services/entries/put-entry.ts';
 import { restoreEntry } from '../../services/entries/restore-entry.ts';
 import { searchEntries } from '../../services/lists/search-entries.ts';
 import { writeBatch } from '../../services/entries/write-batch.ts';
-import { JSON_TYPE, jsonBody, readAnswer, wroteAnswer } from '../answer.ts';
+import { toEntry } from '../../services/rows.ts';
+import type { EntryRow } from '../../state/types.ts';
+import { cachedJsonBody, jsonBody, readAnswer, wroteAnswer } from '../answer.ts';
 import type { Answer } from '../answer.ts';
 import { BATCH_BODY_BYTES_MAX, entryBodyBytesMax } from '../limits.ts';
 import { VALUE_CONTENT_TYPE, representationOf, wantsJson } from '../negotiation.ts';
@@ -31,20 +33,8 @@ const WRITE_HEADERS = {
 const ENTRY_OR_REVISION = z.union([entries.Entry, entries.Revision]);
 const WRITE_OR_DRY_RUN = z.union([entries.WriteAnswer, entries.DryRunAnswer]);
 
-/** JSON of entries. The services return the same immutable object until an entry changes. */
-const texts = new WeakMap<Entry, string>();
-
-function jsonOf(entry: Entry): string {
-  let text = texts.get(entry);
-  if (text === undefined) {
-    text = JSON.stringify(entry);
-    texts.set(entry, text);
-  }
-  return text;
-}
-
 /** The entry in the representation that the caller accepts, or 304 if the caller has it already. */
-function entryAnswer(read: ReadResult<Entry>, accept: string | undefined, ifNoneMatch: string | undefined): Answer {
+function entryAnswer(read: ReadResult<EntryRow>, accept: string | undefined, ifNoneMatch: string | undefined): Answer {
   const entry = read.data;
   const representation = wantsJson(accept) ? 'json' : representationOf(accept, entry.type);
   if (representation === null)
@@ -54,12 +44,12 @@ function entryAnswer(read: ReadResult<Entry>, accept: string | undefined, ifNone
       {},
       { read },
     );
-  const etag = entityTag(entry.version, representation !== 'json');
+  const etag = entityTag(formatVersion(entry.group ?? read.group, entry.position), representation !== 'json');
   if (isUnchanged(ifNoneMatch, etag)) return { status: 304, body: { kind: 'none' }, headers: { etag }, read, wrote: null };
   if (representation === 'json')
     return {
       status: 200,
-      body: { kind: 'text', text: jsonOf(entry), contentType: JSON_TYPE },
+      body: cachedJsonBody(read, () => toEntry(read.group, entry)),
       headers: { etag },
       read,
       wrote: null,
@@ -116,8 +106,12 @@ export const entryRoutes = [
     summary: 'The entries of a namespace, in the order of their keys',
     query: queries.ListEntriesQuery,
     answers: { 200: { description: 'A page of entries', schema: entries.EntryList } },
-    handle: async ({ api, call, params, query }) =>
-      readAnswer(await listEntries(api.services, call, { namespace: params.namespace, ...query })),
+    handle: async ({ api, call, params, query }) => {
+      const read = await listEntries(api.services, call, { namespace: params.namespace, ...query });
+      const { rows, nextCursor } = read.data;
+      const body = cachedJsonBody(read, (): entries.EntryList => ({ items: rows.map((row) => toEntry(read.group, row)), nextCursor }));
+      return { status: 200, body, headers: null, read, wrote: null };
+    },
   }),
   route<queries.PrefixQuery>({
     id: 'listDeleted',

@@ -31,7 +31,6 @@ export const TEST_SETTINGS: ApiSettings = {
   allowedOrigins: [],
   trustedIssuersFile: null,
   oidc: null,
-  keepAliveMs: 65_000,
   sessionMs: 86_400_000,
 };
 

@@ -23,7 +23,6 @@ import {
 import { encodeCommand } from '../../state/codec.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../state/types.ts';
-import { cacheKey } from './answer-cache.ts';
 import { startBackup } from './backup-stream.ts';
 import { Board, processNowMs } from './board.ts';
 import type { ClientMessage, EngineClientInit, HostMessage, NodePlace, Operation, Operations } from './protocol.ts';
@@ -293,15 +292,7 @@ export class EngineClient implements Engine {
 
   read<N extends QueryName>(group: string, query: Query<N>): ReadAnswer<N> {
     const reader = this.#readable(group);
-    const key = cacheKey(query as Query);
-    const open = this.#groups.get(group);
-    if (key === null || open === undefined) return this.#orDamage(group, () => reader.read(query));
-    const { slot, generation } = open.opened;
-    const kept = open.answers.get(key, this.#board.applied(slot), generation);
-    if (kept !== undefined) return kept as ReadAnswer<N>;
-    const answer = this.#orDamage(group, () => reader.read(query));
-    open.answers.put(key, answer, query.type === 'entry' ? ((answer as ReadAnswer<'entry'>).data?.value?.length ?? 0) : 0);
-    return answer;
+    return this.#orDamage(group, () => reader.read(query));
   }
 
   termAt(group: string, index: number): number | 'below-floor' | 'not-applied' {

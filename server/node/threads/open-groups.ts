@@ -4,7 +4,6 @@
  */
 import type { WaitOptions, WaitOutcome } from '../../engine/types.ts';
 import type { StateReader } from '../../state/types.ts';
-import { AnswerCache } from './answer-cache.ts';
 import type { Board } from './board.ts';
 import type { GroupOpened } from './protocol.ts';
 import { type Waiter, Waiters } from './waiters.ts';
@@ -13,7 +12,6 @@ type AppliedListener = (appliedIndex: number) => void;
 
 export interface OpenGroup {
   readonly opened: GroupOpened;
-  readonly answers: AnswerCache;
   readonly waiters: Waiters;
   /** Reader of the state; null until it is needed, and after the state file was replaced. */
   reader: StateReader | null;
@@ -26,9 +24,6 @@ export interface OpenGroupsOptions {
   readonly waitersMax: number;
   readonly openReader: (path: string) => StateReader;
 }
-
-/** Most bytes of cached answers, over all groups. */
-const ANSWERS_BYTES_MAX = 16 * 1024 * 1024;
 
 export class OpenGroups {
   readonly #options: OpenGroupsOptions;
@@ -68,7 +63,6 @@ export class OpenGroups {
     this.#groups.set(opened.group, {
       opened,
       reader: null,
-      answers: before?.answers ?? new AnswerCache(() => ANSWERS_BYTES_MAX / this.#groups.size),
       waiters: before?.waiters ?? new Waiters(),
     });
     this.#bySlot.set(opened.slot, opened.group);

@@ -46,7 +46,7 @@ async function toldOf(
   };
   try {
     if (query !== undefined) {
-      const read = await replicas.scan(await placeOf(services, target, call), query, call);
+      const { rendered: _, ...read } = await replicas.scan(await placeOf(services, target, call), query, call);
       return { kind: 'read', read: { ...read, replica: describe(target.group, read.waitedMs, read.applied.index) } };
     }
     if (propose === undefined) throw new TypeError('neither a query nor a command was relayed');

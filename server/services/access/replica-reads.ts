@@ -11,12 +11,13 @@ import { selectMode } from '../../consistency/mode.ts';
 import { checkWait } from '../../consistency/request.ts';
 import { afterEvent } from '../../consistency/waiter.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
-import type { AnswerOf, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { ClientGone, GroupMoved, type ServiceError } from '../errors.ts';
 import { CommitInquiry } from './commit-inquiry.ts';
 import type { Registration } from './commit-inquiry.ts';
 import type { Place } from './place.ts';
+import { type CachedAnswer, ReadCache } from './read-cache.ts';
 import { afterTimeout, movedNotReached, notReached, notReady, quorumNotReached, refusalError, stoppingError } from './read-faults.ts';
 import { TermProofs } from './term-proofs.ts';
 import type { Waits } from './waits.ts';
@@ -37,6 +38,7 @@ export class ReplicaReads {
   readonly #defaultMode: ConsistencyMode;
   readonly #inquiries = new Map<string, CommitInquiry>();
   readonly #proofs: TermProofs;
+  readonly #cache: ReadCache;
   #belowFloor = 0;
 
   constructor(engine: Engine, waits: Waits, defaultMode: ConsistencyMode) {
@@ -44,6 +46,7 @@ export class ReplicaReads {
     this.#waits = waits;
     this.#defaultMode = defaultMode;
     this.#proofs = new TermProofs(engine);
+    this.#cache = new ReadCache(engine);
   }
 
   /** Number of elements that were accepted although the terms table no longer reaches back to them. */
@@ -55,7 +58,7 @@ export class ReplicaReads {
   now<N extends QueryName>(place: Place, query: Query<N>, call: Call): ReadResult<AnswerOf<N>> | null {
     const { view, mode } = this.#plan(place, call);
     if (mode === 'linearizable' || !this.#reached(place, view.appliedIndex)) return null;
-    const answer = this.#engine.read(place.group, query);
+    const answer = this.#cache.read(view, query);
     return answer.moved !== true && this.#proven(place, answer.applied) ? result(place.group, mode, answer, 0) : null;
   }
 
@@ -65,18 +68,18 @@ export class ReplicaReads {
    * @throws GroupMoved if the group does not keep the namespace of the query
    */
   async read<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
-    return this.#reading(place, call, () => this.#engine.read(place.group, query));
+    return this.#reading(place, call, () => this.#cache.read(this.#engine.view(place.group), query));
   }
 
   /** Reads on the reader thread: for long lists, searches and scans. */
   async scan<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
-    return this.#reading(place, call, () => this.#engine.scan(place.group, query));
+    return this.#reading(place, call, () => this.#cache.scan(this.#engine.view(place.group), query));
   }
 
   async #reading<N extends QueryName>(
     place: Place,
     call: Call,
-    read: () => ReadAnswer<N> | Promise<ReadAnswer<N>>,
+    read: () => CachedAnswer<N> | Promise<CachedAnswer<N>>,
   ): Promise<ReadResult<AnswerOf<N>>> {
     const { group, appliedMin } = place;
     const startedMs = this.#waits.nowMs();
@@ -284,8 +287,8 @@ function safeIndex(index: bigint): number {
 function result<N extends QueryName>(
   group: string,
   mode: ConsistencyMode,
-  { data, applied, ownershipIndex }: ReadAnswer<N>,
+  { data, applied, ownershipIndex, rendered }: CachedAnswer<N>,
   waitedMs: number,
 ): ReadResult<AnswerOf<N>> {
-  return ownershipIndex === undefined ? { data, group, applied, mode, waitedMs } : { data, group, applied, mode, waitedMs, ownershipIndex };
+  return { data, group, applied, mode, waitedMs, ownershipIndex, rendered };
 }

@@ -1,11 +1,11 @@
 /** Reads one entry or one of its revisions. This is the hot path of the whole API. */
-import type { Entry, Revision } from '../../../lib/contract/model.ts';
+import type { Revision } from '../../../lib/contract/model.ts';
 import type { EntryRow } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
-import { toEntry, toRevision } from '../rows.ts';
+import { toRevision } from '../rows.ts';
 
 interface EntryName {
   readonly namespace: string;
@@ -13,7 +13,11 @@ interface EntryName {
 }
 
 /** Returns the entry itself if that is possible without waiting, and a promise otherwise. */
-export function getEntry(services: Services, call: Call, { namespace, key }: EntryName): ReadResult<Entry> | Promise<ReadResult<Entry>> {
+export function getEntry(
+  services: Services,
+  call: Call,
+  { namespace, key }: EntryName,
+): ReadResult<EntryRow> | Promise<ReadResult<EntryRow>> {
   requireNamespace(call.principal, 'read', namespace);
   const query = { type: 'entry', namespace, key } as const;
   const now = services.reads.now(namespace, query, call);
@@ -21,20 +25,8 @@ export function getEntry(services: Services, call: Call, { namespace, key }: Ent
   return services.reads.read(namespace, query, call).then((read) => found(read, key, namespace));
 }
 
-/** Entries made from rows. The engine returns the same row object until the state changes, so its entry is made only once. */
-const entries = new WeakMap<EntryRow, Entry>();
-
-function entryOf(group: string, row: EntryRow): Entry {
-  let entry = entries.get(row);
-  if (entry === undefined) {
-    entry = toEntry(group, row);
-    entries.set(row, entry);
-  }
-  return entry;
-}
-
-function found(read: ReadResult<EntryRow | null>, key: string, namespace: string): ReadResult<Entry> {
-  if (read.data !== null) return { ...read, data: entryOf(read.group, read.data) };
+function found(read: ReadResult<EntryRow | null>, key: string, namespace: string): ReadResult<EntryRow> {
+  if (read.data !== null) return read as ReadResult<EntryRow>;
   throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
 }
 

@@ -1,12 +1,10 @@
 /** Lists the entries of a namespace in the order of their keys. */
-import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { decodeCursor, encodeCursor, isText, reachingCursor, sameLog } from '../lists/cursor.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
-import { toEntry } from '../rows.ts';
-import type { AnswerOf } from '../../state/types.ts';
+import type { AnswerOf, EntryRow } from '../../state/types.ts';
 import { historyExpired, momentOf } from './past-moment.ts';
 
 /** Most bytes of values in one page. A page that would exceed it ends earlier. */
@@ -22,7 +20,12 @@ export interface ListEntriesInput {
   readonly at?: string | null | undefined;
 }
 
-export async function listEntries(services: Services, call: Call, input: ListEntriesInput): Promise<ReadResult<EntryList>> {
+export interface EntryPage {
+  readonly rows: readonly EntryRow[];
+  readonly nextCursor: string | null;
+}
+
+export async function listEntries(services: Services, call: Call, input: ListEntriesInput): Promise<ReadResult<EntryPage>> {
   const { namespace, prefix, values, limit, at = null } = input;
   requireNamespace(call.principal, 'read', namespace);
   const { engine, reads } = services;
@@ -48,7 +51,7 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
   const asOf = cursor === null ? read.applied : { term: Number(cursor.asOf[0]?.term ?? 0), index: cursor.asOfIndex };
   const last = rows.at(-1);
   const nextCursor = more && last !== undefined ? encodeCursor(services, group, question, asOf, last.key) : null;
-  return { ...read, data: { items: rows.map((row) => toEntry(group, row)), nextCursor } };
+  return { ...read, data: { rows, nextCursor } };
 }
 
 /** @throws ServiceError if the state of the cursor is gone or the namespace does not exist */

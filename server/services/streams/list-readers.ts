@@ -9,6 +9,7 @@ import type { Services } from '../context.ts';
 import { getEntry } from '../entries/get-entry.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace, requireRight } from '../guards.ts';
+import { toEntry } from '../rows.ts';
 import { mergeReaders } from './readers.ts';
 import type { KnownReader, Readers } from './readers.ts';
 
@@ -32,7 +33,7 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
   ]);
   const here = namespace === null ? [] : readers.of(namespace, key);
   const there = answers.flatMap(({ list }) => (list === null ? [] : list.readers.map(toKnown)));
-  const version = entry?.data.version ?? null;
+  const version = entry === null ? null : toEntry(entry.group, entry.data).version;
   const rows = mergeReaders([...here, ...there]).map((reader) => toRow(reader, version));
   const count = (state: ReaderRow['state']): number => rows.filter((row) => row.state === state).length;
   const order = (row: ReaderRow): number => ['behind', 'told', 'has'].indexOf(row.state ?? 'has');

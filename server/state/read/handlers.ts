@@ -30,6 +30,7 @@ import { prepareRegistry } from './registry.ts';
 import { prepareValueReader } from './revision-rows.ts';
 import { type SearchTools, prepareNextNamespace, searchEntries } from './search.ts';
 import type { TermTable } from './terms.ts';
+import { prepareTouched } from './touched.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The moment was read first. */
 export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
@@ -97,6 +98,7 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
       const changes = prepareChanges(db, histories.history, tools.valueOf, terms);
       return (query, moment) => (query.of === undefined ? changes(query, moment) : others.archive.changes(query, query.of));
     },
+    touched: () => prepareTouched(connection, terms),
     archive: () => others.archive.archive,
     archiveRows: () => others.archive.archiveRows,
     idempotency: () => prepareIdempotency(db),

@@ -1,0 +1,162 @@
+/** Compares cached with uncached reads of a real state, whose published index and reader thread may lag. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
+import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
+import { ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, START_MS, TestLog, del, put, write } from '../../state/testing/harness.ts';
+import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import { ReadCache } from './read-cache.ts';
+
+const NAMESPACES = ['a', 'a/b', 'c'];
+const KEYS = ['x', 'y', 'ö'];
+const entry = (namespace: string, key: string): Query<'entry'> => ({ type: 'entry', namespace, key });
+const list = (namespace: string, prefix = ''): Query<'entries'> => ({ type: 'entries', namespace, ...ALL_ENTRIES, prefix });
+const QUERIES: readonly Query[] = [list('c', 'x'), ...NAMESPACES.flatMap((name) => [list(name), ...KEYS.map((key) => entry(name, key))])];
+
+/** A replica as one thread sees it. */
+class Replica {
+  readonly log = new TestLog();
+  machine = SqliteStateMachine.open(':memory:', { create: GENESIS, endedAtOnceMax: 1 });
+  /** The state that this thread reads. After a snapshot it is the previous one, until `reopen`. */
+  reader = this.machine.reader();
+  view = { group: 'default', condition: 'ok' as const, appliedIndex: 0, commonIndex: 0 };
+  /** Functions that deliver the results of unfinished scans. */
+  readonly scans: (() => void)[] = [];
+  misses = 0;
+
+  constructor() {
+    this.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX });
+    this.log.level = COMMAND_LEVEL_MAX;
+  }
+
+  run(body: CommandBody): void {
+    this.machine.apply([this.log.command(body)]);
+    this.publish();
+  }
+
+  publish(): void {
+    this.view = { ...this.view, appliedIndex: this.machine.applied().index, commonIndex: this.machine.commonIndex() };
+  }
+
+  identity = () => this.reader.identity();
+
+  read<N extends QueryName>(_group: string, query: Query<N>): ReadAnswer<N> {
+    if (query.type !== 'touched') this.misses += 1;
+    return this.reader.read(query);
+  }
+
+  async scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
+    const answer = this.read(group, query);
+    return new Promise((resolve) => {
+      this.scans.push(() => resolve(answer));
+    });
+  }
+}
+
+const namespace = fc.constantFrom(...NAMESPACES);
+const key = fc.constantFrom(...KEYS);
+const operation = fc.tuple(key, fc.nat(5)).map(([name, value]) => (value === 0 ? del(name) : put(name, String(value))));
+const writes = fc.tuple(namespace, fc.uniqueArray(operation, { minLength: 1, maxLength: 3, selector: (one) => one.key }));
+const otherCommands = fc.tuple(namespace, key).chain(([name, one]) => {
+  const [move, range] = [`m-${name.length}${name[0]}`, [{ prefix: name, except: [], partitions: null }]];
+  return fc.constantFrom<CommandBody>(
+    { type: 'delete-namespace', namespace: name },
+    { type: 'put-namespace', namespace: name, description: 'd', owner: null },
+    { type: 'restore', namespace: name, key: one, revision: 1, message: '' },
+    { type: 'sweep-deletions', rowsMax: 1 },
+    { ...EXPIRE_NOTHING, revisionsPerKey: 1, auditBeforeMs: 2 * START_MS },
+    { type: 'fence-range', move, range },
+    { type: 'lift-fence', move, range, unfenced: false },
+    { type: 'release-range', move, rowsMax: 100 },
+  );
+});
+const step = fc.record({
+  event: fc.oneof(
+    { weight: 12, arbitrary: writes.map(([name, operations]) => write(name, operations)) },
+    { weight: 5, arbitrary: otherCommands },
+    { weight: 1, arbitrary: fc.constantFrom('new-term' as const, 'snapshot' as const) },
+  ),
+  publishes: fc.boolean(),
+  reopens: fc.boolean(),
+  delivers: fc.boolean(),
+  reads: fc.oneof(fc.constant([]), fc.subarray([...QUERIES])),
+});
+
+const essence = ({ applied, data, moved, ownershipIndex }: ReadAnswer<QueryName>): string =>
+  JSON.stringify([applied, data, moved, ownershipIndex]);
+
+test('a cached read equals the uncached read at the position that it reports, which is at least the published one', async () => {
+  let hits = 0;
+  const property = fc.asyncProperty(
+    fc.array(step, { minLength: 80, maxLength: 80 }),
+    fc.constantFrom(1e6, 12_000),
+    async (steps, bytesMax) => {
+      const replica = new Replica();
+      const cache = new ReadCache(replica, bytesMax);
+      let newest = replica.reader;
+      const model = new Map<number, readonly string[]>();
+      const record = (): unknown =>
+        model.set(
+          replica.log.index,
+          QUERIES.map((query) => essence(newest.read(query))),
+        );
+      const results: { query: Query; least: number; answer: Promise<ReadAnswer<QueryName>> }[] = [];
+      record();
+      for (const { event, publishes, reopens, delivers, reads } of steps) {
+        if (event === 'snapshot') {
+          replica.machine = SqliteStateMachine.open(replica.machine.serialize(), { endedAtOnceMax: 1 });
+          newest = replica.machine.reader();
+        } else replica.machine.apply([event === 'new-term' ? replica.log.newTerm() : replica.log.command(event)]);
+        record();
+        if (publishes) replica.publish();
+        if (reopens) replica.reader = newest;
+        const least = replica.reader === newest ? replica.view.appliedIndex : 0;
+        for (const query of reads) results.push({ query, least, answer: cache.scan(replica.view, query) });
+        if (!delivers) continue;
+        for (const deliver of replica.scans.splice(0)) deliver();
+        await Promise.all(results.map(async ({ answer }) => answer));
+      }
+      for (const deliver of replica.scans) deliver();
+      for (const { query, least, answer } of results) {
+        const { index } = (await answer).applied;
+        expect([essence(await answer), index >= least]).toEqual([model.get(index)?.[QUERIES.indexOf(query)], true]);
+      }
+      hits += results.length - replica.misses;
+    },
+  );
+  await fc.assert(property, { numRuns: 25, seed: 1, endOnFailure: true });
+  expect(hits).toBeGreaterThan(500);
+}, 60_000);
+
+test('a write is not missed when an unpublished expiry has removed its audit event', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica);
+  expect(cache.read(replica.view, entry('a', 'x')).data).toBeNull();
+  replica.run(write('a', [put('x', 'new')]));
+  replica.machine.apply([replica.log.command({ ...EXPIRE_NOTHING, auditBeforeMs: 2 * START_MS })]);
+  expect(cache.read(replica.view, entry('a', 'x')).data?.value).toBe('new');
+});
+
+test('a write invalidates only the entries that it changed', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica);
+  const values = (): unknown => KEYS.map((name) => cache.read(replica.view, entry('a', name)).data?.value);
+  replica.run(write('a', [put('x', '1'), put('y', '1')]));
+  values();
+  replica.run(write('a', [put('x', '2')]));
+  expect([values(), replica.misses]).toEqual([['2', '1', undefined], KEYS.length + 1]);
+});
+
+test('a full cache evicts cold entries, keeps hot ones, and admits new hot ones', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, 10_000);
+  const isHit = (name: string): boolean => {
+    const { misses } = replica;
+    cache.read(replica.view, entry('a', name));
+    return replica.misses === misses;
+  };
+  isHit('hot');
+  for (let n = 0; n < 500; n += 1) expect([isHit(`cold-${n}`), isHit('hot')]).toEqual([false, true]);
+  expect(isHit('cold-0')).toBe(false);
+  expect(Array.from({ length: 20 }, () => isHit('new')).at(-1)).toBe(true);
+});

@@ -1,0 +1,25 @@
+/** Lists what a range of the log has changed, by its audit events. The read cache invalidates by it. */
+import { and, gte, lt, sql } from 'drizzle-orm';
+import type { Connection } from '../database.ts';
+import { DirectSelect, namesOf } from '../direct.ts';
+import { AUDIT_ORDINALS, audit } from '../schema.ts';
+import type { AnswerOf, Query } from '../types.ts';
+import type { Moment } from './moment.ts';
+import type { TermTable } from './terms.ts';
+
+const p = sql.placeholder;
+
+export function prepareTouched(
+  { sqlite, db }: Connection,
+  terms: TermTable,
+): (query: Query<'touched'>, moment: Moment) => AnswerOf<'touched'> {
+  const fields = { namespace: audit.namespace, key: audit.key };
+  const inRange = and(gte(audit.id, p('from')), lt(audit.id, p('below')));
+  const select = new DirectSelect(sqlite, db.select(fields).from(audit).where(inRange).limit(p('rows')), namesOf(fields));
+  return ({ afterIndex, toIndex, rowsMax }, { applied, auditFloorIndex }) => {
+    const term = terms.termAt(toIndex);
+    if (toIndex > applied.index || afterIndex < auditFloorIndex || term === 'below-floor') return null;
+    const rows = select.all({ from: (afterIndex + 1) * AUDIT_ORDINALS, below: (toIndex + 1) * AUDIT_ORDINALS, rows: rowsMax + 1 });
+    return rows.length > rowsMax ? null : { position: { term, index: toIndex }, rows };
+  };
+}
