@@ -126,3 +126,13 @@ describe('a namespace that is being swept', () => {
     expect(h.run(fence).result).toMatchObject({ kind: 'range', record: { state: 'fenced' } });
   });
 });
+
+test('an entry written during an unfinished deletion is still listed after its audit event has expired', () => {
+  const h = new Harness(SqliteStateMachine.open(':memory:', { create: { ...GENESIS, level: PEOPLE_LEVEL }, endedAtOnceMax: 1 }));
+  h.run(write('big', [put('a', '1'), put('b', '1'), put('c', '1')]));
+  h.run(DELETE);
+  h.run(write('big', [put('new', '2')]));
+  h.run({ ...EXPIRE_NOTHING, auditBeforeMs: h.log.ms + 1 });
+  expect(h.machine.isSweeping()).toBe(true);
+  expect(h.ask('entries', { namespace: 'big', ...ALL_ENTRIES }).rows.map(({ key }) => key)).toEqual(['new']);
+});

@@ -126,14 +126,15 @@ export function prepareEntryScan(connection: Connection): EntryScan {
   const statements = prepareStatements(connection);
   const writtenSince = prepareWrittenSince(connection);
   return {
-    page(namespace, range, asOf, rows, { deletions }) {
+    page(namespace, range, asOf, rows, { deletions, auditFloorIndex }) {
       const bounds = { namespace, from: range.from, to: range.to, rows };
       const floor = deletions.floorOf(namespace, asOf);
       if (floor > 0) {
         // There is only one unfinished deletion and no new namespace, so nothing was written since.
         if (deletions.of(namespace).length === 1 && !this.exists(namespace)) return [];
         const last = deletions.of(namespace).find(({ change }) => change === floor);
-        const keys = last === undefined ? null : writtenSince(last);
+        // The keys are found by their audit events, so none since the deletion may have expired.
+        const keys = last === undefined || auditFloorIndex > last.positionIndex ? null : writtenSince(last);
         if (keys === null)
           return asOf === null ? statements.liveAbove.all({ ...bounds, floor }) : statements.asOfAbove.all({ ...bounds, asOf, floor });
         return pageAmong(keys, range.from, rows, (among) =>
