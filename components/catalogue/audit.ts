@@ -88,6 +88,7 @@ export const auditText = {
     'config.created': 'Entry created',
     'config.updated': 'Entry changed',
     'config.deleted': 'Entry deleted',
+    'config.described': 'Description changed',
     'config.restored': 'Entry restored',
     'key.created': 'API key created',
     'key.revoked': 'API key revoked',

@@ -73,6 +73,7 @@ export const AUDIT_ACTIONS = [
   'config.updated',
   'config.deleted',
   'config.restored',
+  'config.described',
   'key.created',
   'key.revoked',
   'member.added',

@@ -10,6 +10,9 @@ export const SHARDS_LEVEL = 2;
 /** Lowest level at which a cluster has people and documents, and numbers its changes. */
 export const PEOPLE_LEVEL = 3;
 
+/** Lowest level at which a cluster has descriptions of entries, change requests and local users. */
+export const REVIEW_LEVEL = 4;
+
 /** The parts of `Services` that show whether a level is about to rise. */
 export interface Rising {
   readonly engine: {

@@ -58,7 +58,23 @@ export interface RecordImport {
   readonly result: string;
 }
 
-export type ImportRow = RevisionImport | NamespaceImport | RecordImport;
+export type Cell = string | number | null;
+
+/** A row of any table that is declared to move with its namespace. From level 4 on. */
+export interface TableRowImport {
+  readonly kind: 'row';
+  readonly table: string;
+  readonly namespace: string;
+  /** The other columns by their SQL names. */
+  readonly cells: Readonly<Record<string, Cell>>;
+}
+
+export type ImportRow = RevisionImport | NamespaceImport | RecordImport | TableRowImport;
+
+/** Size of the texts in a row. */
+export function cellBytes({ cells }: TableRowImport): number {
+  return Object.values(cells).reduce<number>((bytes, cell) => bytes + (typeof cell === 'string' ? Buffer.byteLength(cell) : 0), 0);
+}
 
 /** Progress of copying a range, as positions in the tables of the source group. */
 export interface MoveCursor {
@@ -70,6 +86,8 @@ export interface MoveCursor {
   readonly revisions: number;
   /** Id of the source's last record of a request that was looked at. */
   readonly records: number;
+  /** Id of the last row that was looked at, by table (`TableRowImport`); absent while all these tables are empty. */
+  readonly tables?: Readonly<Record<string, number>> | undefined;
 }
 
 /** The record of a move in one of its two groups. */

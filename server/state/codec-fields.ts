@@ -6,7 +6,7 @@ import { MalformedCommandError } from './errors.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-function fail(path: string, wanted: string): never {
+export function fail(path: string, wanted: string): never {
   throw new MalformedCommandError(`a command's ${path} is not ${wanted}`);
 }
 
@@ -23,22 +23,9 @@ export function text(value: unknown, path: string): string {
   return typeof value === 'string' ? value : fail(path, 'a text');
 }
 
-export function flag(value: unknown, path: string): boolean {
-  return typeof value === 'boolean' ? value : fail(path, 'true or false');
-}
-
 /** A safe integer that is not negative. */
 export function count(value: unknown, path: string): number {
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 ? value : fail(path, 'a whole number');
-}
-
-export function list<T>(value: unknown, path: string, item: (value: unknown, path: string) => T): readonly T[] {
-  if (!Array.isArray(value)) return fail(path, 'a list');
-  return value.map((one: unknown, i) => item(one, `${path}[${i}]`));
-}
-
-export function oneOf<T extends string>(value: unknown, path: string, allowed: readonly T[]): T {
-  return allowed.includes(value as T) ? (value as T) : fail(path, `one of ${allowed.join(', ')}`);
 }
 
 export function nullable<T>(value: unknown, path: string, item: (value: unknown, path: string) => T): T | null {

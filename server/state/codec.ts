@@ -13,8 +13,8 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { assert } from '../../lib/kernel/assert.ts';
-import { OPERATIONS_MAX, hasDistinctKeys, levelOfBody, packBody, unpackBody } from './codec-body.ts';
 import { count, fields, nullable, text } from './codec-fields.ts';
+import { packBody, unpackBody } from './commands/body.ts';
 import { MalformedCommandError, UnknownCommandError } from './errors.ts';
 import { COMMAND_LEVEL_MAX, PEOPLE_LEVEL } from './levels.ts';
 import type { Command, Stamp } from './types.ts';
@@ -59,12 +59,6 @@ function nodeLength(stamp: Stamp): number {
 export function encodeCommand(command: Command, stamp: Stamp | null = null): Uint8Array {
   const { level, body } = command;
   assert(level >= 1 && level <= COMMAND_LEVEL_MAX, `commands of level ${level} cannot be encoded`);
-  assert(level >= levelOfBody(body), () => `a ${body.type} cannot be encoded at level ${level}: it is of level ${levelOfBody(body)}`);
-  if (body.type === 'write') {
-    const { length } = body.operations;
-    assert(length >= 1 && length <= OPERATIONS_MAX, `a write has 1 to ${OPERATIONS_MAX} operations, not ${length}`);
-    assert(hasDistinctKeys(body.operations), 'a write names a key at most once');
-  }
 
   const values: string[] = [];
   let valuesLength = 0;
@@ -188,9 +182,6 @@ export function decodeCommand(bytes: Uint8Array): DecodedCommand {
     ...(epoch === 0 ? {} : { epoch }),
     body: unpackBody(header['body'], nextValue, level),
   };
-  const least = levelOfBody(command.body);
-  if (command.level < least)
-    throw new MalformedCommandError(`a ${command.body.type} of level ${least} stands in a command of level ${command.level}`);
   if (offset !== source.length) throw new MalformedCommandError(`a command has ${source.length - offset} bytes too many`);
   return { command, stamp: readStamp(bytes) };
 }

@@ -5,32 +5,13 @@ import { Database } from '../sqlite/driver.ts';
 import { connectMemory } from './database.ts';
 import { DDL, FORMAT, checkFormat, createTables, isBlank, migrate } from './ddl.ts';
 import { StateFormatError } from './errors.ts';
-import * as schema from './schema.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { SqliteStateReader } from './sqlite-state-reader.ts';
+import { TABLES as DECLARED } from './tables/table.ts';
 import { createFormat1 } from './testing/format-1.ts';
 import { GENESIS, inTempDir } from './testing/harness.ts';
 
-const TABLES = [
-  schema.meta,
-  schema.cluster,
-  schema.lineages,
-  schema.terms,
-  schema.namespaces,
-  schema.entries,
-  schema.revisions,
-  schema.audit,
-  schema.apiKeys,
-  schema.idempotency,
-  schema.moves,
-  schema.registry,
-  schema.ledger,
-  schema.archives,
-  schema.archivedEvents,
-  schema.documents,
-  schema.people,
-  schema.deletions,
-];
+const TABLES = DECLARED.map(({ table }) => table);
 
 interface ColumnInfo {
   readonly name: string;
@@ -115,7 +96,7 @@ describe('versions of the format', () => {
       [FORMAT, ['ALTER TABLE meta ADD COLUMN extra INTEGER NOT NULL DEFAULT 5']],
       [FORMAT + 1, ['UPDATE meta SET extra = 6', 'CREATE TABLE more (id INTEGER PRIMARY KEY) STRICT']],
     ]);
-    sqlite.exec('INSERT INTO meta VALUES (1, 0, 0, NULL, NULL, NULL, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0)');
+    sqlite.exec('INSERT INTO meta VALUES (1, 0, 0, NULL, NULL, NULL, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)');
     migrate(sqlite, steps, FORMAT + 2);
     expect(checkFormat(sqlite, FORMAT + 2)).toBe(FORMAT + 2);
     expect(sqlite.prepare('SELECT extra FROM meta').pluck().get()).toBe(6);

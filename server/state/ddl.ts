@@ -4,12 +4,14 @@
  * - 1: the first.
  * - 2: groups: origins of rows, moves, the registry and its ledger, history of retired groups; namespaces in the records of requests.
  * - 3: people: documents and their epoch, people, ids of actors; numbers of changes; unfinished deletions of namespaces.
+ * - 4: the tables and columns that are declared with `since: 4` (`tables/table.ts`).
  */
 import type { Database } from 'better-sqlite3';
 import { StateFormatError } from './errors.ts';
+import { missingDdl } from './tables/create.ts';
 
 /** Format that this program writes. */
-export const FORMAT = 3;
+export const FORMAT = 4;
 
 /** `application_id` that marks a SQLite file as a Confman state ("CfmS"). */
 export const APPLICATION_ID = 0x43_66_6d_53;
@@ -255,7 +257,7 @@ const FORMAT_2: readonly string[] = [
   ...SHARD_TABLES,
 ];
 
-/** Creates the newest format, by the same steps that an older state goes through. */
+/** Creates format 3, by the same steps that an older state goes through. */
 export const DDL: readonly string[] = [...FORMAT_2, ...FORMAT_3];
 
 /** Migrations by format: `MIGRATIONS[n]` leads from `n` to `n + 1`. Their result must depend on nothing but the rows. */
@@ -276,17 +278,17 @@ export const MIGRATIONS: Migrations = new Map([
     ],
   ],
   [2, FORMAT_3],
+  // Format 4 only has declared additions.
+  [3, []],
 ]);
 
 /**
- * Command level that first uses the additions of format 3. Below it the file keeps the mark of format 2, as which older programs can still
- * read it. So a node can go back to its previous version, and one that has not been upgraded yet can take a copy from one that has.
+ * Marks a file for the programs that may open it, within the caller's transaction. Formats 3 and 4 only add what the command level of the
+ * same number uses, so the mark follows the level. Until that rises, a node can go back to its previous version, and one that has not been
+ * upgraded yet can take a snapshot from one that has.
  */
-const FORMAT_3_LEVEL = 3;
-
-/** Marks a file of the newest format for the programs that may open it, within the caller's transaction. */
 export function markFormat(sqlite: Database, level: number): void {
-  sqlite.pragma(`user_version = ${level < FORMAT_3_LEVEL ? 2 : FORMAT}`);
+  sqlite.pragma(`user_version = ${Math.min(Math.max(level, 2), FORMAT)}`);
 }
 
 /** Format of the tables, which may be newer than the file's mark. */
@@ -305,6 +307,7 @@ export function isBlank(sqlite: Database): boolean {
 /** Creates the tables. The caller holds the transaction, so that a file is either empty or complete. */
 export function createTables(sqlite: Database): void {
   for (const statement of DDL) sqlite.exec(statement);
+  for (const statement of missingDdl(sqlite)) sqlite.exec(statement);
   sqlite.pragma(`application_id = ${APPLICATION_ID}`);
   sqlite.pragma(`user_version = ${FORMAT}`);
 }
@@ -333,8 +336,11 @@ export function migrate(sqlite: Database, migrations: Migrations = MIGRATIONS, t
     if (statements === undefined) throw new StateFormatError(`no way from format ${format} of the state to ${format + 1} is known`);
     sqlite.transaction(() => {
       for (const statement of statements) sqlite.exec(statement);
-      // A state of an older format has a lower level.
-      sqlite.pragma(`user_version = ${format === 2 ? 2 : format + 1}`);
+      const isMarkedByLevel = format >= 2 && format < FORMAT;
+      if (!isMarkedByLevel) sqlite.pragma(`user_version = ${format + 1}`);
     })();
   }
+  sqlite.transaction(() => {
+    for (const statement of missingDdl(sqlite)) sqlite.exec(statement);
+  })();
 }

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { connectMemory } from './database.ts';
-import { FORMAT } from './ddl.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { format2State } from './testing/format-2.ts';
 import { EXPIRE_NOTHING, Harness, START_MS, put, write } from './testing/harness.ts';
@@ -35,7 +34,7 @@ test('a state that the release before wrote opens whole, and stays one for that 
 test('a state of the format before rises to the next level with everything that it brings', () => {
   const h = opened();
   h.run({ type: 'raise-level', level: 3 });
-  expect(markOf(h)).toBe(FORMAT);
+  expect(markOf(h)).toBe(3);
   expect(h.ask('namespace', { namespace: 'shop/prod' })?.changedMs).toBeNull();
   h.run(EXPIRE_NOTHING);
   expect(h.ask('namespace', { namespace: 'shop/prod' })?.changedMs).toBe(START_MS + 4);

@@ -4,13 +4,14 @@
  *     1  the first release
  *     2  groups: changes of the registry, steps of moves, preconditions on versions of another group
  *     3  people: documents, sign-ins, the epoch by which a change was judged; numbers of changes, which moves bring with the rows
+ *     4  descriptions of entries, change requests, local users; tables that move with their namespace
  *
  * The cluster has one level, which its state contains. It begins at the lowest, and a `raise-level` entry raises it once every member runs
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
  */
 
 /** Highest level that this program can apply. */
-export const COMMAND_LEVEL_MAX = 3;
+export const COMMAND_LEVEL_MAX = 4;
 
 /** Lowest level at which commands and events have the ids of actors and the epoch of the rules. */
 export const PEOPLE_LEVEL = 3;

@@ -6,6 +6,8 @@ export interface EntryRow extends EntryState {
   readonly namespace: string;
   /** Value of the entry. Absent if the query said `values: false`. */
   readonly value?: string | undefined;
+  /** Current description of the key, also in reads of an earlier state. Absent if it has none. */
+  readonly description?: string | undefined;
 }
 
 export interface RevisionRow {

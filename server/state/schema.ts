@@ -65,6 +65,8 @@ export const meta = sqliteTable('meta', {
   deletionsIndex: integer('deletions_index').notNull(),
   /** Id up to which revisions have yet to be read for `namespaces.changed_ms`; 0 for none. */
   undatedRevisionId: integer('undated_revision_id').notNull(),
+  /** Last id that was given to a row of a table that moves with its namespace (`tables/namespace-rows.ts`). */
+  lastRowId: integer('last_row_id').notNull().default(0),
 });
 
 /** Identity of the cluster and its members, in one row. */

@@ -51,6 +51,8 @@ export interface PutOperation extends Precondition {
    * `apply` never parses a value.
    */
   readonly validFor: readonly EntryType[];
+  /** New description of the key. If value and type stay the same, such a put is a `describe`. From level 4 on. */
+  readonly description?: string | undefined;
 }
 
 export interface DeleteOperation extends Precondition {
@@ -64,7 +66,14 @@ export interface CheckOperation extends Precondition {
   readonly key: string;
 }
 
-export type Operation = PutOperation | DeleteOperation | CheckOperation;
+/** Sets the description of a live entry, without a new revision. From level 4 on. */
+export interface DescribeOperation extends Precondition {
+  readonly op: 'describe';
+  readonly key: string;
+  readonly description: string;
+}
+
+export type Operation = PutOperation | DeleteOperation | CheckOperation | DescribeOperation;
 
 export type CommandBody =
   /** Writes entries of one namespace: all or none, at one position. A single PUT or DELETE is a batch of one. */
@@ -163,7 +172,7 @@ export interface EntryState {
 }
 
 export type Change =
-  | { readonly op: 'put'; readonly created: boolean; readonly previousRevision: number | null; readonly entry: EntryState }
+  | { readonly op: 'put' | 'describe'; readonly created: boolean; readonly previousRevision: number | null; readonly entry: EntryState }
   | { readonly op: 'delete'; readonly key: string; readonly revision: number; readonly previousRevision: number };
 
 export type CommandResult =

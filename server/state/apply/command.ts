@@ -1,22 +1,8 @@
 /** Applies one command: looks up the record of an idempotent request, runs the command, and stores the answer. */
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import type { ArchiveCommandBody, Command, CommandBody, CommandResult, RangeCommandBody, RegistryCommandBody } from '../types.ts';
+import { COMMANDS } from '../commands/table.ts';
+import type { Command, CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
-import { applyArchive } from './archive.ts';
-import { applyCreateKey } from './create-key.ts';
-import { applyPeople } from './people.ts';
-import { applyDeleteNamespace } from './delete-namespace.ts';
-import { applyExpire } from './expire.ts';
-import { applyPutNamespace } from './put-namespace.ts';
-import { applyRange } from './ranges.ts';
-import { applyRegistry } from './registry.ts';
-import { applyRaiseLevel } from './raise-level.ts';
-import { applyRestore } from './restore.ts';
-import { applyRevokeKey } from './revoke-key.ts';
-import { applySeed } from './seed.ts';
-import { applySweepDeletions } from './sweep-deletions.ts';
-import { applyTouchKeys } from './touch-keys.ts';
-import { applyWrite } from './write.ts';
 
 /** Lowest command level at which the record of a request has the namespace that it was about. */
 const LEVEL_OF_SUBJECTS = 2;
@@ -29,75 +15,13 @@ export interface Outcome {
   readonly resultGroup?: string | undefined;
 }
 
-function applyBody(context: ApplyContext, body: CommandBody): CommandResult {
-  switch (body.type) {
-    case 'write':
-      return applyWrite(context, body);
-    case 'restore':
-      return applyRestore(context, body);
-    case 'put-namespace':
-      return applyPutNamespace(context, body);
-    case 'delete-namespace':
-      return applyDeleteNamespace(context, body);
-    case 'create-key':
-      return applyCreateKey(context, body);
-    case 'revoke-key':
-      return applyRevokeKey(context, body);
-    case 'touch-keys':
-      return applyTouchKeys(context, body);
-    case 'seed':
-      return applySeed(context, body);
-    case 'expire':
-      return applyExpire(context, body);
-    case 'raise-level':
-      return applyRaiseLevel(context, body);
-    case 'sweep-deletions':
-      return applySweepDeletions(context, body);
-    case 'put-document':
-    case 'sign-in':
-    case 'end-sessions':
-    case 'tell-sign-ins':
-    case 'guard':
-      return applyPeople(context, body);
-    default:
-      return applyShards(context, body);
-  }
-}
-
-function applyShards(context: ApplyContext, body: RegistryCommandBody | RangeCommandBody | ArchiveCommandBody): CommandResult {
-  switch (body.type) {
-    case 'create-group':
-    case 'retire-group':
-    case 'remove-group':
-    case 'change-routes':
-    case 'flip-move':
-    case 'void-move':
-    case 'abort-move':
-      return applyRegistry(context, body);
-    case 'fence-range':
-    case 'lift-fence':
-    case 'import-rows':
-    case 'own-range':
-    case 'void-range':
-    case 'release-range':
-      return applyRange(context, body);
-    case 'seal-group':
-    case 'import-archive':
-      return applyArchive(context, body);
-  }
+function applyBody<T extends CommandBody['type']>(context: ApplyContext, type: T, body: Extract<CommandBody, { type: T }>): CommandResult {
+  return COMMANDS[type].apply(context, body);
 }
 
 /** Namespace that a command is about, if only the group that keeps it may run the command; null for all other commands. */
 function subjectOf(body: CommandBody): string | null {
-  switch (body.type) {
-    case 'write':
-    case 'restore':
-    case 'put-namespace':
-    case 'delete-namespace':
-      return body.namespace;
-    default:
-      return null;
-  }
+  return COMMANDS[body.type].scope === 'namespace' && 'namespace' in body ? body.namespace : null;
 }
 
 /**
@@ -129,7 +53,7 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
   if (namespace !== null && (command.epoch ?? 0) < guard) {
     return { result: { kind: 'refused', code: 'rules-changed', epoch: guard }, replayed: false, resultPosition: position };
   }
-  const result = applyBody(context, command.body);
+  const result = applyBody(context, command.body.type, command.body);
   if (idempotency !== null && isAnswer(result)) {
     const { scope, request } = idempotency;
     const { term, index } = position;

@@ -1,7 +1,10 @@
 /** Context for applying one entry: position, time, actor, statements, and the namespaces that the group keeps. */
+import { getTableColumns, getTableName } from 'drizzle-orm';
+import type { SQLiteTable } from 'drizzle-orm/sqlite-core';
 import type { AuditAction, LogPosition } from '../../../lib/contract/model.ts';
-import { assert } from '../../../lib/kernel/assert.ts';
+import { assert, must } from '../../../lib/kernel/assert.ts';
 import { compareClock, formatClock } from '../../clock/hlc.ts';
+import type { Cell } from '../../shards/import.ts';
 import type { Ownership } from '../../shards/ownership.ts';
 import { PEOPLE_LEVEL } from '../levels.ts';
 import { Deletions, NO_DELETIONS } from '../deletions.ts';
@@ -202,6 +205,19 @@ export class ApplyContext {
       else if (delta !== 0) this.statements.countEntries.run({ namespace, delta });
     }
     this.#untold.clear();
+  }
+
+  /** Inserts or replaces a row of a table that moves with its namespace. This is the only way to write one. */
+  store<T extends SQLiteTable>(table: T, row: Omit<T['$inferSelect'], 'id'>): void {
+    const fields = row as Readonly<Record<string, Cell>>;
+    const cells = Object.entries(getTableColumns<SQLiteTable>(table)).map(([field, { name }]) => [name, fields[field] ?? null] as const);
+    this.storeCells(getTableName(table), Object.fromEntries(cells));
+  }
+
+  /** Like `store`, by the SQL names of table and columns. */
+  storeCells(table: string, cells: Readonly<Record<string, Cell>>): void {
+    this.progress.lastRowId += 1;
+    must(this.statements.namespaceTables.get(table), `${table} moves with its namespace`).put({ ...cells, id: this.progress.lastRowId });
   }
 
   namespaceExists(namespace: string): boolean {

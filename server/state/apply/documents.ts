@@ -13,6 +13,11 @@ export function raiseGuard({ progress }: ApplyContext, epoch: number): void {
   progress.guard = Math.max(progress.guard, epoch);
 }
 
+export function applyGuard(context: ApplyContext, { epoch }: { readonly epoch: number }): CommandResult {
+  raiseGuard(context, epoch);
+  return { kind: 'done' };
+}
+
 /** Records in `default` that the present entry changes the rules. */
 export function changeRules(context: ApplyContext): void {
   if (context.isNumbered) raiseGuard(context, context.position.index);

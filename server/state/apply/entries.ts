@@ -42,7 +42,7 @@ export function findHead(context: ApplyContext, namespace: string, key: string):
 }
 
 /** The live entry, for the answer to a conflict. */
-function currentState(context: ApplyContext, key: string, head: Head): EntryState {
+export function currentState(context: ApplyContext, key: string, head: Head): EntryState {
   const newest = must(context.statements.revisionById.get({ id: head.revisionId }), `the newest revision of ${key} is kept`);
   return {
     key,

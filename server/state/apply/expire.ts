@@ -11,6 +11,7 @@
 import type { CommandBody, CommandResult } from '../types.ts';
 import { formatClock } from '../../clock/hlc.ts';
 import { AUDIT_ORDINALS } from '../schema.ts';
+import { TABLES } from '../tables/table.ts';
 import { expireArchives } from './archive.ts';
 import type { ApplyContext } from './context.ts';
 import { forgetGiven } from './ranges.ts';
@@ -141,6 +142,9 @@ export function applyExpire(context: ApplyContext, body: ExpireBody): CommandRes
   if (context.isNumbered) {
     forgetPeople(context, budget);
     dateNamespaces(context, budget);
+  }
+  for (const { since, retention } of TABLES) {
+    if (typeof retention === 'function' && since <= context.progress.level && budget.rows > 0) retention(context, body, budget);
   }
   if (revisions + events + requests > 0) {
     context.audit({

@@ -2,7 +2,14 @@
  * Writes rows of a range that this group is receiving, with the revisions and versions that they had in the giving group, and without
  * events of their own. No reader sees them before this group keeps the range.
  */
-import type { ImportRow, NamespaceImport, Origin, RecordImport, RevisionImport } from '../../shards/import.ts';
+import {
+  type ImportRow,
+  type NamespaceImport,
+  type Origin,
+  type RecordImport,
+  type RevisionImport,
+  cellBytes,
+} from '../../shards/import.ts';
 import type { ApplyContext } from './context.ts';
 
 /** Rough size of a row besides its value. */
@@ -94,11 +101,13 @@ function importRecord(context: ApplyContext, row: RecordImport): void {
 export function importRow(context: ApplyContext, row: ImportRow): void {
   if (row.kind === 'revision') importRevision(context, row);
   else if (row.kind === 'namespace') importNamespace(context, row);
+  else if (row.kind === 'row') context.storeCells(row.table, { ...row.cells, namespace: row.namespace });
   else importRecord(context, row);
 }
 
 export function importBytes(rows: readonly ImportRow[]): number {
   let bytes = 0;
-  for (const row of rows) bytes += ROW_BYTES + (row.kind === 'revision' ? Buffer.byteLength(row.value ?? '') : 0);
+  for (const row of rows)
+    bytes += ROW_BYTES + (row.kind === 'revision' ? Buffer.byteLength(row.value ?? '') : row.kind === 'row' ? cellBytes(row) : 0);
   return bytes;
 }

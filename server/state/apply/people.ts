@@ -5,7 +5,6 @@
 import { must } from '../../../lib/kernel/assert.ts';
 import type { CommandResult, PeopleCommandBody } from '../types.ts';
 import type { ApplyContext } from './context.ts';
-import { applyPutDocument, raiseGuard } from './documents.ts';
 import type { Budget } from './sweep.ts';
 
 /** Most people that a cluster keeps. */
@@ -28,7 +27,7 @@ function personLabel({ name, email }: { readonly name: string; readonly email: s
   return email === null || email === name ? name : `${name} (${email})`;
 }
 
-function signIn(context: ApplyContext, body: Body<'sign-in'>): CommandResult {
+export function signIn(context: ApplyContext, body: Body<'sign-in'>): CommandResult {
   const { statements, position, timeMs } = context;
   const { id, issuer, subject, name, email, claims } = body;
   const isNew = statements.person.get({ id }) === undefined;
@@ -38,7 +37,7 @@ function signIn(context: ApplyContext, body: Body<'sign-in'>): CommandResult {
   return personOf(context, id);
 }
 
-function endSessions(context: ApplyContext, { person: id, everywhere }: Body<'end-sessions'>): CommandResult {
+export function endSessions(context: ApplyContext, { person: id, everywhere }: Body<'end-sessions'>): CommandResult {
   const { statements, position } = context;
   const person = statements.person.get({ id });
   if (person === undefined) return { kind: 'refused', code: 'person-not-found' };
@@ -47,32 +46,16 @@ function endSessions(context: ApplyContext, { person: id, everywhere }: Body<'en
   return personOf(context, id);
 }
 
-function tellSignIns(context: ApplyContext, { node, byKey, refused }: Body<'tell-sign-ins'>): void {
+export function tellSignIns(context: ApplyContext, { node, byKey, refused }: Body<'tell-sign-ins'>): CommandResult {
   const often = (times: number): string => ['', 'once', 'twice'][times] ?? `${times} times`;
   for (const { id, name, times } of byKey)
     context.audit({ action: 'key.signed-in', message: `${often(times)} at ${node}`, actor: { keyId: id, name } });
   for (const { reason, times } of refused) context.audit({ action: 'sign-in.refused', message: `${often(times)} at ${node}: ${reason}` });
+  return { kind: 'done' };
 }
 
 /** Removes people who have not signed in for a long time. If they return, they count as new. */
 export function forgetPeople({ statements, timeMs }: ApplyContext, budget: Budget): void {
   if (budget.rows <= 0) return;
   budget.rows -= statements.dropPeople.run({ beforeMs: timeMs - PEOPLE_KEPT_MS, rows: budget.rows }).changes;
-}
-
-export function applyPeople(context: ApplyContext, body: PeopleCommandBody): CommandResult {
-  switch (body.type) {
-    case 'put-document':
-      return applyPutDocument(context, body);
-    case 'sign-in':
-      return signIn(context, body);
-    case 'end-sessions':
-      return endSessions(context, body);
-    case 'tell-sign-ins':
-      tellSignIns(context, body);
-      return { kind: 'done' };
-    case 'guard':
-      raiseGuard(context, body.epoch);
-      return { kind: 'done' };
-  }
 }

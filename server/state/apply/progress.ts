@@ -1,4 +1,5 @@
 /** What a state knows of its own progress. */
+import type { meta } from '../schema.ts';
 import type { Stamp } from '../types.ts';
 
 /** The row of `meta` in memory. It is read when the state is opened, and written at the end of each `apply`. */
@@ -17,40 +18,11 @@ export interface Progress {
   changeFloor: number;
   deletionsIndex: number;
   undatedRevisionId: number;
+  lastRowId: number;
 }
 
 /** Makes the progress of a state from its row in `meta`. */
-export function readProgress(row: {
-  readonly appliedTerm: number;
-  readonly appliedIndex: number;
-  readonly stampMs: number | null;
-  readonly stampCounter: number | null;
-  readonly stampNode: string | null;
-  readonly level: number;
-  readonly auditFloorIndex: number;
-  readonly historyFloorIndex: number;
-  readonly expiredRevisionId: number;
-  readonly ownershipIndex: number;
-  readonly guard: number;
-  readonly lastChange: number;
-  readonly changeFloor: number;
-  readonly deletionsIndex: number;
-  readonly undatedRevisionId: number;
-}): Progress {
-  const { stampMs, stampCounter, stampNode } = row;
-  return {
-    appliedTerm: row.appliedTerm,
-    appliedIndex: row.appliedIndex,
-    stamp: stampMs === null || stampCounter === null || stampNode === null ? null : { ms: stampMs, counter: stampCounter, node: stampNode },
-    level: row.level,
-    auditFloorIndex: row.auditFloorIndex,
-    historyFloorIndex: row.historyFloorIndex,
-    expiredRevisionId: row.expiredRevisionId,
-    ownershipIndex: row.ownershipIndex,
-    guard: row.guard,
-    lastChange: row.lastChange,
-    changeFloor: row.changeFloor,
-    deletionsIndex: row.deletionsIndex,
-    undatedRevisionId: row.undatedRevisionId,
-  };
+export function readProgress({ id: _id, stampMs, stampCounter, stampNode, ...numbers }: typeof meta.$inferSelect): Progress {
+  const isStamped = stampMs !== null && stampCounter !== null && stampNode !== null;
+  return { ...numbers, stamp: isStamped ? { ms: stampMs, counter: stampCounter, node: stampNode } : null };
 }

@@ -9,6 +9,7 @@ import { DirectChange, DirectSelect, columnsOf } from '../direct.ts';
 import { apiKeys, audit, cluster, entries, idempotency, lineages, meta, namespaces, revisions, terms } from '../schema.ts';
 import { markFormat } from '../ddl.ts';
 import { lazily } from '../lazily.ts';
+import { prepareNamespaceTables } from '../tables/namespace-rows.ts';
 import { deletionStatements } from './deletion-statements.ts';
 import { peopleStatements } from './people-statements.ts';
 import { retentionStatements } from './retention-statements.ts';
@@ -260,6 +261,7 @@ function placeStatements({ sqlite, db }: Connection) {
             changeFloor: value('changeFloor'),
             deletionsIndex: value('deletionsIndex'),
             undatedRevisionId: value('undatedRevisionId'),
+            lastRowId: value('lastRowId'),
           })
           .where(eq(meta.id, 1)),
       ),
@@ -300,6 +302,7 @@ export function prepareStatements(connection: Connection) {
     /** Marks the file so that only programs which know its level open it. */
     markFormat: () => (level: number) => markFormat(connection.sqlite, level),
     ...shardStatements(db),
+    namespaceTables: () => prepareNamespaceTables(connection),
   });
 }
 

@@ -18,6 +18,7 @@ export type Swept = 'entries' | 'history';
 /** The first namespace after `after` with rows to be removed. */
 function nextName({ statements }: ApplyContext, after: string, what: Swept): string | null {
   const found = [statements.nextNameOfEntries.get({ after }), statements.nextNameOfNamespaces.get({ after })];
+  for (const table of statements.namespaceTables.values()) found.push(table.nextName(after));
   if (what === 'history') found.push(statements.nextNameOfRevisions.get({ after }));
   const names = found.flatMap((row) => (row === undefined ? [] : [row.namespace]));
   // Names are ASCII, so JavaScript and SQLite order them in the same way.
@@ -56,6 +57,7 @@ export function sweep(context: ApplyContext, row: MoveRow, what: Swept, budget: 
     budget.rows -= 1;
     if (covers(range, namespace, () => partitionOf(namespace)) && isDue(namespace)) {
       budget.rows -= statements.dropHeads.run({ namespace, rows: Math.max(0, budget.rows) }).changes;
+      for (const table of statements.namespaceTables.values()) budget.rows -= table.drop(namespace, Math.max(0, budget.rows));
       if (what === 'history' && budget.rows > 0) dropHistory(context, namespace, budget);
       // The namespace may have more rows, with which the next command continues.
       if (budget.rows <= 0) break;

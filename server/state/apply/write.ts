@@ -1,9 +1,10 @@
 /** Writes a batch of puts and deletes in one namespace: all or none of them, at one position. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { must } from '../../../lib/kernel/assert.ts';
+import { descriptions } from '../descriptions/schema.ts';
 import type { Change, CheckOperation, CommandBody, CommandResult, Operation, PutOperation } from '../types.ts';
 import type { ApplyContext } from './context.ts';
-import { type Head, type Refusal, deleteRevision, findHead, preconditionRefusal, putRevision } from './entries.ts';
+import { type Head, type Refusal, currentState, deleteRevision, findHead, preconditionRefusal, putRevision } from './entries.ts';
 import { createNamespace } from './put-namespace.ts';
 
 type WriteBody = Extract<CommandBody, { type: 'write' }>;
@@ -22,9 +23,16 @@ function judge(context: ApplyContext, operation: Operation, head: Head | null, o
   const conflict = preconditionRefusal(context, operation, operation.key, live, ordinal);
   if (conflict !== null) return conflict;
   if (operation.op === 'check') return null;
-  if (operation.op === 'delete') return live === null ? { kind: 'refused', code: 'entry-not-found', operation: ordinal } : null;
+  if (operation.op !== 'put') return live === null ? { kind: 'refused', code: 'entry-not-found', operation: ordinal } : null;
   const type = effectiveType(operation, head);
   return operation.validFor.includes(type) ? null : { kind: 'refused', code: 'type-changed', operation: ordinal, type };
+}
+
+/** Whether a put leaves the value and the type of an entry as they are. */
+function keepsValue({ statements }: ApplyContext, namespace: string, operation: PutOperation, head: Head | null): boolean {
+  const live = liveOf(head);
+  if (live === null || effectiveType(operation, head) !== live.type) return false;
+  return statements.revision.get({ namespace, key: operation.key, revision: live.revision })?.value === operation.value;
 }
 
 function perform(context: ApplyContext, body: WriteBody, operation: Exclude<Operation, CheckOperation>, head: Head | null): Change {
@@ -32,7 +40,13 @@ function perform(context: ApplyContext, body: WriteBody, operation: Exclude<Oper
   const { key } = operation;
   if (operation.op === 'delete')
     return deleteRevision(context, must(head, 'a delete was judged by a live entry'), { namespace, key }, message);
-  return putRevision(context, head, { namespace, key, value: operation.value, type: effectiveType(operation, head), message });
+  const { description } = operation;
+  if (description !== undefined) context.store(descriptions, { namespace, key, description });
+  if (operation.op === 'put' && (description === undefined || !keepsValue(context, namespace, operation, head)))
+    return putRevision(context, head, { namespace, key, value: operation.value, type: effectiveType(operation, head), message });
+  const entry = currentState(context, key, must(head, 'only a live entry is described'));
+  context.audit({ action: 'config.described', namespace, key, message });
+  return { op: 'describe', created: false, previousRevision: entry.revision, entry };
 }
 
 export function applyWrite(context: ApplyContext, body: WriteBody): CommandResult {
@@ -59,6 +73,6 @@ export function applyWrite(context: ApplyContext, body: WriteBody): CommandResul
     changes.push(change);
     delta += change.op === 'delete' ? -1 : change.created ? 1 : 0;
   }
-  context.changed(namespace, delta);
+  if (changes.some(({ op }) => op !== 'describe')) context.changed(namespace, delta);
   return { kind: 'written', namespaceCreated: !exists, changes };
 }

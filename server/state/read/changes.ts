@@ -7,7 +7,7 @@
  */
 import { asc, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { AuditAction, LogPosition } from '../../../lib/contract/model.ts';
 import { isWithin } from '../../../lib/contract/names.ts';
 import { inScope } from '../access.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
@@ -78,12 +78,15 @@ export function prepareEventsAfter(db: BetterSQLite3Database): ChangeSource<Audi
   return (id, rows) => select.all({ id, rows });
 }
 
+/** Audit actions that write a revision. Other events may name a key too, but are no changes. */
+const ENTRY_ACTIONS: ReadonlySet<AuditAction> = new Set(['config.created', 'config.updated', 'config.deleted', 'config.restored']);
+
 function isShown(query: Query<'changes'>, row: AuditRecord): boolean {
   const { namespace, key } = row;
   if (namespace === null || !inScope(query.scope, namespace)) return false;
   const { namespacePrefix: named, subtree } = query;
   if (named !== null && (subtree === false ? namespace !== named : !isWithin(namespace, named))) return false;
-  return key === null ? row.action === 'namespace.deleted' : key.startsWith(query.keyPrefix);
+  return row.action === 'namespace.deleted' || (ENTRY_ACTIONS.has(row.action) && key?.startsWith(query.keyPrefix) === true);
 }
 
 interface SizedChange {
@@ -93,11 +96,12 @@ interface SizedChange {
 
 /** The change that an event describes; `'expired'` if its revision is gone. */
 function changeOf<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>, row: R): SizedChange | 'expired' {
-  const { namespace, key, newRevision } = row;
-  if (namespace === null || key === null || newRevision === null) {
+  const { key } = row;
+  const namespace = row.namespace ?? '';
+  if (row.action === 'namespace.deleted') {
     const change = {
       op: 'delete-namespace',
-      namespace: namespace ?? '',
+      namespace,
       key: null,
       type: null,
       revision: null,

@@ -5,6 +5,7 @@
 import { and, eq, sql } from 'drizzle-orm';
 import { must } from '../../../lib/kernel/assert.ts';
 import type { Connection } from '../database.ts';
+import { descriptionOf } from '../descriptions/schema.ts';
 import { DirectSelect, namesOf } from '../direct.ts';
 import { StateCorruptionError } from '../errors.ts';
 import { entries, meta, revisions } from '../schema.ts';
@@ -43,6 +44,7 @@ export function prepareEntry({ sqlite, db }: Connection): (query: Query<'entry'>
     message: revisions.message,
     hash: revisions.hash,
     origin: entries.origin,
+    description: descriptionOf(entries),
     value: revisions.value,
   };
   const query = db

@@ -116,7 +116,7 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
     move: (): Handlers['move'] => (query) => kept.records().find((record) => record.move === query.move) ?? null,
     moves: (): Handlers['moves'] => () => kept.records(),
     rangeSize: () => prepareRangeSize(db),
-    rangeRows: () => prepareRangeRows(db, group, tools.valueOf),
+    rangeRows: () => prepareRangeRows(connection, group, tools.valueOf),
     hash: (): Handlers['hash'] => () => contentHash(connection),
   });
   return { handlers, singles };

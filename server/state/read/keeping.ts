@@ -42,8 +42,11 @@ export class KeptRanges {
   }
 }
 
+/** Queries about exactly one namespace. */
+type NamespaceQuery = { [N in QueryName]: Query<N> extends { readonly namespace: string } ? N : never }[QueryName];
+
 /** Empty answers for queries on a namespace that the group does not keep. No conclusion may be drawn from them. */
-const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } = {
+const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<NamespaceQuery, unknown>> = {
   entry: null,
   entryType: null,
   revision: null,

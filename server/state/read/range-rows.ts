@@ -7,10 +7,12 @@
  */
 import { asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import type { ImportRow, MoveCursor, NamespaceImport, Origin } from '../../shards/import.ts';
+import { type ImportRow, type MoveCursor, type NamespaceImport, type Origin, type TableRowImport, cellBytes } from '../../shards/import.ts';
 import { covers } from '../../shards/range.ts';
+import type { Connection } from '../database.ts';
 import { partitionOf } from '../partition.ts';
 import { AUDIT_ORDINALS, audit, entries, idempotency, namespaces, revisions } from '../schema.ts';
+import { type NamespaceTable, prepareNamespaceTables } from '../tables/namespace-rows.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { changesOf } from './change-numbers.ts';
 import type { Moment } from './moment.ts';
@@ -170,6 +172,16 @@ class Page {
     this.cursor = { ...this.cursor, events: last?.id ?? this.cursor.events };
   }
 
+  /** Adds the new and changed rows of a table that moves with its namespace. */
+  table(name: string, table: NamespaceTable): void {
+    const last = this.#each(table.idsAfter(this.cursor.tables?.[name] ?? 0, RANGE_SCAN_ROWS), ({ id, namespace }) => {
+      if (!this.#covers(namespace)) return true;
+      const row: TableRowImport = { kind: 'row', table: name, namespace, cells: table.cellsOf(id) };
+      return this.#take(row, namespace.length + cellBytes(row));
+    });
+    if (last !== undefined) this.cursor = { ...this.cursor, tables: { ...this.cursor.tables, [name]: last.id } };
+  }
+
   revisions(valueOf: ValueReader): void {
     if (!this.#hasRoom) return this.#stop();
     const rows = this.#statements.revisionsAfter.all({ after: this.cursor.revisions, rows: RANGE_SCAN_ROWS });
@@ -219,11 +231,12 @@ function start({ applied }: Moment): MoveCursor {
 }
 
 export function prepareRangeRows(
-  db: BetterSQLite3Database,
+  connection: Connection,
   group: string,
   valueOf: ValueReader,
 ): (query: Query<'rangeRows'>, moment: Moment) => AnswerOf<'rangeRows'> {
-  const statements = prepareStatements(db);
+  const statements = prepareStatements(connection.db);
+  const tables = prepareNamespaceTables(connection);
   return (query, moment) => {
     const cursor = query.cursor ?? start(moment);
     // If events have expired, namespaces may have been deleted without a trace, and the other group would never know.
@@ -235,7 +248,10 @@ export function prepareRangeRows(
       return { rows: [], cursor, done: false, lost };
     }
     if (cursor.names !== null) page.names(cursor.names);
-    if (page.cursor.names === null) page.events();
+    // Each table waits for those before it, so no row arrives before its parent. Events wait for all of them: if retention removes a row
+    // whose last change was not copied, the event of that change has expired too, and the copy is `lost`.
+    for (const [name, table] of tables) if (page.done) page.table(name, table);
+    if (page.done) page.events();
     page.revisions(valueOf);
     page.records();
     // Unwritten deletions of entries are copied as revisions, once they are written.

@@ -2,6 +2,7 @@
 import { eq, sql } from 'drizzle-orm';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { Connection } from '../database.ts';
+import { descriptionOf } from '../descriptions/schema.ts';
 import { DirectSelect } from '../direct.ts';
 import { StateCorruptionError } from '../errors.ts';
 import { revisions } from '../schema.ts';
@@ -24,6 +25,7 @@ export const revisionFields = {
   message: revisions.message,
   hash: revisions.hash,
   origin: revisions.origin,
+  description: descriptionOf(revisions),
   bytes: sql<number | null>`octet_length(${revisions.value})`,
 } as const;
 
@@ -43,6 +45,8 @@ export interface RevisionHeader {
   readonly hash: number | null;
   /** Group in whose log the position is; null for this one. */
   readonly origin: string | null;
+  /** Current description of the key. */
+  readonly description?: string | null | undefined;
   readonly bytes: number | null;
 }
 
@@ -50,8 +54,8 @@ export interface RevisionHeader {
 const ROW_BYTES = 300;
 
 /** Size of a row in an answer, for `bytesMax`. */
-export function answerBytes(row: Pick<RevisionHeader, 'key' | 'message' | 'bytes'>, withValue: boolean): number {
-  return ROW_BYTES + row.key.length + row.message.length + (withValue ? (row.bytes ?? 0) : 0);
+export function answerBytes(row: Pick<RevisionHeader, 'key' | 'message' | 'description' | 'bytes'>, withValue: boolean): number {
+  return ROW_BYTES + row.key.length + row.message.length + (row.description?.length ?? 0) + (withValue ? (row.bytes ?? 0) : 0);
 }
 
 /** Returns the value of a revision that has one, after checking its hash. */
@@ -92,6 +96,7 @@ export function entryRow(row: Omit<RevisionHeader, 'id' | 'bytes' | 'deleted'>, 
     updatedAtMs: row.timeMs,
     updatedBy: row.author,
     message: row.message,
+    ...(typeof row.description === 'string' ? { description: row.description } : {}),
   };
   return value === undefined ? entry : { ...entry, value };
 }

@@ -68,7 +68,7 @@ export const EXPIRE_NOTHING = {
   rowsMax: 10_000,
 } as const satisfies CommandBody;
 
-export type CommandOptions = Partial<Pick<Command, 'actor' | 'requestId' | 'idempotency'>>;
+export type CommandOptions = Partial<Pick<Command, 'actor' | 'requestId' | 'idempotency' | 'epoch'>>;
 
 /** Time of the first command in a test's log. */
 export const START_MS = 1_700_000_000_000;

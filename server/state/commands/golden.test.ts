@@ -1,0 +1,71 @@
+/** Pins what logs, snapshots and peers hold. The figures of level 3 come from the release of that level, and never change. */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { decodeCommand, encodeCommand } from '../codec.ts';
+import { connectMemory } from '../database.ts';
+import { MalformedCommandError } from '../errors.ts';
+import { SqliteStateMachine } from '../sqlite-state-machine.ts';
+import { missingDdl } from '../tables/create.ts';
+import { ANN, Harness, START_MS, write } from '../testing/harness.ts';
+import { replayLevel3 } from '../testing/level-3.ts';
+import { LEVEL_3_SAMPLES, LEVEL_4_SAMPLES } from '../testing/samples.ts';
+import type { CommandBody } from '../types.ts';
+import { COMMANDS } from './table.ts';
+
+const TESTING = join(import.meta.dirname, '..', 'testing');
+const FORMAT_3_STATE = gunzipSync(readFileSync(join(TESTING, 'format-3.db.gz')));
+const FORMAT_3_HASH = 'e01e2d2972b79746ebbb05400a0807c43d438656a65898c3aff7948204eff271';
+
+function encode(body: CommandBody, level: number): Buffer {
+  const command = { level, actor: ANN, requestId: 'r1', idempotency: { scope: 's', request: 'q' }, epoch: 11, body };
+  return Buffer.from(encodeCommand(command, { ms: START_MS, counter: 7, node: 'n1' }));
+}
+
+test('every command has a sample, which decodes to itself', () => {
+  const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES];
+  expect(new Set(all.map(({ type }) => type))).toEqual(new Set(Object.keys(COMMANDS)));
+  for (const body of all) expect(decodeCommand(encode(body, 4)).command.body).toEqual(body);
+  for (const body of LEVEL_3_SAMPLES) expect(decodeCommand(encode(body, 3)).command.body).toEqual(body);
+});
+
+test('commands of level 3 keep their bytes, also at level 4', () => {
+  const hash = createHash('sha256');
+  for (const body of LEVEL_3_SAMPLES) {
+    hash.update(encode(body, 3));
+    expect(encode(body, 4).subarray(1)).toEqual(encode(body, 3).subarray(1));
+  }
+  expect(hash.digest('hex')).toBe('f2f0bd0ac8418d433a65a4a4e4c72374fd4a69b8a3f2beaea2496b32e3b2f983');
+});
+
+test('a log of level 3 gives the state hash that its release computed', () => {
+  expect(replayLevel3().machine.hash()).toBe(FORMAT_3_HASH);
+});
+
+test('a state of format 3 keeps its hash and its mark until the level rises', () => {
+  const h = new Harness(SqliteStateMachine.open(FORMAT_3_STATE));
+  const mark = (): unknown => connectMemory(h.machine.serialize()).sqlite.pragma('user_version', { simple: true });
+  expect([h.machine.hash(), mark()]).toEqual([FORMAT_3_HASH, 3]);
+  Object.assign(h.log, h.machine.applied());
+  h.run({ type: 'raise-level', level: 4 });
+  h.log.level = 4;
+  h.run(write('shop', [{ op: 'describe', key: 'größe', description: 'Size' }]), { epoch: h.ask('guard', {}) });
+  expect(h.ask('entry', { namespace: 'shop', key: 'größe' })).toMatchObject({ value: '"ü"', description: 'Size' });
+  expect(mark()).toBe(4);
+});
+
+test('what level 4 adds is refused in a command of level 3', () => {
+  for (const body of LEVEL_4_SAMPLES) {
+    expect(() => encode(body, 3)).toThrow(/it is of level 4/);
+    expect(() => decodeCommand(encode(body, 4).fill(3, 0, 1))).toThrow(MalformedCommandError);
+  }
+});
+
+test('commands of level 4 and tables of format 4 keep their stored form', async () => {
+  const bodies = LEVEL_4_SAMPLES.map((body) => encode(body, 4)).map((bytes) => bytes.toString('utf8', bytes.indexOf('"body"')));
+  const golden = join(TESTING, 'level-4.golden.txt');
+  expect(existsSync(golden)).toBe(true);
+  await expect([...missingDdl(connectMemory(FORMAT_3_STATE).sqlite), ...bodies, ''].join('\n')).toMatchFileSnapshot(golden);
+});

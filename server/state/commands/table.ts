@@ -1,0 +1,14 @@
+/** All commands. A member of `CommandBody` without a declaration does not compile. */
+import type { CommandBody } from '../types.ts';
+import { ACCESS_COMMANDS } from './access.ts';
+import type { Commands } from './declaration.ts';
+import { ENTRY_COMMANDS } from './entries.ts';
+import { MAINTENANCE_COMMANDS } from './maintenance.ts';
+import { SHARD_COMMANDS } from './shards.ts';
+
+export const COMMANDS: Commands<CommandBody['type']> = {
+  ...ENTRY_COMMANDS,
+  ...ACCESS_COMMANDS,
+  ...MAINTENANCE_COMMANDS,
+  ...SHARD_COMMANDS,
+};

@@ -1,0 +1,40 @@
+/** Creates the tables and columns of formats after `BASE_FORMAT` from their declarations. */
+import type { Database } from 'better-sqlite3';
+import { type SQL, sql } from 'drizzle-orm';
+import { type AnySQLiteColumn, SQLiteSyncDialect, type SQLiteTable, getTableConfig } from 'drizzle-orm/sqlite-core';
+import { BASE_FORMAT } from './declaration.ts';
+import { TABLES } from './table.ts';
+
+function textOf(expression: SQL): string {
+  return new SQLiteSyncDialect().sqlToQuery(expression.inlineParams(), 'indexes').sql;
+}
+
+function definitionOf(column: AnySQLiteColumn): string {
+  const constraint = column.primary ? ' PRIMARY KEY' : column.notNull ? ' NOT NULL' : '';
+  const fallback = column.default === undefined ? '' : ` DEFAULT ${textOf(sql`${column.default}`)}`;
+  return `"${column.name}" ${column.getSQLType().toUpperCase()}${constraint}${fallback}`;
+}
+
+function creationOf(table: SQLiteTable): readonly string[] {
+  const { name, columns, indexes } = getTableConfig(table);
+  return [
+    `CREATE TABLE ${name} (${columns.map(definitionOf).join(', ')}) STRICT`,
+    ...indexes.map(({ config }) => {
+      const where = config.where === undefined ? '' : ` WHERE ${textOf(config.where)}`;
+      return `CREATE ${config.unique ? 'UNIQUE ' : ''}INDEX ${config.name} ON ${name} (${textOf(sql.join(config.columns, sql`, `))})${where}`;
+    }),
+  ];
+}
+
+/** Statements that add what a database lacks. They change no row, so they are quick however large the state is. */
+export function missingDdl(sqlite: Database): readonly string[] {
+  return TABLES.flatMap(({ table, since, added = [] }) => {
+    if (since <= BASE_FORMAT && added.length === 0) return [];
+    const { name } = getTableConfig(table);
+    const present = (sqlite.pragma(`table_info(${name})`) as readonly { readonly name: string }[]).map((column) => column.name);
+    if (present.length === 0) return creationOf(table);
+    return added
+      .filter(({ column }) => !present.includes(column.name))
+      .map(({ column }) => `ALTER TABLE ${name} ADD COLUMN ${definitionOf(column)}`);
+  });
+}

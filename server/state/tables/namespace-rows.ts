@@ -1,0 +1,82 @@
+/**
+ * Statements for tables that move `with-namespace`. Such a table has the columns `id` and `namespace`, and a unique index on its key, which
+ * begins with `namespace`. Every insert or update (`ApplyContext.store`) gives the row the group's next id, so a move finds what has
+ * changed by reading past the last id that it copied. A move does not copy deletions: only retention may delete rows.
+ */
+import { asc, eq, getTableColumns, getTableName, gt, inArray, sql } from 'drizzle-orm';
+import { must } from '../../../lib/kernel/assert.ts';
+import type { Cell } from '../../shards/import.ts';
+import type { Connection } from '../database.ts';
+import { lazily } from '../lazily.ts';
+import type { TableDeclaration } from './declaration.ts';
+import { TABLES } from './table.ts';
+
+const p = sql.placeholder;
+
+type Cells = Readonly<Record<string, Cell>>;
+
+export interface NamespaceTable {
+  /** Inserts a row, or replaces the one with its key. Cells have the names of the SQL columns. */
+  put(cells: Cells): void;
+  idsAfter(id: number, rows: number): readonly { readonly id: number; readonly namespace: string }[];
+  /** The cells of a row other than `id` and `namespace`. */
+  cellsOf(id: number): Cells;
+  /** The first namespace after `after` that has rows. */
+  nextName(after: string): { readonly namespace: string } | undefined;
+  /** Drops at most `rows` rows of a namespace, and returns their number. */
+  drop(namespace: string, rows: number): number;
+}
+
+function prepareTable({ sqlite, db }: Connection, { table, key }: TableDeclaration): NamespaceTable {
+  const { id: idColumn, namespace: namespaceColumn, ...others } = getTableColumns(table);
+  const [id, namespace] = [must(idColumn, 'the table has an id'), must(namespaceColumn, 'the table has a namespace')];
+  const names = [id, namespace, ...Object.values(others)].map(({ name }) => name);
+  const statements = lazily({
+    put: () => sqlite.prepare(`REPLACE INTO ${getTableName(table)} ("${names.join('", "')}") VALUES (${names.map(() => '?').join(', ')})`),
+    idsAfter: () =>
+      db
+        .select({ id: sql<number>`${id}`, namespace: sql<string>`${namespace}` })
+        .from(table)
+        .where(gt(id, p('after')))
+        .orderBy(asc(id))
+        .limit(p('rows'))
+        .prepare(),
+    cells: () =>
+      db
+        .select(Object.fromEntries(Object.values(others).map((column) => [column.name, sql<Cell>`${column}`])))
+        .from(table)
+        .where(eq(id, p('id')))
+        .prepare(),
+    nextName: () =>
+      db
+        .select({ namespace: sql<string>`${namespace}` })
+        .from(table)
+        .where(gt(namespace, p('after')))
+        .orderBy(asc(namespace))
+        .limit(1)
+        .prepare(),
+    drop: () => {
+      const first = db
+        .select({ id })
+        .from(table)
+        .where(eq(namespace, p('namespace')))
+        .orderBy(...key)
+        .limit(p('rows'));
+      return db.delete(table).where(inArray(id, first)).prepare();
+    },
+  });
+  return {
+    put: (cells) => void statements.put.run(names.map((name) => cells[name] ?? null)),
+    idsAfter: (after, rows) => statements.idsAfter.all({ after, rows }),
+    cellsOf: (rowId) => must(statements.cells.get({ id: rowId }), 'the row was just listed'),
+    nextName: (after) => statements.nextName.get({ after }),
+    drop: (name, rows) => statements.drop.run({ namespace: name, rows }).changes,
+  };
+}
+
+/** The tables that move `with-namespace`, by name and in their declared order. */
+export function prepareNamespaceTables(connection: Connection): ReadonlyMap<string, NamespaceTable> {
+  return new Map(
+    TABLES.filter(({ move }) => move === 'with-namespace').map((one) => [getTableName(one.table), prepareTable(connection, one)]),
+  );
+}

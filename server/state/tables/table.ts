@@ -1,0 +1,98 @@
+/** All tables. Their order is part of the state hash, and the order in which a move copies them: add new ones at the end. */
+import { DESCRIPTIONS_TABLE } from '../descriptions/schema.ts';
+import {
+  apiKeys,
+  archivedEvents,
+  archives,
+  audit,
+  cluster,
+  deletions,
+  documents,
+  entries,
+  idempotency,
+  ledger,
+  lineages,
+  meta,
+  moves,
+  namespaces,
+  people,
+  registry,
+  revisions,
+  terms,
+} from '../schema.ts';
+import type { TableDeclaration } from './declaration.ts';
+
+const OF_GROUP = { stays: 'describes the group itself' };
+const OF_CLUSTER = { stays: 'describes the cluster, and is in `default` only' };
+const OF_LOG = { stays: "is the history of a group's log" };
+
+export const TABLES: readonly TableDeclaration[] = [
+  {
+    table: meta,
+    since: 1,
+    added: [{ since: 4, column: meta.lastRowId }],
+    key: [meta.id],
+    unhashed: [meta.id, meta.expiredRevisionId],
+    move: OF_GROUP,
+    retention: 'one row',
+  },
+  { table: cluster, since: 1, key: [cluster.id], unhashed: [cluster.id], move: OF_GROUP, retention: 'one row' },
+  { table: lineages, since: 1, key: [lineages.seq], unhashed: [lineages.seq], move: OF_GROUP, retention: 'one row per restore' },
+  { table: terms, since: 1, key: [terms.term], move: OF_LOG, retention: 'the newest TERMS_KEPT' },
+  { table: namespaces, since: 1, key: [namespaces.namespace], unhashed: [namespaces.id], move: 'custom', retention: 'until deleted' },
+  {
+    table: entries,
+    since: 1,
+    key: [entries.namespace, entries.key],
+    unhashed: [entries.id, entries.revisionId],
+    move: 'custom',
+    retention: 'permanent, so that revision numbers never restart',
+  },
+  { table: audit, since: 1, key: [audit.id], move: OF_LOG, retention: 'by age, in apply/expire.ts' },
+  { table: apiKeys, since: 1, key: [apiKeys.keyId], unhashed: [apiKeys.rowId], move: OF_CLUSTER, retention: 'permanent' },
+  { table: idempotency, since: 1, key: [idempotency.scope], move: 'custom', retention: 'by age and count, in apply/expire.ts' },
+  { table: moves, since: 2, key: [moves.move], unhashed: [moves.id], move: OF_GROUP, retention: 'permanent, for late steps' },
+  { table: registry, since: 2, key: [registry.id], unhashed: [registry.id], move: OF_CLUSTER, retention: 'one row' },
+  { table: ledger, since: 2, key: [ledger.epoch], move: OF_CLUSTER, retention: 'permanent, for old version tokens' },
+  { table: archives, since: 2, key: [archives.groupId], unhashed: [archives.id], move: OF_LOG, retention: 'one row per retired group' },
+  {
+    table: archivedEvents,
+    since: 2,
+    key: [archivedEvents.groupId, archivedEvents.id],
+    unhashed: [archivedEvents.rowId],
+    move: OF_LOG,
+    retention: 'by age, in apply/archive.ts',
+  },
+  {
+    table: documents,
+    since: 3,
+    key: [documents.kind, documents.name, documents.revision],
+    unhashed: [documents.id],
+    move: OF_CLUSTER,
+    retention: 'permanent',
+  },
+  {
+    table: people,
+    since: 3,
+    key: [people.personId],
+    unhashed: [people.rowId],
+    move: OF_CLUSTER,
+    retention: 'by last sign-in, in apply/people.ts',
+  },
+  {
+    table: deletions,
+    since: 3,
+    key: [deletions.id],
+    unhashed: [deletions.id],
+    move: { stays: 'a move waits until the deletions in its range are finished' },
+    retention: 'until swept',
+  },
+  {
+    table: revisions,
+    since: 1,
+    key: [revisions.namespace, revisions.key, revisions.revision],
+    move: 'custom',
+    retention: 'by age and count, in apply/expire.ts',
+  },
+  DESCRIPTIONS_TABLE,
+];
