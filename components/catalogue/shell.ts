@@ -94,6 +94,12 @@ export const shellText = {
     groups: (n: number) => count(n, 'group', 'groups'),
     waitedMs: (ms: number) => (ms === 0 ? 'not at all' : `${number(ms)} ms`),
     stale: 'stale',
+    version: (version: string) => `Version ${version}`,
+    includes: (version: string) => `Includes your change ${version}`,
+    lacks: (version: string) => `Does not include your change ${version} yet`,
+    servedBy: (node: string) => `served by ${node}`,
+    lag: (n: number | null) => `commit lag ${n === null ? 'unknown' : number(n)}`,
+    waited: (ms: number) => `waited ${number(ms)} ms`,
   },
 
   waiting: {

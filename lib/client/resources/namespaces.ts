@@ -1,10 +1,21 @@
 import { namespacePath } from '../../contract/api-paths.ts';
 import { Listing } from '../listing.ts';
 import { query } from '../request.ts';
+import type { Comparison } from '../../contract/schemas/compare.ts';
 import type { DeleteNamespaceAnswer, Namespace, NamespaceList, PutNamespaceRequest } from '../../contract/schemas/entries.ts';
 import type { Exchange } from '../exchange.ts';
 import type { PageOptions } from '../listing.ts';
 import type { Answer, ConfirmedWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
+
+export interface CompareOptions extends ReadOptions, PageOptions {
+  readonly only?: 'differences' | undefined;
+  /** Only keys that contain this text, ignoring case. */
+  readonly search?: string | undefined;
+  /** Rows to skip. */
+  readonly offset?: number | undefined;
+  /** Whether to include the start of each value. */
+  readonly previews?: boolean | undefined;
+}
 
 /** Methods of `/namespaces`. All of them throw `ConfmanError`. */
 export class Namespaces {
@@ -31,6 +42,14 @@ export class Namespaces {
 
   async get(namespace: string, options: ReadOptions = {}): Promise<Answer<Namespace>> {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: namespacePath(namespace), options, cacheable: true });
+  }
+
+  /** Compares up to six namespaces key by key, and returns one page of rows. */
+  async compare(namespaces: readonly string[], options: CompareOptions = {}): Promise<Answer<Comparison>> {
+    const { only, search, offset, previews, limit, cursor } = options;
+    const fields = new URLSearchParams(query({ only, search, offset, previews, limit, cursor }));
+    for (const namespace of namespaces) fields.append('namespace', namespace);
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/compare?${fields.toString()}`, options, cacheable: false });
   }
 
   /** Creates a namespace, or changes the given properties of an existing one. */
