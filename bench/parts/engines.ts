@@ -86,7 +86,7 @@ async function overPostgres(context: Context): Promise<readonly Engine[]> {
   if (!hasPostgres) return [];
   // PostgreSQL keeps its data on a disk, as the nodes do.
   const server = await PostgresServer.start({ folder: tmpdir() });
-  return [await begin(context, 'PostgreSQL', server.url, () => server.remove())];
+  return [await begin(context, 'PostgreSQL', server.socketUrl, () => server.remove())];
 }
 
 async function overEtcd(context: Context): Promise<readonly Engine[]> {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import { STORE_PASSWORD } from '../../server/shared-log/testing/credentials.ts';
 import { rawRequest } from './http.ts';
 import type { RawAnswer, RawRequest } from './http.ts';
 import { NodeProcess } from './node-process.ts';
@@ -85,6 +86,7 @@ export class RealCluster {
     const secret = randomBytes(24).toString('hex');
     const comparing = compares ? {} : { CONFMAN_COMPARE_INTERVAL: '0s' };
     const givenKey = adminKey === null ? {} : { CONFMAN_ADMIN_KEY: adminKey };
+    const password = log === undefined ? {} : { CONFMAN_LOG_PASSWORD: STORE_PASSWORD };
     const ids = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
     const portOf = (at: number, kind: 0 | 1 | 2): number => ports[3 * at + kind] ?? Number.NaN;
     const ownPeer = (at: number): string => `127.0.0.1:${portOf(at, 1)}`;
@@ -110,7 +112,7 @@ export class RealCluster {
         peer: peerOf(at),
         data,
         flags: ['--id', id, '--data', data, '--listen', listen, '--peer-listen', ownPeer(at), ...way, ...flags],
-        env: { CONFMAN_CLUSTER_SECRET: secret, ...givenKey, CONFMAN_LAB: '1', CONFMAN_WEB: 'false', ...comparing, ...env },
+        env: { CONFMAN_CLUSTER_SECRET: secret, ...givenKey, ...password, CONFMAN_LAB: '1', CONFMAN_WEB: 'false', ...comparing, ...env },
         logFile: join(folder, `${id}.log`),
         program,
       });

@@ -2,6 +2,7 @@
 import { CONSISTENCY_MODES } from '../../lib/contract/model.ts';
 import { nodeIdFault } from '../../lib/contract/names.ts';
 import { isTrustworthyUrl } from '../auth/trustworthy-url.ts';
+import { parseLogUrls } from './log-urls.ts';
 import { choice, list, nonEmpty, oneOf, optional, switched, value, whole } from './setting.ts';
 import {
   formatDuration,
@@ -56,16 +57,6 @@ function parseHistoryKeep(text: string): HistoryKeep {
 
 function parseSecret(text: string): string {
   if (text.length < 16 || text.length > 1024) throw new NotationError('a secret has 16 to 1024 characters');
-  return text;
-}
-
-function parseLogUrl(text: string): string {
-  if (!URL.canParse(text) || !/^(?:postgres(?:ql)?|etcds?):$/.test(new URL(text).protocol))
-    throw new NotationError('expected postgres://user@host:port/database, etcd://host:port, or etcds://host:port with TLS');
-  if (new URL(text).password !== '')
-    throw new NotationError(
-      'everybody can read the arguments of a process: give the password by --log-password-file or CONFMAN_LOG_PASSWORD',
-    );
   return text;
 }
 
@@ -149,12 +140,15 @@ export const nodeTable = {
     fallback: [],
     doc: 'Base URLs of nodes of a cluster that this node is to join: it has to be added there, and starts with an empty data directory. Ignored once it has joined.',
   }),
-  log: list({
-    placeholder: 'URL,…',
-    element: parseLogUrl,
-    fallback: [],
-    doc: 'PostgreSQL (`postgres://user@host/database`) or etcd (`etcd://host:2379`) that keeps the log of the cluster; several servers where one can take the place of another. Experimental.',
-  }),
+  log: {
+    ...list({
+      placeholder: 'URL,…',
+      element: nonEmpty,
+      fallback: [],
+      doc: 'PostgreSQL (`postgres://user@host/database`) or etcd (`etcd://host:2379`) that keeps the log of the cluster; list every server that may take over.',
+    }),
+    parse: parseLogUrls,
+  },
   'log-password': optional({
     placeholder: 'PASSWORD',
     parse: nonEmpty,

@@ -12,5 +12,5 @@ export async function openStore({ log: urls, logPassword: password, clusterName:
     return new EtcdLog({ urls, password, name, wallMs: () => Date.now() });
   }
   const { PostgresLog } = await import('../shared-log/postgres/postgres-log.ts');
-  return new PostgresLog({ urls, password, name, applicationName: 'confman' });
+  return new PostgresLog({ urls, password, name, applicationName: 'confman', env: process.env });
 }

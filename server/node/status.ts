@@ -55,7 +55,7 @@ export interface StatusInput {
   readonly known: ReadonlyMap<string, KnownReport>;
   readonly electionTimeoutMs: number;
   /** Store of a shared log, if the cluster has one. There are no votes then, and any node may write. */
-  readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null } | undefined;
+  readonly store?: { readonly reachable: boolean; readonly facts: LogStore | null; readonly warnings?: readonly Reason[] } | undefined;
 }
 
 export function assembleStatus(input: StatusInput): ClusterStatus {
@@ -68,10 +68,13 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...(store === undefined ? groups.flatMap((group) => groupReasons(group)) : []),
   ];
   // Reasons that only inform do not change the verdict.
-  const news = [...nodes.flatMap((node) => joiningReasons(node, groups)), ...groups.flatMap(changeReasons)];
+  const news = [...nodes.flatMap((node) => joiningReasons(node, groups)), ...groups.flatMap(changeReasons), ...(store?.warnings ?? [])];
   const live = nodes.filter(({ state }) => state === 'live').length;
   const canLose = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, live - 1);
-  const writable = store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable;
+  const writable =
+    store === undefined
+      ? groups.every(({ leader }) => leader !== null)
+      : store.reachable && !reasons.some(({ code }) => code === 'store-refuses-writes');
   const verdict: Verdict = !writable ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
   // The level never falls, so the highest one is right.
   const level = Math.max(0, ...freshReports(input).map(({ level: one }) => one));

@@ -4,6 +4,7 @@ import type { OpenedState, StateStorage } from '../node/copies/state-storage.ts'
 import type { Logger } from '../node/runtime.ts';
 import { StateCorruptionError } from '../state/errors.ts';
 import type { StateMachine } from '../state/types.ts';
+import type { StoreHealth } from './store-health.ts';
 import { type LogIdentity, type SharedLog, StoreUnreachableError } from './types.ts';
 
 /** Time between two attempts to find the log. */
@@ -11,6 +12,7 @@ const LOOK_MS = 500;
 
 export interface FinderOptions {
   readonly store: SharedLog;
+  readonly health: StoreHealth;
   readonly logger: Logger;
   readonly pause: (ms: number) => Promise<void>;
   readonly signal: AbortSignal;
@@ -22,11 +24,11 @@ export class LogFinder {
   readonly #options: FinderOptions;
   /** The store. Its calls fail as unanswered until the log is found. */
   readonly store: SharedLog;
-  #detail = 'the store has not answered yet';
+  #detail = 'the store has not responded yet';
 
   constructor(options: FinderOptions) {
     this.#options = options;
-    this.store = onceFound(options.store, () => this.#detail);
+    this.store = onceFound(options, () => this.#detail);
   }
 
   /** What the node is waiting for, in words; empty if nothing. */
@@ -63,7 +65,7 @@ export class LogFinder {
       if (identity !== null && (state === null || isLogOf(identity, state.machine))) return identity;
       this.#detail =
         identity === null
-          ? 'the store answers, but has no log of this cluster: create it with "confman log create"'
+          ? 'the store responds, but has no log of this cluster: create it with "confman log create"'
           : `the store has the log of another cluster than the data directory, which is of ${state?.machine.identity.clusterId}`;
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
@@ -86,7 +88,7 @@ export function openState(storage: StateStorage, logger: Logger): OpenedState | 
 }
 
 /** Wraps the store. Calls fail as unanswered while the node is waiting for something. */
-function onceFound(store: SharedLog, awaited: () => string): SharedLog {
+function onceFound({ store, health }: FinderOptions, awaited: () => string): SharedLog {
   const found = <T>(ask: () => Promise<T>): Promise<T> => {
     const detail = awaited();
     return detail === '' ? ask() : Promise.reject(new StoreUnreachableError(detail));
@@ -95,8 +97,8 @@ function onceFound(store: SharedLog, awaited: () => string): SharedLog {
     recordBytesMax: store.recordBytesMax,
     identity: () => store.identity(),
     create: (identity, anchor) => store.create(identity, anchor),
-    head: () => found(() => store.head()),
-    append: (after, record) => store.append(after, record),
+    head: () => health.head(found(() => store.head())),
+    append: (after, record) => health.append(record.first, store.append(after, record)),
     read: (from, recordsMax) => found(() => store.read(from, recordsMax)),
     bytesBehind: (index) => found(() => store.bytesBehind(index)),
     trim: (snapshot) => found(() => store.trim(snapshot)),

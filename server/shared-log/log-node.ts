@@ -31,11 +31,12 @@ import { judgeAside, makeFirstState } from './first-state.ts';
 import { LogGroup } from './log-group.ts';
 import { LogReplica } from './log-replica.ts';
 import { LogReports } from './log-reports.ts';
-import { Neighbours } from './neighbours.ts';
+import { METHOD_TAKE_OVER, Neighbours } from './neighbours.ts';
 import type { LogNodeOptions } from './node-options.ts';
-import { METHOD_TAKE_OVER, peerHandlers } from './peer-handlers.ts';
+import { peerHandlers } from './peer-handlers.ts';
 import { RecordError } from './record.ts';
 import { SNAPSHOT_LIMITS, Snapshots } from './snapshots.ts';
+import { StoreHealth } from './store-health.ts';
 import { LOG_BEGINNING } from './types.ts';
 
 const TRANSFER_LOOK_MS = 20;
@@ -75,8 +76,10 @@ export class LogNode implements NodeServices {
         neighbours: () => this.#neighbours,
       }),
     );
+    const health = new StoreHealth(() => runtime.nowMs(), logger);
     this.#finder = new LogFinder({
       store,
+      health,
       logger,
       signal: this.#stop.signal,
       pause: (ms) => this.#pause(ms),
@@ -87,6 +90,7 @@ export class LogNode implements NodeServices {
       store: this.#finder.store,
       transport: this.#transport,
       runtime,
+      logger,
       changed: () => options.observer.membersChanged(),
     });
     this.#group = new LogGroup({
@@ -125,6 +129,8 @@ export class LogNode implements NodeServices {
     this.#reports = new LogReports({
       options,
       store: this.#finder.store,
+      health,
+      neighbours: this.#neighbours,
       group: this.#group,
       transport: this.#transport,
       clockAheadMs: () => this.#clock.aheadMs,
@@ -190,15 +196,6 @@ export class LogNode implements NodeServices {
     this.#serve(first);
   }
 
-  #beginTicks(): void {
-    const { runtime, tickMs } = this.#options;
-    const { signal } = this.#stop;
-    runTicks({ runtime, tickMs, signal }, (_ticks, lateMs) => {
-      this.#lateness.add(lateMs);
-      this.#guard(() => this.#tick());
-    });
-  }
-
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
       this.#options.runtime.after(ms, resolve);
@@ -224,7 +221,11 @@ export class LogNode implements NodeServices {
         awayMs: (node) => this.#neighbours.awayMs(node),
         isFirst: () => this.#neighbours.isFirst(),
         furthestPeer: () => this.#neighbours.furthest(),
-        trimmed: (logFrom) => this.#fellBehind(logFrom),
+        trimmed: (logFrom) =>
+          this.#beginAnew(
+            'fell-behind',
+            `the log begins at ${logFrom}, and this node had read it up to ${this.replica?.position.index} only`,
+          ),
         parted: (detail) => this.#parted(detail),
       },
     });
@@ -236,7 +237,10 @@ export class LogNode implements NodeServices {
     observer.reopened(DEFAULT_GROUP, state);
     observer.membersChanged();
     observer.published(DEFAULT_GROUP);
-    this.#beginTicks();
+    runTicks({ runtime, tickMs: this.#options.tickMs, signal: this.#stop.signal }, (_ticks, lateMs) => {
+      this.#lateness.add(lateMs);
+      this.#guard(() => this.#tick());
+    });
   }
 
   #tick(): void {
@@ -244,6 +248,7 @@ export class LogNode implements NodeServices {
     if (replica === null) return;
     replica.tick();
     this.#neighbours.tick();
+    if (replica.writes && this.#options.disk().full) this.#neighbours.offerWriting();
     this.#reports.tick();
     this.#maintenance.tick();
     this.#snapshots.tick();
@@ -279,11 +284,6 @@ export class LogNode implements NodeServices {
     );
   }
 
-  /** Begins anew from a snapshot, because the log was trimmed while this node was away. */
-  #fellBehind(logFrom: number): void {
-    this.#beginAnew('fell-behind', `the log begins at ${logFrom}, and this node had read it up to ${this.replica?.position.index} only`);
-  }
-
   #beginAnew(code: AsideNote['code'], reason: string): void {
     const { replica } = this;
     if (replica === null) return;
@@ -297,7 +297,8 @@ export class LogNode implements NodeServices {
   /** Lets another node write, within `graceMs`, then stops everything except the store, which belongs to the caller. */
   async stop(graceMs: number): Promise<void> {
     if (this.#stop.signal.aborted) return;
-    if (this.#group.leads(DEFAULT_GROUP)) await this.#handOver(graceMs);
+    const [next] = this.#neighbours.connected;
+    if (next !== undefined && this.#group.leads(DEFAULT_GROUP)) await this.transfer(DEFAULT_GROUP, next, graceMs);
     this.#stop.abort();
     const { replica } = this.#group;
     if (replica !== null) {
@@ -305,6 +306,7 @@ export class LogNode implements NodeServices {
       // A checkpoint of a damaged state may fail.
       if (!this.#isClosed && this.#group.quarantineReason() === null) replica.machine.checkpoint();
       this.#close(replica);
+      await this.#neighbours.withdraw();
     }
     await this.#transport.stop();
   }
@@ -312,11 +314,6 @@ export class LogNode implements NodeServices {
   #close({ machine }: LogReplica): void {
     if (!this.#isClosed) machine.close();
     this.#isClosed = true;
-  }
-
-  async #handOver(graceMs: number): Promise<void> {
-    const next = this.#neighbours.members.find(({ name }) => name !== this.#options.name && this.#neighbours.awayMs(name) === null);
-    if (next !== undefined) await this.transfer(DEFAULT_GROUP, next.name, graceMs);
   }
 
   // ------------------------------------------------------------------------------------------------------- services

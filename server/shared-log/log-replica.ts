@@ -19,6 +19,11 @@ import { COMMAND_BYTES, COMMANDS_MAX, StoreWriter } from './store-writer.ts';
 import { REMEMBERED_BYTES, TakenLog } from './taken-log.ts';
 import type { SharedLog } from './types.ts';
 
+/** Time without the store after which a node returns forwarded proposals, so that a node that reaches the store takes over. */
+const CUT_OFF_MS = 3_000;
+/** Delay before such a proposal is returned, because its node sends it again at once. */
+const RETURN_MS = 100;
+
 /** Functions of the node that the replica calls. None of them may call the replica back at once. */
 export interface ReplicaCallbacks {
   /** Something in `view` may have changed. */
@@ -63,6 +68,7 @@ export class LogReplica {
   #condition: ReplicaCondition = 'ok';
   #conditionReason = '';
   #scheduled = false;
+  readonly #startedMs: number;
   #caughtUpMs: number;
   /** Time at which the writer began to refuse proposals; null if it accepts them. */
   #refusedSinceMs: number | null = null;
@@ -73,7 +79,8 @@ export class LogReplica {
     const { machine } = options.state;
     const log = new TakenLog(machine.terms(), machine.applied());
     this.#log = log;
-    this.#caughtUpMs = runtime.nowMs();
+    this.#startedMs = runtime.nowMs();
+    this.#caughtUpMs = this.#startedMs;
     this.applying = new LogApplying({ machine, log, nowMs: () => runtime.nowMs(), applied: (result) => this.#answer(result) });
     const parts = { ...options, machine, log, isServing: () => this.serving, wake: () => this.wake() };
     this.#reader = new StoreReader({
@@ -153,6 +160,10 @@ export class LogReplica {
     return contactAtMs === null ? null : this.#options.runtime.nowMs() - contactAtMs;
   }
 
+  #isCutOff(): boolean {
+    return (this.contactMs() ?? this.#options.runtime.nowMs() - this.#startedMs) >= CUT_OFF_MS;
+  }
+
   lagMs(): number {
     return this.machine.applied().index >= this.heardOf ? 0 : this.#options.runtime.nowMs() - this.#caughtUpMs;
   }
@@ -160,8 +171,10 @@ export class LogReplica {
   // ------------------------------------------------------------------------------------------------------- inputs
 
   propose(proposal: Proposal): void {
-    if (this.serving) this.#proposals.push(proposal);
-    else proposal.settle({ kind: 'refused', code: 'not-ready' });
+    if (!this.serving) proposal.settle({ kind: 'refused', code: 'not-ready' });
+    else if (proposal.forwarded && this.#isCutOff())
+      this.#options.runtime.after(RETURN_MS, () => proposal.settle({ kind: 'not-leader', leader: null }));
+    else this.#proposals.push(proposal);
     this.wake();
   }
 
@@ -173,7 +186,8 @@ export class LogReplica {
 
   /** Takes back a proposal that the writer has refused and certainly not proposed. */
   refused(proposal: Proposal): void {
-    this.#refusedSinceMs ??= this.#options.runtime.nowMs();
+    // While the store is down for this node too, the writer is not to blame.
+    this.#refusedSinceMs = this.#isCutOff() ? null : (this.#refusedSinceMs ?? this.#options.runtime.nowMs());
     this.propose(proposal);
   }
 

@@ -10,8 +10,19 @@ import type { PeerTransport } from '../peers/types.ts';
 import type { StateIdentity } from '../state/types.ts';
 import type { LogGroup } from './log-group.ts';
 import { LogJournal } from './log-journal.ts';
-import { asideReasons, awaitedStatus, logMetrics, logReasons, logReplicaReport } from './log-status.ts';
+import {
+  asideReasons,
+  awaitedStatus,
+  duplicateReasons,
+  type LogFacts,
+  logMetrics,
+  logReasons,
+  logReplicaReport,
+  storeWarnings,
+} from './log-status.ts';
+import type { Neighbours } from './neighbours.ts';
 import type { LogNodeOptions } from './node-options.ts';
+import type { StoreHealth } from './store-health.ts';
 import { type SharedLog, StoreUnreachableError } from './types.ts';
 
 const ASK_STORE_MS = 10_000;
@@ -19,6 +30,8 @@ const ASK_STORE_MS = 10_000;
 export interface LogReportsOptions {
   readonly options: LogNodeOptions;
   readonly store: Pick<SharedLog, 'facts'>;
+  readonly health: StoreHealth;
+  readonly neighbours: Pick<Neighbours, 'duplicate'>;
   readonly group: LogGroup;
   readonly transport: PeerTransport;
   readonly clockAheadMs: () => number;
@@ -61,7 +74,7 @@ export class LogReports {
       electionTimeoutMs: options.staleAfterMs,
       startedMs: this.#startedMs,
       reasons: () => [...nodeReasons(this.#facts()), ...this.#ownReasons()],
-      store: () => ({ reachable: this.#isInContact(), facts: this.#store }),
+      store: () => ({ reachable: this.#isWritable(), facts: this.#store, warnings: storeWarnings(this.#store) }),
     });
   }
 
@@ -73,6 +86,8 @@ export class LogReports {
       group.view(DEFAULT_GROUP),
       group.members().map(({ name }) => name),
     );
+    // A node that still looks for its log reports that itself.
+    if (this.#store !== null) this.#parts.health.tick(this.#isInContact());
     if (runtime.nowMs() < this.#askStoreMs) return;
     this.#askStoreMs = runtime.nowMs() + ASK_STORE_MS;
     void this.#askStore();
@@ -80,7 +95,10 @@ export class LogReports {
 
   async #askStore(): Promise<void> {
     try {
-      this.#store = await this.#parts.store.facts();
+      const facts = await this.#parts.store.facts();
+      if (facts.name !== this.#store?.name)
+        for (const { code, text, help } of storeWarnings(facts)) this.#parts.options.logger('warn', code, { detail: `${text} ${help}` });
+      this.#store = facts;
     } catch (error) {
       if (!(error instanceof StoreUnreachableError)) throw error;
       // The last facts stay valid until the store answers again.
@@ -107,9 +125,14 @@ export class LogReports {
     );
   }
 
-  metrics(facts: Parameters<typeof logMetrics>[3]): string {
+  metrics(facts: LogFacts): string {
+    const alarms = { isWritable: this.#isWritable(), isDuplicate: this.#parts.neighbours.duplicate !== null };
     const { group, transport } = this.#parts;
-    return group.replica === null ? '' : logMetrics(group.view(DEFAULT_GROUP), group.replica, transport, facts);
+    return group.replica === null ? '' : logMetrics(group.view(DEFAULT_GROUP), group.replica, transport, { ...facts, ...alarms });
+  }
+
+  #isWritable(): boolean {
+    return this.#parts.group.replica?.wentBack === null && this.#parts.health.fault(this.#isInContact()) === null;
   }
 
   #isInContact(): boolean {
@@ -118,10 +141,15 @@ export class LogReports {
   }
 
   #ownReasons(): readonly Reason[] {
-    const { options, group, comparisons } = this.#parts;
+    const { options, group, comparisons, health, neighbours } = this.#parts;
     if (group.replica === null) return [];
     const aside = asideReasons(options.name, options.storage.aside(DEFAULT_GROUP));
-    return [...logReasons(options.name, group.replica, this.#isInContact()), ...aside, ...(comparisons?.reasons() ?? [])];
+    return [
+      ...logReasons(options.name, group.replica, health.fault(this.#isInContact())),
+      ...duplicateReasons(neighbours.duplicate),
+      ...aside,
+      ...(comparisons?.reasons() ?? []),
+    ];
   }
 
   #facts(): NodeFacts {

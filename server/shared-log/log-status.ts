@@ -1,5 +1,5 @@
 /** Reports on a node's replica of a shared log: its row in the status, reasons for concern, and metrics. */
-import type { ClusterStatus, Reason } from '../../lib/contract/cluster.ts';
+import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { type LoopFacts, loopSamples, metricsLines, peerSamples, type Sample } from '../node/metrics-lines.ts';
 import type { ReplicaView } from '../node/node-services.ts';
@@ -7,6 +7,8 @@ import type { AsideNote } from '../node/copies/state-storage.ts';
 import { type ReplicaReport, replicaRole } from '../node/status.ts';
 import type { PeerTransport } from '../peers/types.ts';
 import type { LogReplica } from './log-replica.ts';
+import type { StoreFault } from './store-health.ts';
+import type { NodeCard } from './types.ts';
 
 export function logReplicaReport(view: ReplicaView, replica: LogReplica, staleAfterMs: number): ReplicaReport {
   const contactMs = view.contactMs === null ? null : Math.round(view.contactMs);
@@ -60,7 +62,7 @@ export function asideReasons(node: string, aside: AsideNote | null): readonly Re
 }
 
 /** Reasons why the cluster is not healthy, for its status. */
-export function logReasons(node: string, { serving, wentBack }: LogReplica, isInContact: boolean): readonly Reason[] {
+export function logReasons(node: string, { serving, wentBack }: LogReplica, fault: StoreFault | null): readonly Reason[] {
   const group = DEFAULT_GROUP;
   if (!serving) return [];
   if (wentBack !== null) {
@@ -70,36 +72,78 @@ export function logReasons(node: string, { serving, wentBack }: LogReplica, isIn
         code: 'store-went-back',
         node,
         group,
-        text: `The store ends at ${head.term}:${head.index}, but ${node} has read ${read.term}:${read.index} from it: entries are missing there, and no writes are taken.`,
-        help: 'Bring back the store that has them.',
+        text: `The store ends at ${head.term}:${head.index}, but ${node} has read ${read.term}:${read.index} from it: entries are missing there, and writes are refused.`,
+        help: 'Keep the data directories: they may hold the only copy. Bring back the server that has the entries, or create a new log with "confman log create --from".',
       },
     ];
   }
-  if (isInContact) return [];
+  if (fault === null) return [];
+  const { what, help } = STORE_FAULTS[fault.code];
+  return [{ code: fault.code, node, group, text: `${what} ${node}: ${fault.detail}.`, help }];
+}
+
+const STORE_FAULTS: Readonly<Record<StoreFault['code'], { readonly what: string; readonly help: string }>> = {
+  'store-unreachable': {
+    what: 'The log store is unavailable to',
+    help: 'Check the store, the network and the credentials. Writes and linearizable reads resume by themselves; until then other reads may be stale.',
+  },
+  'store-standby-missing': {
+    what: 'PostgreSQL cannot confirm the commits of',
+    help: 'Start the synchronous standby, or name another one in synchronous_standby_names. Writes resume by themselves.',
+  },
+  'store-refuses-writes': {
+    what: 'The log store does not accept the writes of',
+    help: 'Remove the cause in the store. Reads continue, and writes resume without a restart.',
+  },
+};
+
+export function duplicateReasons(other: NodeCard | null): readonly Reason[] {
+  if (other === null) return [];
   return [
     {
-      code: 'store-unreachable',
-      node,
-      group,
-      text: `The store that keeps the log does not answer ${node}: writes and linearizable reads wait, other reads may be old.`,
-      help: 'Check the store and the connection to it. Nothing is lost in the meantime, and everything continues by itself.',
+      code: 'duplicate-node-name',
+      node: other.name,
+      text: `Another running node is also named ${other.name} (${other.url}, peer address ${other.peer}). Writes are safe, but slow.`,
+      help: 'Restart one of the two with its own --id and an empty data directory.',
     },
   ];
 }
 
-export function logMetrics(
-  view: ReplicaView,
-  replica: LogReplica,
-  transport: PeerTransport,
-  facts: LoopFacts & { readonly checkpoints: number; readonly snapshots: number },
-): string {
+/** First patch release of each line of etcd whose linearizable reads are never stale. */
+const ETCD_PATCHES: Readonly<Record<string, number>> = { '3.4': 42, '3.5': 28, '3.6': 9 };
+
+/** Warnings about the store that do not change the verdict. */
+export function storeWarnings(store: Pick<LogStore, 'name'> | null): readonly Reason[] {
+  const [name, line = '', patch] = /^etcd (\d+\.\d+)\.(\d+)/.exec(store?.name ?? '') ?? [];
+  const fixed = ETCD_PATCHES[line];
+  if (fixed === undefined || Number(patch) >= fixed) return [];
+  return [
+    {
+      code: 'store-outdated',
+      text: `With ${name}, a linearizable read can miss the newest writes.`,
+      help: `Upgrade etcd to ${line}.${fixed} or later. Reads with a version token are not affected.`,
+    },
+  ];
+}
+
+export interface LogFacts extends LoopFacts {
+  readonly checkpoints: number;
+  readonly snapshots: number;
+}
+
+interface Alarms {
+  readonly isWritable: boolean;
+  readonly isDuplicate: boolean;
+}
+
+export function logMetrics(view: ReplicaView, replica: LogReplica, transport: PeerTransport, facts: LogFacts & Alarms): string {
   return metricsLines([...logSamples(view, replica, facts), ...peerSamples(transport), ...loopSamples([view.group], facts)]);
 }
 
 function logSamples(
   view: ReplicaView,
   replica: LogReplica,
-  { checkpoints, snapshots }: { readonly checkpoints: number; readonly snapshots: number },
+  { checkpoints, snapshots, isWritable, isDuplicate }: LogFacts & Alarms,
 ): readonly Sample[] {
   const labels = { group: view.group };
   const { counters } = replica;
@@ -107,6 +151,8 @@ function logSamples(
   const counter = (name: string, help: string, value: number): Sample => ({ name, type: 'counter', help, labels, value });
   return [
     gauge('confman_shared_log_writes', 'Whether this node writes to the log now.', view.role === 'leader' ? 1 : 0),
+    gauge('confman_shared_log_writable', 'Whether the store responds to this node and accepts its writes.', isWritable ? 1 : 0),
+    gauge('confman_shared_log_duplicate_name', 'Whether another running node has the name of this one.', isDuplicate ? 1 : 0),
     gauge('confman_shared_log_head_index', 'Last index of the log that this node has heard of.', view.commitIndex),
     gauge('confman_shared_log_applied_index', 'Last applied index.', view.appliedIndex),
     gauge('confman_shared_log_contact_ms', 'Since the store last answered; -1: it never has.', Math.round(view.contactMs ?? -1)),
@@ -122,7 +168,7 @@ function logSamples(
     counter('confman_shared_log_moved_total', 'Records that were too late: somebody else had written.', counters.moved),
     counter('confman_shared_log_take_overs_total', 'How often this node began to write.', counters.takeOvers),
     counter('confman_shared_log_refilled_total', 'Records that the store had lost, and this node has written again.', counters.refilled),
-    counter('confman_shared_log_snapshots_total', 'Copies of the state that this node has put into the store.', snapshots),
+    counter('confman_shared_log_snapshots_total', 'Snapshots that this node has put into the store.', snapshots),
     counter('confman_shared_log_applied_total', 'Entries applied since start.', replica.applying.count),
     counter('confman_state_checkpoints_total', 'Completed checkpoints of state databases.', checkpoints),
   ];

@@ -10,11 +10,8 @@ import type { NodeReport } from '../node/status.ts';
 import { METHOD_STATUS } from '../node/status-collector.ts';
 import { type Hello, type PeerHandlers, PeerReplyError, type RemotePeer } from '../peers/types.ts';
 import type { LogReplica } from './log-replica.ts';
-import { METHOD_LOG_GROWN, METHOD_LOG_READ, type Neighbours } from './neighbours.ts';
+import { METHOD_LOG_GROWN, METHOD_LOG_READ, METHOD_TAKE_OVER, type Neighbours } from './neighbours.ts';
 import type { LogNodeOptions } from './node-options.ts';
-
-/** Request that asks a node to become the writer. */
-export const METHOD_TAKE_OVER = 'take-over';
 
 export interface PeerContext {
   readonly options: LogNodeOptions;
@@ -46,7 +43,7 @@ export function peerHandlers(context: PeerContext): PeerHandlers {
     onStream: (from) => Promise.reject(new PeerReplyError('unknown-method', `${from.name} sends a stream that nobody has asked for`)),
     onPeerChange: (name, { connected, refused }) => {
       options.logger('debug', 'peer-changed', { name, connected, refused: refused?.reason });
-      if (connected) neighbours().connected(name);
+      if (connected || refused === null) neighbours().refresh();
     },
   };
 }
@@ -78,7 +75,7 @@ async function answer(context: PeerContext, from: RemotePeer, method: string, bo
     case METHOD_LOG_READ:
       return packEnvelope(replica()?.serving === true ? replica()?.position : null);
     case METHOD_TAKE_OVER:
-      replica()?.takeOver();
+      if (!options.disk().full || (unpackEnvelope(body).header as { readonly ifSpace?: true }).ifSpace !== true) replica()?.takeOver();
       return packEnvelope(null);
     case METHOD_PROPOSE:
       return proposeForwarded(node, options.runtime, body, timeoutMs);

@@ -260,7 +260,9 @@ export class StoreReader {
   /** Takes in the next record, whoever wrote it. */
   take(record: LogRecord): void {
     const { log, taken } = this.#options;
-    log.take({ record, entries: decodeRecord(record).entries });
+    // A small body is a view of a pooled buffer, all of which it would keep in memory.
+    const kept = { ...record, body: Buffer.from(new Uint8Array(record.body).buffer) };
+    log.take({ record: kept, entries: decodeRecord(kept).entries });
     this.#writer = record.writer;
     const isOwn = taken(record);
     // Records before an end that the store has reported were there when it did so. A record of this node may have come later, and may not

@@ -14,7 +14,7 @@ import { afterEvent, isSameRecord, type WriterEvent, type Writing } from './writ
 
 /** Pause before a call that got no answer is repeated. */
 const RETRY_MS = 100;
-/** Time between two log lines about appends without an answer. */
+/** Time between two log lines about failed appends. */
 const TELL_MS = 10_000;
 /** Pause after the store has refused a record, because the cause takes time to remove. */
 const REFUSED_MS = 1_000;
@@ -53,6 +53,8 @@ export class StoreWriter {
   #writing: Writing = { term: null, onItsWay: null };
   /** Proposals in the record that is being sent, in the order of its entries; null for each whose caller has been answered. */
   #carried: readonly (Proposal | null)[] = [];
+  /** Last record that was sent without a response. It may be in the log even if a retry is refused. */
+  #inDoubt: LogRecord | null = null;
   #wantsMarker = false;
   #takingOver = false;
   #notBeforeMs = 0;
@@ -181,7 +183,7 @@ export class StoreWriter {
   #answered(record: LogRecord, answer: Append): void {
     const { runtime, logger, appended, log, reader, wake } = this.#options;
     const isOnItsWay = this.#writing.onItsWay?.record === record;
-    if (answer.kind === 'refused' && isOnItsWay) this.#refuse(answer);
+    if (answer.kind === 'refused' && isOnItsWay) this.#refuse(record, answer);
     this.#step({ type: 'answered', record, answer });
     switch (answer.kind) {
       case 'appended':
@@ -194,6 +196,7 @@ export class StoreWriter {
         reader().look();
         break;
       case 'unknown':
+        if (isOnItsWay) this.#inDoubt = record;
         if (runtime.nowMs() - this.#toldMs >= TELL_MS) {
           this.#toldMs = runtime.nowMs();
           logger('warn', 'append-unanswered', { first: record.first, term: record.term, detail: answer.detail });
@@ -203,14 +206,17 @@ export class StoreWriter {
         reader().look();
         return;
       case 'refused':
+        if (runtime.nowMs() - this.#toldMs < TELL_MS) break;
+        this.#toldMs = runtime.nowMs();
         logger('error', 'append-refused', { code: answer.code, detail: answer.detail });
     }
     wake();
   }
 
   /** Answers the proposals of a record that the store refuses. */
-  #refuse({ code }: Extract<Append, { kind: 'refused' }>): void {
-    this.endAll({ kind: 'refused', code: code === 'too-large' ? code : code === 'full' ? 'storage-full' : 'not-ready' });
+  #refuse(record: LogRecord, { code }: Extract<Append, { kind: 'refused' }>): void {
+    if (record === this.#inDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
+    else this.endAll({ kind: 'refused', code: code === 'too-large' ? code : code === 'full' ? 'storage-full' : 'not-ready' });
     this.#notBeforeMs = this.#options.runtime.nowMs() + REFUSED_MS;
   }
 

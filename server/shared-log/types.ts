@@ -35,6 +35,8 @@ export interface LogHead extends LogPosition {
   readonly writer: string;
   /** Changes whenever another server may be answering: one that has taken over may lack the newest entries. */
   readonly epoch: number;
+  /** Why the store would refuse an append now, if that is known without trying. */
+  readonly refusal?: string | undefined;
 }
 
 export type Append =
@@ -117,3 +119,6 @@ export interface SharedLog {
 export class StoreUnreachableError extends Error {
   override readonly name = 'StoreUnreachableError';
 }
+
+/** The primary responds, but its commits wait for a synchronous standby. */
+export class StandbyMissingError extends StoreUnreachableError {}

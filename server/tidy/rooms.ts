@@ -154,7 +154,7 @@ export const ROOMS: readonly Room[] = [
   {
     path: 'server/shared-log',
     holds: 'nodes whose log a store keeps that somebody else operates: reading, writing, taking over, putting back what was lost',
-    mayImport: [...NODE, 'server/engine', 'server/node', 'server/node/copies', 'server/node/threads'],
+    mayImport: [...NODE, 'server/engine', 'server/node', 'server/node/copies', 'server/node/threads', 'server/config'],
     instead: 'This engine does not vote: it knows neither the Raft core nor the engine that is built on it.',
   },
 

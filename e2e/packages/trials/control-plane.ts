@@ -54,7 +54,7 @@ export class ControlPlane {
   }
 
   async #boot(): Promise<void> {
-    this.#etcd = await EtcdServer.start();
+    this.#etcd = await EtcdServer.start({ insecure: true });
     const [port] = await freePorts(1);
     const token = randomBytes(24).toString('hex');
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../../e2e/cluster/node-process.ts';
 import { createLog } from '../../main/offline/create-log.ts';
+import { STORE_PASSWORD } from '../../shared-log/testing/credentials.ts';
 import { EtcdServer, hasEtcd } from '../../shared-log/testing/etcd-server.ts';
 import { hasPostgres, PostgresServer } from '../../shared-log/testing/postgres-server.ts';
 import { runApiSuite } from './run-api-suite.ts';
@@ -19,7 +20,7 @@ function suiteOver(kind: string, start: () => Promise<Store>, batchBytesMax?: nu
 
   beforeAll(async () => {
     store = await start();
-    await createLog({ log: [store.url], logPassword: null, clusterName: 'confman' }, () => 'c0c0c0c0');
+    await createLog({ log: [store.url], logPassword: STORE_PASSWORD, clusterName: 'confman' }, () => 'c0c0c0c0');
     // Nodes do not vote on such a log, so one beside the leader is enough.
     cluster = await RealCluster.start({ nodes: 2, log: store.url });
     leader = await cluster.leader();

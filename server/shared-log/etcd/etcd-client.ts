@@ -30,6 +30,14 @@ export type Change =
   | { readonly remove: string; readonly end?: string | undefined };
 
 const CALL_MS = 5_000;
+/** Time between two probes of the other members while a call is slow. */
+const PROBE_MS = 500;
+/** Time without any data after which a member is left for one that responds. */
+const SILENT_MS = 1_500;
+/** Pause after a refused password. Each attempt costs etcd a bcrypt hash. */
+const AUTHENTICATE_MS = 1_000;
+/** Errors that a new token cures. Their gRPC status differs between versions. Any change of users or roles outdates all JWTs. */
+const STALE_TOKEN = /invalid auth token|revision (?:of auth store|in header) is old|user name is empty/;
 const [EQUAL, GREATER] = [0, 1];
 const [VERSION, VALUE] = [0, 3];
 
@@ -39,9 +47,16 @@ export class EtcdClient {
   readonly #password: string | null;
   /** Index of the member that answered last. */
   #at = 0;
-  #token: string | null = null;
+  #token: Promise<string | null> | null = null;
+  /** Raft term of the last response. */
+  #term = 0;
+  readonly #probeKey: string;
+  readonly #probing = new Set<GrpcEndpoint>();
+  #isClosed = false;
 
-  constructor({ urls, password }: EtcdOptions) {
+  /** @param probeKey a key that the user may read */
+  constructor({ urls, password }: EtcdOptions, probeKey: string) {
+    this.#probeKey = probeKey;
     this.#endpoints = urls.map((url) => new GrpcEndpoint(url));
     this.#user = decodeURIComponent(new URL(urls[0] ?? 'etcd://localhost').username);
     this.#password = password;
@@ -63,33 +78,111 @@ export class EtcdClient {
   }
 
   async facts(): Promise<{ readonly version: string; readonly members: number }> {
-    const [status, list] = [await this.#call('Maintenance/Status', {}), await this.#call('Cluster/MemberList', {})];
-    return { version: status.text(2), members: list.messages(2).length };
+    const status = await this.#call('Maintenance/Status', {}).catch((error: unknown) => {
+      // Some versions show their status only to root.
+      if (error instanceof RefusedCallError && error.message.includes('permission denied')) return null;
+      throw error;
+    });
+    return { version: status?.text(2) ?? '(version unknown)', members: (await this.#call('Cluster/MemberList', {})).messages(2).length };
   }
 
-  /** Calls the member that answered last. If it does not answer, the next call goes to another member. */
+  /** Calls the member that responded last. A read then tries the others; a transaction may have taken effect, so its caller decides. */
   async #call(method: string, request: Fields): Promise<Message> {
-    const endpoint = this.#endpoints[this.#at] as GrpcEndpoint;
+    const faults = new Set<string>();
+    for (let left = method === 'KV/Txn' ? 1 : this.#endpoints.length; left > 0; left -= 1) {
+      if (this.#isClosed) throw new UnansweredCallError('the node stops');
+      const at = this.#at;
+      const call = { at, term: this.#term, sinceMs: performance.now(), isRunning: true };
+      const watchdog = setInterval(() => {
+        for (const other of this.#endpoints.keys()) if (other !== at) void this.#probe(other, call);
+      }, PROBE_MS);
+      try {
+        const answer = await this.#authenticated(this.#endpoints[at] as GrpcEndpoint, method, request);
+        this.#term = termOf(answer);
+        return answer;
+      } catch (error) {
+        if (!isUnavailable(error)) throw error;
+        faults.add(error.message);
+        // Calls that fail together move on by one member, not by one each.
+        if (this.#at === at) this.#at = (at + 1) % this.#endpoints.length;
+      } finally {
+        call.isRunning = false;
+        clearInterval(watchdog);
+      }
+    }
+    throw new UnansweredCallError([...faults].toSorted().join('; '));
+  }
+
+  /** Abandons a slow call if another member has a quorum, and the call's member is silent or an election may have lost the call. */
+  async #probe(other: number, call: RunningCall): Promise<void> {
+    const [slow, endpoint] = [this.#endpoints[call.at], this.#endpoints[other]] as [GrpcEndpoint, GrpcEndpoint];
+    if (this.#probing.has(endpoint)) return;
+    this.#probing.add(endpoint);
+    const answer = await this.#authenticated(endpoint, 'KV/Range', { 1: this.#probeKey }).catch(() => null);
+    this.#probing.delete(endpoint);
+    if (answer === null || !call.isRunning || this.#at !== call.at) return;
+    this.#term = termOf(answer);
+    const isSilent = performance.now() - Math.max(call.sinceMs, slow.heardMs) >= SILENT_MS;
+    if (!isSilent && (call.term === 0 || this.#term <= call.term)) return;
+    this.#at = other;
+    slow.close();
+  }
+
+  async #authenticated(endpoint: GrpcEndpoint, method: string, request: Fields, mayRetry = true): Promise<Message> {
+    this.#token ??= this.#authenticate(endpoint);
+    const shared = this.#token;
+    const token = await shared;
+    if (this.#isClosed) throw new UnansweredCallError('the node stops');
     try {
-      this.#token ??= await this.#authenticate(endpoint);
-      return await endpoint.call(method, request, this.#token === '' ? null : this.#token, CALL_MS);
+      return await endpoint.call(method, request, token, CALL_MS);
     } catch (error) {
-      const status = error instanceof RefusedCallError ? error.status : null;
-      if (status === STATUS.unauthenticated) this.#token = null;
-      if (error instanceof UnansweredCallError || status === STATUS.unavailable) this.#at = (this.#at + 1) % this.#endpoints.length;
+      if (!isStaleToken(error)) throw error;
+      if (this.#token === shared) this.#token = null;
+      if (!mayRetry) throw error;
+      return this.#authenticated(endpoint, method, request, false);
+    }
+  }
+
+  /** Gets a token for the user; null if none is needed. */
+  async #authenticate(endpoint: GrpcEndpoint): Promise<string | null> {
+    if (this.#user === '') return null;
+    try {
+      return (await endpoint.call('Auth/Authenticate', { 1: this.#user, 2: this.#password ?? '' }, null, CALL_MS)).text(2);
+    } catch (error) {
+      if (error instanceof RefusedCallError && error.message.includes('authentication is not enabled')) return null;
+      const forget = (): void => {
+        this.#token = null;
+      };
+      if (isUnavailable(error)) forget();
+      else setTimeout(forget, AUTHENTICATE_MS).unref();
       throw error;
     }
   }
 
-  /** Gets a token for the user. @returns an empty token if no user is configured */
-  async #authenticate(endpoint: GrpcEndpoint): Promise<string> {
-    if (this.#user === '') return '';
-    return (await endpoint.call('Auth/Authenticate', { 1: this.#user, 2: this.#password ?? '' }, null, CALL_MS)).text(2);
-  }
-
   close(): void {
+    this.#isClosed = true;
     for (const endpoint of this.#endpoints) endpoint.close();
   }
+}
+
+interface RunningCall {
+  /** Index of the member. */
+  readonly at: number;
+  readonly term: number;
+  readonly sinceMs: number;
+  readonly isRunning: boolean;
+}
+
+function termOf(answer: Message): number {
+  return answer.messages(1)[0]?.number(4) ?? 0;
+}
+
+function isUnavailable(error: unknown): error is Error {
+  return error instanceof UnansweredCallError || (error instanceof RefusedCallError && error.status === STATUS.unavailable);
+}
+
+function isStaleToken(error: unknown): boolean {
+  return error instanceof RefusedCallError && (error.status === STATUS.unauthenticated || STALE_TOKEN.test(error.message));
 }
 
 function comparison(condition: Condition): Fields {

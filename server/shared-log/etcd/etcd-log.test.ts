@@ -1,5 +1,8 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { freePorts } from '../../../e2e/cluster/ports.ts';
+import { until } from '../../../e2e/cluster/until.ts';
 import { encodeRecord } from '../record.ts';
+import { STORE_PASSWORD } from '../testing/credentials.ts';
 import { EtcdServer, hasEtcd } from '../testing/etcd-server.ts';
 import { logSuite } from '../testing/log-suite.ts';
 import { LOG_BEGINNING, StoreUnreachableError } from '../types.ts';
@@ -10,8 +13,8 @@ const identity = { clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex
 describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
   let server: EtcdServer;
   const open: EtcdLog[] = [];
-  const connect = (name: string): EtcdLog => {
-    const log = new EtcdLog({ urls: [server.url], password: null, name, wallMs: () => Date.now() });
+  const connect = (name: string, urls = [server.url], password = STORE_PASSWORD): EtcdLog => {
+    const log = new EtcdLog({ urls, password, name, wallMs: () => Date.now() });
     open.push(log);
     return log;
   };
@@ -24,6 +27,67 @@ describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
   });
 
   logSuite('a log in etcd', async () => ({ connect: () => connect('suite'), end: () => Promise.resolve() }));
+
+  const record = encodeRecord(LOG_BEGINNING, 5, 'n1', [Buffer.from('a')]);
+  const card = { name: 'n1', incarnation: '1', peer: 'n1:1', url: 'http://n1' };
+
+  test('reports a wrong password and an unknown CA', async () => {
+    await expect(connect('a', [server.url], 'wrong').identity()).rejects.toThrow('authentication failed');
+    await expect(connect('a', [server.url.replace(/\?.*/, '')]).identity()).rejects.toThrow('certificate');
+  });
+
+  test('authenticates again when a change of users outdates its token', async () => {
+    const log = connect('token');
+    await log.create(identity, LOG_BEGINNING);
+    await log.append(LOG_BEGINNING, record);
+    const head = await log.head();
+    await server.admin('Auth/RoleAdd', { 1: 'one' });
+    expect(await log.append(head, encodeRecord(head, 5, 'n1', [Buffer.from('b')]))).toEqual({ kind: 'appended' });
+    await server.admin('Auth/RoleAdd', { 1: 'two' });
+    expect((await log.head()).index).toBe(3);
+  });
+
+  test('creates a log while the first member is down', async () => {
+    const down = server.url.replace(/:\d+/, `:${(await freePorts(1)).join()}`);
+    expect(await connect('down', [down, server.url]).create(identity, LOG_BEGINNING)).toBe('created');
+  });
+
+  test('removes the parts of interrupted snapshots, and no others', async () => {
+    const log = connect('stray');
+    await log.create(identity, LOG_BEGINNING);
+    await log.putPart('whole', 0, Buffer.from('a'));
+    await log.putSnapshot({ id: 'whole', position: LOG_BEGINNING, maker: 'n1@1', parts: 1, bytes: 1 });
+    await log.putPart('interrupted', 0, Buffer.from('b'));
+    await log.putPart('next', 0, Buffer.from('c'));
+    expect([String(await log.part('whole', 0)), await log.part('interrupted', 0)]).toEqual(['a', null]);
+  });
+
+  test('reports a lost permission without an append, and its return', async () => {
+    const log = connect('permission');
+    await log.create(identity, LOG_BEGINNING);
+    await server.permit('read');
+    await expect(log.announce(card)).rejects.toThrow(StoreUnreachableError);
+    expect((await log.head()).refusal).toContain('permission denied');
+    await server.permit('readWrite');
+    await log.announce(card);
+    expect((await log.head()).refusal).toBeUndefined();
+  });
+
+  test('reports a full quota', async () => {
+    const small = await EtcdServer.start({ flags: { 'quota-backend-bytes': '500000' } });
+    onTestFinished(() => small.remove());
+    const log = connect('quota', [small.url]);
+    await log.create(identity, LOG_BEGINNING);
+    await expect(log.putPart('large', 0, Buffer.alloc(600_000))).rejects.toThrow('space exceeded');
+    await until('the alarm is raised', () =>
+      log.announce(card).then(
+        () => false,
+        () => true,
+      ),
+    );
+    expect((await log.head()).refusal).toContain('space exceeded');
+    expect(await log.append(LOG_BEGINNING, record)).toMatchObject({ kind: 'refused', code: 'full' });
+  });
 
   test('finds its way back to a server that has crashed', async () => {
     const log = connect('crash');

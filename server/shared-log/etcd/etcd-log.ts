@@ -60,10 +60,12 @@ export class EtcdLog implements SharedLog {
   readonly #wallMs: () => number;
   /** Head of the last record that this process has appended. */
   #last: RecordHead | null = null;
+  /** Why etcd refused the last renewal of this node's card. An idle node learns of a full quota or a lost permission by that. */
+  #refusal: string | undefined;
 
   constructor({ name, wallMs, ...options }: EtcdLogOptions) {
-    this.#client = new EtcdClient(options);
     this.#prefix = `confman/${name}/`;
+    this.#client = new EtcdClient(options, `${this.#prefix}at`);
     this.#wallMs = wallMs;
   }
 
@@ -85,6 +87,8 @@ export class EtcdLog implements SharedLog {
   }
 
   async create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'> {
+    // A read tries every member, so the transaction goes to one that responds.
+    if ((await this.identity()) !== null) return 'exists';
     const first = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
     const isMade = await this.#ask((client) =>
       client.change(
@@ -113,7 +117,7 @@ export class EtcdLog implements SharedLog {
   async head(): Promise<LogHead> {
     const { term, last, writer } = await this.#ask(() => this.#end());
     // `epoch` never changes: whichever member answers has everything that was acknowledged.
-    return { term, index: last, writer, epoch: 0 };
+    return { term, index: last, writer, epoch: 0, refusal: this.#refusal };
   }
 
   async append(after: LogPosition, record: LogRecord): Promise<Append> {
@@ -129,7 +133,11 @@ export class EtcdLog implements SharedLog {
       this.#last = { first, last, term, writer, total };
       return { kind: 'appended' };
     } catch (error) {
-      return failed(error);
+      const outcome = failed(error);
+      if (outcome.kind !== 'refused' || outcome.code !== 'full') return outcome;
+      // etcd may apply the transaction that exceeds its quota, and still return the error.
+      const end = await this.#end().catch(() => null);
+      return end !== null && endsAt(end, after) ? outcome : { kind: 'unknown', detail: outcome.detail };
     }
   }
 
@@ -178,7 +186,18 @@ export class EtcdLog implements SharedLog {
     return `${this.#prefix}s/${snapshot}/${keyOf(part)}`;
   }
 
+  /** Removes the parts of interrupted uploads. If one is still running, `putSnapshot` refuses its card. */
+  async #dropStrayParts(): Promise<void> {
+    const folder = `${this.#prefix}s/`;
+    const parts = await this.#ask((client) => client.range({ key: folder, end: `${this.#prefix}s0`, keysOnly: true }));
+    for (const id of new Set(parts.map(({ key }) => key.slice(folder.length, key.lastIndexOf('/')))))
+      await this.#ask((client) =>
+        client.change([{ key: `${this.#prefix}c/${id}`, there: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]),
+      );
+  }
+
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
+    if (part === 0) await this.#dropStrayParts();
     await this.#ask((client) => client.change([], [{ put: this.#partKey(snapshot, part), value: bytes }]));
   }
 
@@ -196,7 +215,10 @@ export class EtcdLog implements SharedLog {
     if (found.length !== parts) return false;
     return this.#ask((client) =>
       client.change(
-        [{ key: `${this.#prefix}r/${keyOf(record.head.last)}`, there: true }],
+        [
+          { key: `${this.#prefix}r/${keyOf(record.head.last)}`, there: true },
+          { key: this.#partKey(id, 0), there: true },
+        ],
         [{ put: `${this.#prefix}c/${id}`, value: JSON.stringify({ ...card, madeMs: this.#wallMs() }) }],
       ),
     );
@@ -240,7 +262,16 @@ export class EtcdLog implements SharedLog {
 
   async announce(card: NodeCard): Promise<void> {
     const value = JSON.stringify({ ...card, seenMs: this.#wallMs() });
-    await this.#ask((client) => client.change([], [{ put: `${this.#prefix}n/${card.name}`, value }]));
+    await this.#ask(async (client) => {
+      try {
+        await client.change([], [{ put: `${this.#prefix}n/${card.name}`, value }]);
+        this.#refusal = undefined;
+      } catch (error) {
+        const outcome = failed(error);
+        if (outcome.kind === 'refused') this.#refusal = outcome.detail;
+        throw error;
+      }
+    });
   }
 
   async nodes(): Promise<readonly NodeSeen[]> {
@@ -265,8 +296,9 @@ function endsAt({ last, term }: RecordHead, { index, term: expected }: LogPositi
 function failed(error: unknown): Append {
   const detail = error instanceof Error ? error.message : String(error);
   if (!(error instanceof RefusedCallError)) return { kind: 'unknown', detail };
-  if (error.status === STATUS.invalidArgument) return { kind: 'refused', code: 'too-large', detail };
-  if (error.status === STATUS.permissionDenied) return { kind: 'refused', code: 'forbidden', detail };
+  if (/request is too large|larger than max/.test(detail)) return { kind: 'refused', code: 'too-large', detail };
+  if (error.status === STATUS.permissionDenied || error.status === STATUS.invalidArgument)
+    return { kind: 'refused', code: 'forbidden', detail };
   if (error.status === STATUS.resourceExhausted && detail.includes('space')) return { kind: 'refused', code: 'full', detail };
   return { kind: 'unknown', detail };
 }

@@ -1,6 +1,8 @@
 /** Calls etcd's API with gRPC over the HTTP/2 of Node.js. Each call is one request and one answer. */
 import { readFileSync } from 'node:fs';
-import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders, type SecureClientSessionOptions } from 'node:http2';
+import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from 'node:http2';
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { encodeMessage, type Fields, Message } from './protobuf.ts';
 
 /** The server answered with an error. `status` is the number that gRPC gives it. */
@@ -37,6 +39,9 @@ const WINDOW_BYTES = 8 * 1024 * 1024;
 export class GrpcEndpoint {
   readonly #url: URL;
   #session: ClientHttp2Session | null = null;
+  readonly #sockets = new WeakMap<ClientHttp2Session, Socket>();
+  /** Time at which the member last sent data. */
+  heardMs = 0;
 
   /** @param url `etcd://host:port`, or `etcds://host:port?ca=FILE&cert=FILE&key=FILE` with TLS */
   constructor(url: string) {
@@ -48,9 +53,9 @@ export class GrpcEndpoint {
     try {
       return new Message((await this.#exchange(method, request, token, timeoutMs)).subarray(FRAME_HEAD_BYTES));
     } catch (error) {
-      if (error instanceof RefusedCallError || error instanceof UnansweredCallError) throw error;
+      if (error instanceof RefusedCallError) throw error;
       // Other errors count as no answer: a session that is just ending, an unreadable certificate, an incomplete answer.
-      throw new UnansweredCallError(error instanceof Error ? error.message : String(error), { cause: error });
+      throw new UnansweredCallError(`${this.#url.host}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
     }
   }
 
@@ -79,12 +84,15 @@ export class GrpcEndpoint {
         // The connection may be dead, so it is dropped as well.
         stream.close(constants.NGHTTP2_CANCEL);
         this.#drop(session);
-        reject(new UnansweredCallError(`no answer within ${timeoutMs} ms`));
+        reject(new UnansweredCallError(`no response within ${timeoutMs} ms`));
       }, timeoutMs);
       stream.on('response', hear);
       stream.on('trailers', hear);
-      stream.on('data', (chunk: Buffer) => void chunks.push(chunk));
-      stream.on('error', (error: Error) => reject(new UnansweredCallError(error.message)));
+      stream.on('data', (chunk: Buffer) => {
+        this.heardMs = performance.now();
+        chunks.push(chunk);
+      });
+      stream.on('error', (error: Error) => reject(error.cause instanceof Error && error.cause.message !== '' ? error.cause : error));
       stream.on('close', () => {
         clearTimeout(timer);
         if (status === 0) resolve(Buffer.concat(chunks));
@@ -103,12 +111,21 @@ export class GrpcEndpoint {
       return path === null ? undefined : readFileSync(path);
     };
     const isSecure = protocol === 'etcds:';
-    const tls: SecureClientSessionOptions = isSecure ? { ca: file('ca'), cert: file('cert'), key: file('key') } : {};
-    const session = connect(`${isSecure ? 'https' : 'http'}://${host}`, { ...tls, settings: { initialWindowSize: WINDOW_BYTES } });
+    const origin = new URL(`${isSecure ? 'https' : 'http'}://${host}`);
+    const defaultPort = isSecure ? 443 : 80;
+    const address = { host: origin.hostname.replaceAll(/[[\]]/g, ''), port: origin.port === '' ? defaultPort : Number(origin.port) };
+    const servername = isIP(address.host) === 0 ? address.host : undefined;
+    const socket = isSecure
+      ? connectTls({ ...address, servername, ALPNProtocols: ['h2'], ca: file('ca'), cert: file('cert'), key: file('key') })
+      : connectTcp(address);
+    const session = connect(origin, { createConnection: () => socket, settings: { initialWindowSize: WINDOW_BYTES } });
+    this.#sockets.set(session, socket);
     // Running calls get the error themselves. The next call opens a new connection.
     session.on('error', () => this.#drop(session));
     session.on('close', () => this.#drop(session));
-    session.on('connect', () => session.setLocalWindowSize(WINDOW_BYTES));
+    session.on('connect', () => {
+      if (!session.destroyed) session.setLocalWindowSize(WINDOW_BYTES);
+    });
     this.#session = session;
     return session;
   }
@@ -116,6 +133,8 @@ export class GrpcEndpoint {
   #drop(session: ClientHttp2Session): void {
     if (this.#session === session) this.#session = null;
     session.destroy();
+    // The session closes its socket gracefully, which never ends if the member is frozen.
+    this.#sockets.get(session)?.destroy();
   }
 
   close(): void {

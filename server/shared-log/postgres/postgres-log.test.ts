@@ -1,24 +1,39 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { until } from '../../../e2e/cluster/until.ts';
 import { encodeRecord } from '../record.ts';
+import { STORE_PASSWORD } from '../testing/credentials.ts';
 import { logSuite } from '../testing/log-suite.ts';
 import { hasPostgres, PostgresServer } from '../testing/postgres-server.ts';
-import { LOG_BEGINNING, type LogRecord, StoreUnreachableError } from '../types.ts';
-import { PostgresLog } from './postgres-log.ts';
+import { LOG_BEGINNING, type LogRecord, StandbyMissingError, StoreUnreachableError } from '../types.ts';
+import { PostgresLog, type PostgresLogOptions } from './postgres-log.ts';
 
 const identity = { clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 };
 
 describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', () => {
   let server: PostgresServer;
   const open: PostgresLog[] = [];
-  const connect = (name: string): PostgresLog => {
-    const log = new PostgresLog({ urls: [server.url], password: null, applicationName: 'confman test', name });
+  const connect = (name: string, options: Partial<PostgresLogOptions> = {}): PostgresLog => {
+    const log = new PostgresLog({
+      urls: [server.url],
+      password: STORE_PASSWORD,
+      applicationName: 'confman test',
+      env: {},
+      name,
+      ...options,
+    });
     open.push(log);
     return log;
   };
-  const created = async (name: string): Promise<PostgresLog> => {
-    const log = connect(name);
-    await log.create(identity, LOG_BEGINNING);
-    await log.identity();
+  const created = async (name: string, options: Partial<PostgresLogOptions> = {}): Promise<PostgresLog> => {
+    const creator = connect(name);
+    await creator.create(identity, LOG_BEGINNING);
+    await creator.close();
+    const log = connect(name, options);
+    await until('the log is found', () => log.identity());
     return log;
   };
   const next = (): LogRecord => encodeRecord(LOG_BEGINNING, 5, 'n1', [Buffer.from('a')]);
@@ -53,16 +68,89 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
 
   test('refuses what the role may not do, without an end', async () => {
     await created('rights');
-    server.sql(`CREATE ROLE reader LOGIN; GRANT SELECT ON confman_log, confman_record TO reader`);
+    server.sql(`CREATE ROLE reader LOGIN PASSWORD '${STORE_PASSWORD}'; GRANT SELECT ON confman_log, confman_record TO reader`);
     const log = new PostgresLog({
       urls: [server.url.replace('confman@', 'reader@')],
-      password: null,
+      password: STORE_PASSWORD,
       applicationName: 'test',
+      env: {},
       name: 'rights',
     });
     open.push(log);
     await log.identity();
     expect(await log.append(LOG_BEGINNING, next())).toMatchObject({ kind: 'refused', code: 'forbidden' });
+  });
+
+  test('retains no results', async () => {
+    const log = await created('memory');
+    await log.append(LOG_BEGINNING, next());
+    const body = new WeakRef((await log.read(2, 1))[0]?.body ?? log);
+    await log.head();
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+    expect(body.deref()).toBeUndefined();
+  });
+
+  test('uses the next server if one falls silent after the login', async () => {
+    // AuthenticationOk and ReadyForQuery.
+    const login = Buffer.from('5200000008000000005a0000000549', 'hex');
+    const silent = createServer((socket) => socket.on('error', () => undefined).once('data', () => socket.write(login)));
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void silent.close());
+    const url = `postgres://confman@127.0.0.1:${(silent.address() as AddressInfo).port}/confman?sslmode=disable&connect_timeout=1`;
+    expect(await connect('absent', { urls: [url, server.url] }).identity()).toBeNull();
+  });
+
+  const failure = (log: PostgresLog): Promise<unknown> =>
+    log.head().then(
+      () => null,
+      (error: unknown) => error,
+    );
+  const WAITING = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+  async function loseStandby(log: PostgresLog): Promise<void> {
+    server.set('synchronous_standby_names', 'absent');
+    onTestFinished(() => server.set('synchronous_standby_names', ''));
+    await until('the standby is missed', async () => (await failure(log)) instanceof StandbyMissingError);
+  }
+
+  test('adds no waiting sessions while the standby is away, not even after a restart, and names the standby', async () => {
+    const log = await created('standby', { timeoutMs: 500 });
+    await loseStandby(log);
+    for (let round = 0; round < 3; round += 1) {
+      expect((await log.append(LOG_BEGINNING, next())).kind).toBe('unknown');
+      await expect(log.head()).rejects.toThrow("synchronous_standby_names = 'absent'");
+      await expect(connect('standby', { timeoutMs: 500 }).identity()).rejects.toThrow(StandbyMissingError);
+    }
+    expect(server.sql(`SELECT count(*) ${WAITING}`)).toBe('1');
+    server.set('synchronous_standby_names', '');
+    await until('appends work again', async () => (await log.append(LOG_BEGINNING, next())).kind === 'appended');
+  });
+
+  test('does not count a cancelled wait for the standby as replication, even if warnings are turned off', async () => {
+    const log = await created('cancel', { timeoutMs: 120_000, env: { PGOPTIONS: '-c client_min_messages=error' } });
+    await loseStandby(await created('other-node', { timeoutMs: 500 }));
+    const calls = Promise.all([failure(log), log.append(LOG_BEGINNING, next())]);
+    await until('both wait', () => server.sql(`SELECT count(*) ${WAITING}`) === '3');
+    server.sql(`SELECT pg_cancel_backend(pid) ${WAITING}`);
+    expect(await calls).toMatchObject([expect.any(StandbyMissingError), { kind: 'unknown' }]);
+  });
+
+  test('leaves a frozen primary for its promoted standby without waiting for a timeout, and does not return to it', async () => {
+    await created('frozen');
+    const standby = await PostgresServer.start({ follows: server });
+    onTestFinished(async () => {
+      server.signal('SIGCONT');
+      await standby.remove();
+    });
+    const options = { urls: [`${server.url}&connect_timeout=3600`, standby.url], timeoutMs: 3_600_000 };
+    const log = await created('frozen', options);
+    server.signal('SIGSTOP');
+    const pending = failure(log);
+    standby.promote();
+    expect(String(await pending)).toContain('the primary has changed');
+    expect((await log.append(LOG_BEGINNING, next())).kind).toBe('appended');
+    server.signal('SIGCONT');
+    expect((await (await created('frozen', options)).head()).index).toBe(2);
   });
 
   test('finds its way back to a server that has crashed', async () => {

@@ -14,72 +14,50 @@ import {
   type SharedLog,
   type SnapshotCard,
   type SnapshotSeen,
+  StandbyMissingError,
   StoreUnreachableError,
 } from '../types.ts';
-import { type Answer, codeOf, ConnectionLostError, type ConnectionOptions, messageOf, PrimaryConnection } from './primary-connection.ts';
+import { type ConnectionOptions, PrimaryConnection } from './primary-connection.ts';
 import * as SQL from './schema.ts';
+import { type Answer, codeOf, messageOf } from './session.ts';
 
 export interface PostgresLogOptions extends ConnectionOptions {
   /** Name of the cluster. One database may keep the logs of several. */
   readonly name: string;
 }
 
-/** Time limit for every statement except appends, which may wait for a standby. */
-const ASK_MS = 5_000;
-/**
- * Pause after a question that timed out; it doubles with each further one. If commits wait for a standby that is gone, each question leaves
- * a waiting process on the server.
- */
-const REST_MS = 500;
-const REST_MS_MAX = 60_000;
-/** Time after which an append is given up if other questions are answered meanwhile. */
-const APPEND_PATIENCE_MS = 5_000;
-
 /** SQLSTATEs of an append that lost a race. They occur if transactions are isolated more strictly than by default. */
 const LOST_RACE = new Set(['40001', '23505']);
-const FORBIDDEN = new Set(['42501', '42P01', '3F000']);
+const FORBIDDEN = new Set(['42501', '42P01', '3F000', '25006']);
 const FULL = new Set(['53100', '53200']);
-/** SQLSTATEs of a server that is no longer the primary, or is shutting down. */
-const NOT_PRIMARY = /^(25006|57P0.|08)/;
 
 export class PostgresLog implements SharedLog {
   /** Largest record. PostgreSQL could store more, but a batch of writes has at most 4 MiB. */
   readonly recordBytesMax = 16 * 1024 * 1024;
   readonly #name: string;
-  readonly #appends: PrimaryConnection;
-  readonly #questions: PrimaryConnection;
+  readonly #connection: PrimaryConnection;
   /** Id of this log in the tables; null until it was found. */
   #log: string | null = null;
-  /** Reason why commits are not durable here, so that nothing may be written; null if they are. */
-  #unsafe: string | null = null;
-  #restsUntilMs = 0;
-  #restMs = REST_MS;
-  /** Time at which the running append was sent; null if there is none. */
-  #appendingSinceMs: number | null = null;
+  /** Why nothing may be written, according to the last `head`. */
+  #refusal: string | undefined;
 
   constructor(options: PostgresLogOptions) {
     this.#name = options.name;
-    this.#appends = new PrimaryConnection(options);
-    this.#questions = new PrimaryConnection(options);
+    this.#connection = new PrimaryConnection(options);
   }
 
   // ------------------------------------------------------------------------------------------------------- questions
 
   async #ask(text: string, values: readonly unknown[]): Promise<Answer['rows']> {
-    const startedMs = performance.now();
-    if (startedMs < this.#restsUntilMs) throw new StoreUnreachableError('the last query was not answered in time');
+    return (await this.#query(text, values)).rows;
+  }
+
+  async #query(text: string, values: readonly unknown[]): ReturnType<PrimaryConnection['query']> {
     try {
-      const { rows } = await this.#questions.query(text, values, ASK_MS);
-      this.#restMs = REST_MS;
-      if (this.#appendingSinceMs !== null && startedMs - this.#appendingSinceMs > APPEND_PATIENCE_MS)
-        this.#appends.drop('other queries are answered, but the append is not');
-      return rows;
+      return await this.#connection.query('queries', text, values);
     } catch (error) {
-      if (NOT_PRIMARY.test(codeOf(error) ?? '')) this.#questions.drop(messageOf(error));
-      if (performance.now() - startedMs >= ASK_MS) {
-        this.#restsUntilMs = performance.now() + this.#restMs;
-        this.#restMs = Math.min(REST_MS_MAX, 2 * this.#restMs);
-      }
+      if (error instanceof StoreUnreachableError) throw error;
+      if (codeOf(error) !== null) this.#connection.renew();
       throw new StoreUnreachableError(messageOf(error), { cause: error });
     }
   }
@@ -108,14 +86,18 @@ export class PostgresLog implements SharedLog {
   }
 
   async head(): Promise<LogHead> {
-    const [row] = await this.#ask(SQL.HEAD, [this.#rowsOf()]);
+    const { rows, warnings, epoch } = await this.#query(SQL.HEAD, [this.#rowsOf()]);
+    // The wait for the standby was cancelled, so this end of the log may not be replicated.
+    if (warnings.length > 0) throw new StandbyMissingError(warnings.join('; '));
+    const [row] = rows;
     if (row === undefined) throw new StoreUnreachableError(`the log of ${this.#name} no longer exists`);
     if (row['standby'] !== false) {
-      this.#questions.drop('it is a standby now');
+      this.#connection.drop('it is a standby now');
       throw new StoreUnreachableError('the server is a standby now');
     }
-    this.#unsafe = unsafeBecause(String(row['durability']));
-    return { index: numberOf(row['last']), term: numberOf(row['term']), writer: String(row['writer']), epoch: this.#questions.count };
+    this.#refusal = refusalOf(row);
+    if (this.#refusal !== undefined) this.#connection.renew();
+    return { index: numberOf(row['last']), term: numberOf(row['term']), writer: String(row['writer']), epoch, refusal: this.#refusal };
   }
 
   async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
@@ -140,6 +122,7 @@ export class PostgresLog implements SharedLog {
   }
 
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
+    if (part === 0) await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), '']);
     await this.#ask(SQL.PUT_PART, [this.#rowsOf(), snapshot, part, bytes]);
   }
 
@@ -190,20 +173,15 @@ export class PostgresLog implements SharedLog {
   // ------------------------------------------------------------------------------------------------------- appends
 
   async append(after: LogPosition, { last, term, writer, body }: LogRecord): Promise<Append> {
-    if (this.#unsafe !== null) return { kind: 'refused', code: 'forbidden', detail: this.#unsafe };
-    this.#appendingSinceMs = performance.now();
+    if (this.#refusal !== undefined) return { kind: 'refused', code: 'forbidden', detail: this.#refusal };
     try {
       const values = [this.#rowsOf(), after.index, after.term, last, term, writer, body];
-      const { rows, warnings } = await this.#appends.query(SQL.APPEND, values, null);
-      // Commits work again, so questions need not pause any longer.
-      this.#restsUntilMs = 0;
+      const { rows, warnings } = await this.#connection.query('appends', SQL.APPEND, values);
       // A warning means that the commit did not wait for its standby to the end.
       if (warnings.length > 0) return { kind: 'unknown', detail: warnings.join('; ') };
       return { kind: rows.length === 1 ? 'appended' : 'moved' };
     } catch (error) {
       return this.#failed(error);
-    } finally {
-      this.#appendingSinceMs = null;
     }
   }
 
@@ -211,22 +189,23 @@ export class PostgresLog implements SharedLog {
     const detail = messageOf(error);
     const code = codeOf(error) ?? '';
     if (LOST_RACE.has(code)) return { kind: 'moved' };
+    if (code !== '') this.#connection.renew();
     if (FORBIDDEN.has(code)) return { kind: 'refused', code: 'forbidden', detail };
     if (FULL.has(code)) return { kind: 'refused', code: 'full', detail };
-    if (!(error instanceof ConnectionLostError)) this.#appends.drop(detail);
     return { kind: 'unknown', detail };
   }
 
   async close(): Promise<void> {
-    this.#appends.close();
-    this.#questions.close();
+    this.#connection.close();
   }
 }
 
-/** Reason why a setting of `synchronous_commit` is unsafe; null if it is safe. Acknowledged writes must survive the loss of the server. */
-function unsafeBecause(synchronousCommit: string): string | null {
-  if (synchronousCommit !== 'off' && synchronousCommit !== 'local') return null;
-  return `synchronous_commit is ${synchronousCommit} here, so acknowledged writes could be lost: ALTER ROLE … SET synchronous_commit = on`;
+/** Why a session with this result of `HEAD` cannot append, or must not. */
+function refusalOf({ durability, read_only: isReadOnly, may_insert: mayInsert }: Answer['rows'][number]): string | undefined {
+  if (isReadOnly === true) return 'cannot execute INSERT in a read-only transaction (default_transaction_read_only is on)';
+  if (mayInsert !== true) return 'permission denied for table confman_record (the role lacks INSERT)';
+  if (durability !== 'off' && durability !== 'local') return undefined;
+  return `synchronous_commit is ${durability}, so acknowledged writes could be lost: ALTER ROLE … SET synchronous_commit = on`;
 }
 
 /** Converts a bigint, which PostgreSQL sends as text. */

@@ -1,180 +1,181 @@
 /**
- * One connection to the primary of a PostgreSQL, whichever server that is. It is opened when needed, and opened again after every failure.
+ * A node's two sessions on the primary, whichever server that is.
  *
- * A dead connection can look idle for a quarter of an hour. Questions may therefore have a deadline, after which the socket is destroyed.
+ * A backend that waits for a standby or a lock does not notice that its client has left. A statement that times out therefore keeps its
+ * session, and further statements fail at once. Probes decide when to replace it: if another server is the primary, or nothing waits there.
  */
-import { Socket } from 'node:net';
-import { Client } from 'pg';
+import { setTimeout as pause } from 'node:timers/promises';
+import { parsePostgresUrl } from '../../config/postgres-url.ts';
+import { StandbyMissingError, StoreUnreachableError } from '../types.ts';
+import { type PrimaryReport, ServerProbe } from './server-probe.ts';
+import type { Answer, Session, SessionOptions } from './session.ts';
 
-/** No answer came, so the question may have taken effect. */
-export class ConnectionLostError extends Error {
-  override readonly name = 'ConnectionLostError';
-}
-
-export interface ConnectionOptions {
+export interface ConnectionOptions extends SessionOptions {
   /** URLs of all servers that may be the primary. */
   readonly urls: readonly string[];
-  /** Password; null to use the URL, the environment or `.pgpass`. */
-  readonly password: string | null;
-  readonly applicationName: string;
+  /** Time after which the caller of a statement gets an error. */
+  readonly timeoutMs?: number | undefined;
 }
 
-export interface Answer {
-  readonly rows: readonly Readonly<Record<string, unknown>>[];
-  /** Warnings that came with the answer. A commit that waits for a standby can end early, with success and a warning. */
-  readonly warnings: readonly string[];
+/** A session and its queue of statements. */
+class Lane {
+  session: Session | null = null;
+  /** Number of sessions so far. */
+  count = 0;
+  /** Settles when the last caller has its result. */
+  turn: Promise<unknown> = Promise.resolve();
+  /** Start of the running statement; null if there is none. */
+  busySinceMs: number | null = null;
+  wantsNewSession = false;
 }
 
-interface Open {
-  readonly client: Client;
-  /** Rejects when the connection ends, however that happens. */
-  readonly lost: Promise<never>;
-  readonly end: (reason: string) => void;
-  readonly warnings: string[];
-}
-
-const CONNECT_MS = 3_000;
-const KEEP_ALIVE_MS = 10_000;
+const TIMEOUT_MS = 5_000;
+/** Time between two probes of a server, while there is no primary or a statement is slow. */
+const PROBE_MS = 400;
+/** Time between two checks for the results of probes. */
+const CHECK_MS = 25;
+/** Shortest life of a session that is replaced only to pick up new settings. */
+const RENEW_MS = 2_000;
 
 export class PrimaryConnection {
-  readonly #options: ConnectionOptions;
-  #open: Promise<Open> | null = null;
-  /** Index of the URL that last led to the primary. */
-  #last = 0;
+  readonly #probes: readonly ServerProbe[];
+  readonly #lanes = { appends: new Lane(), queries: new Lane() };
+  readonly #timeoutMs: number;
+  #primary: PrimaryReport | null = null;
+  #nextProbeMs = 0;
   #isClosed = false;
-  #count = 0;
-  /** Settles when the last question is answered. A connection takes one question at a time. */
-  #turn: Promise<unknown> = Promise.resolve();
 
   constructor(options: ConnectionOptions) {
-    this.#options = options;
+    this.#probes = options.urls.flatMap((url) => parsePostgresUrl(url, options.env)).map((target) => new ServerProbe(target, options));
+    this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   }
 
-  /** Number of connections so far. */
-  get count(): number {
-    return this.#count;
-  }
-
-  /**
-   * Asks the primary, after all earlier questions.
-   *
-   * @param timeoutMs null to wait as long as the connection lasts
-   * @throws ConnectionLostError if there is no answer; errors of PostgreSQL as `DatabaseError`
-   */
-  query(text: string, values: readonly unknown[], timeoutMs: number | null): Promise<Answer> {
-    const answer = this.#turn.then(() => this.#query(text, values, timeoutMs));
-    this.#turn = answer.catch(() => undefined);
+  /** Runs a statement after the earlier ones of its lane. `epoch` changes with the lane's session. */
+  query(name: 'appends' | 'queries', text: string, values: readonly unknown[]): Promise<Answer & { readonly epoch: number }> {
+    const lane = this.#lanes[name];
+    const answer = lane.turn.then(async () => ({ ...(await this.#query(lane, text, values)), epoch: lane.count }));
+    lane.turn = answer.then(
+      () => undefined,
+      () => undefined,
+    );
     return answer;
   }
 
-  async #query(text: string, values: readonly unknown[], timeoutMs: number | null): Promise<Answer> {
-    const open = await this.#connected();
-    const timer = timeoutMs === null ? null : setTimeout(() => open.end(`no answer within ${timeoutMs} ms`), timeoutMs);
-    const warned = open.warnings.length;
-    try {
-      const { rows } = await Promise.race([open.client.query<Readonly<Record<string, unknown>>>(text, [...values]), open.lost]);
-      return { rows, warnings: open.warnings.slice(warned) };
-    } catch (error) {
-      // An error with a code is an answer of the server. The connection stays usable.
-      if (codeOf(error) !== null) throw error;
-      open.end(messageOf(error));
-      throw new ConnectionLostError(messageOf(error));
-    } finally {
-      if (timer !== null) clearTimeout(timer);
-    }
+  /** Has both sessions replaced soon, because settings of a role or a database apply only to new sessions. */
+  renew(): void {
+    for (const lane of Object.values(this.#lanes)) lane.wantsNewSession = true;
   }
 
-  /** Closes the connection, if there is one. The next question opens another. */
+  /** Ends both sessions. The next statement looks for the primary again. */
   drop(reason: string): void {
-    const open = this.#open;
-    this.#open = null;
-    void open?.then(
-      ({ end }) => end(reason),
-      () => undefined,
-    );
+    for (const lane of Object.values(this.#lanes)) lane.session?.end(reason);
   }
 
   close(): void {
     this.#isClosed = true;
     this.drop('the node stops');
+    for (const probe of this.#probes) probe.close();
   }
 
-  #connected(): Promise<Open> {
-    if (this.#isClosed) return Promise.reject(new ConnectionLostError('the node stops'));
-    if (this.#open !== null) return this.#open;
-    const opening = this.#connect();
-    this.#open = opening;
-    const forget = (): void => {
-      if (this.#open === opening) this.#open = null;
-    };
-    // Forgets the connection when it ends, so that the next question opens another.
-    opening.then(({ lost }) => lost.catch(forget), forget);
-    return opening;
+  async #query(lane: Lane, text: string, values: readonly unknown[]): Promise<Answer> {
+    if (lane.busySinceMs !== null) throw this.#explain(lane.busySinceMs);
+    if (lane.wantsNewSession && performance.now() - (lane.session?.createdMs ?? 0) >= RENEW_MS) lane.session?.end('renewed');
+    const session = lane.session?.isOpen === true ? lane.session : await this.#connect(lane);
+    const sinceMs = performance.now();
+    lane.busySinceMs = sinceMs;
+    return new Promise((resolve, reject) => {
+      const watchdog = setInterval(() => {
+        const waitedMs = performance.now() - sinceMs;
+        if (waitedMs >= this.#timeoutMs) reject(this.#explain(sinceMs));
+        if (waitedMs >= 2 * PROBE_MS) this.#watch(session, sinceMs);
+      }, PROBE_MS / 4);
+      session
+        .query(text, values)
+        .finally(() => {
+          clearInterval(watchdog);
+          lane.busySinceMs = null;
+        })
+        .then(resolve, reject);
+    });
   }
 
-  /** Finds the primary, beginning with the server where it was last. */
-  async #connect(): Promise<Open> {
-    const { urls } = this.#options;
-    const faults: string[] = [];
-    for (let tried = 0; tried < urls.length; tried += 1) {
-      const place = (this.#last + tried) % urls.length;
-      try {
-        const open = await this.#connectTo(urls[place] as string);
-        this.#last = place;
-        this.#count += 1;
-        return open;
-      } catch (error) {
-        faults.push(messageOf(error));
+  /** Ends the session of a slow statement if waiting cannot help. */
+  #watch(session: Session, sinceMs: number): void {
+    const best = this.#best(sinceMs);
+    // A server on an older timeline is a former primary, and the last resort.
+    const isOlder = (best?.timeline ?? 0) < (this.#primary?.timeline ?? 0);
+    const own = this.#primary?.probe.since(sinceMs + this.#timeoutMs) ?? null;
+    if (best !== null && (!isOlder || own !== null)) this.#follow(best);
+    if (isPrimary(own) && own.wait === null) session.end('the server responds, but not on this connection');
+    this.#probeAll();
+  }
+
+  #probeAll(): void {
+    if (this.#isClosed || performance.now() < this.#nextProbeMs) return;
+    this.#nextProbeMs = performance.now() + PROBE_MS;
+    for (const probe of this.#probes) probe.start();
+  }
+
+  async #connect(lane: Lane): Promise<Session> {
+    const sinceMs = performance.now();
+    while (!this.#isClosed) {
+      const best = this.#best(sinceMs);
+      if (best !== null) this.#follow(best);
+      // Nodes that restart, or whose connections a proxy cuts, must not add to the backends that wait for a standby.
+      const isUsable = best !== null && !(best.wait?.isForStandby === true && best.wait.ms >= this.#timeoutMs);
+      if (!isUsable && this.#areAllProbed(sinceMs)) throw this.#explain(sinceMs);
+      const session = isUsable ? best.probe.take() : null;
+      if (session !== null) {
+        lane.session = session;
+        lane.count += 1;
+        lane.wantsNewSession = false;
+        // The other lane may need a session too.
+        this.#nextProbeMs = 0;
+        return session;
       }
+      this.#probeAll();
+      await pause(CHECK_MS);
     }
-    throw new ConnectionLostError(faults.join('; '));
+    throw new StoreUnreachableError('the node stops');
   }
 
-  async #connectTo(url: string): Promise<Open> {
-    const { password, applicationName } = this.#options;
-    const socket = new Socket();
-    const client = new Client({
-      connectionString: url,
-      ...(password === null ? {} : { password }),
-      application_name: applicationName,
-      connectionTimeoutMillis: CONNECT_MS,
-      keepAlive: true,
-      keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
-      stream: () => socket,
-    });
-    let end: (reason: string) => void = () => undefined;
-    const lost = new Promise<never>((_resolve, reject) => {
-      end = (reason) => {
-        socket.destroy();
-        reject(new ConnectionLostError(reason));
-      };
-    });
-    // Running questions get this error themselves. An idle connection is replaced when the next question comes.
-    lost.catch(() => undefined);
-    client.on('error', (error) => end(error.message));
-    client.on('end', () => end('the connection was closed'));
-    const warnings: string[] = [];
-    client.on('notice', ({ severity = '', message = '' }) => {
-      if (severity === 'WARNING') warnings.push(message);
-    });
-    try {
-      await Promise.race([client.connect(), lost]);
-      const { rows } = await Promise.race([client.query<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby'), lost]);
-      if (rows[0]?.standby !== false) throw new ConnectionLostError(`${client.host} is a standby`);
-    } catch (error) {
-      end(messageOf(error));
-      throw error;
+  #areAllProbed(sinceMs: number): boolean {
+    return this.#probes.every((probe) => probe.since(sinceMs) !== null);
+  }
+
+  #isCurrent({ probe, instance }: PrimaryReport): boolean {
+    return probe === this.#primary?.probe && instance === this.#primary.instance;
+  }
+
+  /** The primary on the newest timeline. Silent servers are waited for, unless it is the current primary or was promoted after it. */
+  #best(sinceMs: number): PrimaryReport | null {
+    const [best] = this.#probes
+      .map((probe) => probe.since(sinceMs))
+      .filter(isPrimary)
+      .toSorted((a, b) => (a.timeline === b.timeline ? Number(this.#isCurrent(b)) - Number(this.#isCurrent(a)) : b.timeline - a.timeline));
+    if (best === undefined) return null;
+    const isPromoted = this.#primary !== null && best.timeline > this.#primary.timeline;
+    return isPromoted || this.#isCurrent(best) || this.#areAllProbed(sinceMs) ? best : null;
+  }
+
+  /** Keeps both sessions on one server. */
+  #follow(primary: PrimaryReport): void {
+    if (!this.#isCurrent(primary)) {
+      this.drop('the primary has changed');
+      this.#nextProbeMs = 0;
     }
-    return { client, lost, end, warnings };
+    this.#primary = primary;
+  }
+
+  #explain(sinceMs: number): StoreUnreachableError {
+    const best = this.#best(sinceMs);
+    const wait = best?.wait ?? null;
+    if (wait !== null) return wait.isForStandby ? new StandbyMissingError(wait.detail) : new StoreUnreachableError(wait.detail);
+    const faults = this.#probes.map((probe) => probe.since(sinceMs)).filter((result) => typeof result === 'string');
+    return new StoreUnreachableError(best === null && faults.length > 0 ? faults.join('; ') : `no response within ${this.#timeoutMs} ms`);
   }
 }
 
-/** SQLSTATE of an error that PostgreSQL answered with; null for other errors. */
-export function codeOf(error: unknown): string | null {
-  if (!(error instanceof Error) || !('code' in error) || !('severity' in error)) return null;
-  return typeof error.code === 'string' ? error.code : null;
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+function isPrimary(result: PrimaryReport | string | null): result is PrimaryReport {
+  return result !== null && typeof result !== 'string';
 }

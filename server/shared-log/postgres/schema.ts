@@ -51,12 +51,35 @@ SELECT log, $4::bigint, $4::bigint, $5::bigint, '', $6::bytea FROM made RETURNIN
 
 export const IDENTITY = 'SELECT log, identity FROM confman_log WHERE name = $1';
 
+export const PROBE = `
+SELECT pg_is_in_recovery() AS standby, extract(epoch FROM pg_postmaster_start_time())::text AS instance,
+       current_setting('synchronous_standby_names') AS standbys`;
+
+/** The name of a WAL segment begins with the timeline. */
+export const WAL_SEGMENT = 'SELECT pg_walfile_name(pg_current_wal_lsn()) AS name';
+
+/** Finds a slow statement of any node. A role sees its own sessions without privileges. A pooler hides which of them is this node's. */
+export const SLOW_STATEMENT = `
+SELECT coalesce(wait_event_type || ' ' || wait_event, 'none') AS event,
+       coalesce(extract(epoch FROM now() - query_start) * 1000, 0)::float8 AS ms
+  FROM pg_stat_activity
+ WHERE usename = session_user AND datname = current_database() AND application_name = current_setting('application_name')
+   AND pid <> pg_backend_pid() AND state IN ('active', 'disabled') AND wait_event_type IS DISTINCT FROM 'Client'
+   AND coalesce(query_start < now() - interval '0.5 s', true)
+ ORDER BY wait_event IS DISTINCT FROM 'SyncRep', query_start LIMIT 1`;
+
+/** Makes this commit wait for the standby, and warn if the wait is cancelled, whatever the settings of the session are. */
+const DURABLY = `set_config('client_min_messages', 'warning', true) AS messages,
+       CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN set_config('synchronous_commit', 'on', true) END AS forced`;
+
 /**
  * Reads the last record. If commits wait for a standby, this statement waits as well. A primary that has lost its standbys therefore gives
  * no answer, where a plain SELECT would return what it has.
  */
 export const HEAD = `
 SELECT last, term, writer, pg_is_in_recovery() AS standby, current_setting('synchronous_commit') AS durability,
+       current_setting('transaction_read_only') = 'on' AS read_only, has_any_column_privilege('confman_record', 'INSERT') AS may_insert,
+       ${DURABLY},
        CASE WHEN NOT pg_is_in_recovery() AND current_setting('synchronous_standby_names') <> ''
             THEN pg_logical_emit_message(true, 'confman', '') END
   FROM confman_record WHERE log = $1 ORDER BY first DESC LIMIT 1`;
@@ -69,7 +92,7 @@ export const APPEND = `
 INSERT INTO confman_record (log, first, last, term, writer, body)
 SELECT $1::text, $2::bigint + 1, $4::bigint, $5::bigint, $6::text, $7::bytea
  WHERE (SELECT (h.last, h.term) = ($2::bigint, $3::bigint) FROM confman_record h WHERE h.log = $1 ORDER BY h.first DESC LIMIT 1)
-ON CONFLICT (log, first) DO NOTHING RETURNING last`;
+ON CONFLICT (log, first) DO NOTHING RETURNING last, ${DURABLY}`;
 
 export const READ = `
 SELECT first, last, term, writer, body FROM confman_record

@@ -1,5 +1,6 @@
 import { until } from '../../../e2e/cluster/until.ts';
 import { createLog } from '../../main/offline/create-log.ts';
+import { STORE_PASSWORD } from './credentials.ts';
 import { EtcdServer } from './etcd-server.ts';
 import type { StandbyStore } from './standby-store.ts';
 
@@ -17,7 +18,7 @@ export class EtcdMembers implements StandbyStore {
   static async start(clusterName: string): Promise<EtcdMembers> {
     const members = new EtcdMembers(await EtcdServer.startCluster(3));
     try {
-      await createLog({ log: members.#servers.map(({ url }) => url), logPassword: null, clusterName }, () => 'c0c0c0c0');
+      await createLog({ log: members.#servers.map(({ url }) => url), logPassword: STORE_PASSWORD, clusterName }, () => 'c0c0c0c0');
       return members;
     } catch (error) {
       await members.remove();
@@ -29,9 +30,14 @@ export class EtcdMembers implements StandbyStore {
     return this.#servers.map(({ url }) => url).join(',');
   }
 
-  async #leader(): Promise<EtcdServer> {
+  /** Resolves when another member leads than the one that was killed or paused. */
+  async elected(): Promise<void> {
+    await this.#leader(this.#struck);
+  }
+
+  async #leader(except: EtcdServer | null = null): Promise<EtcdServer> {
     return until('etcd has a leader', async () => {
-      const leads = await Promise.all(this.#servers.map(async (server) => server.leads()));
+      const leads = await Promise.all(this.#servers.map(async (server) => server !== except && server.leads()));
       return this.#servers[leads.indexOf(true)] ?? null;
     });
   }

@@ -4,7 +4,7 @@ import { PostgresServer } from './postgres-server.ts';
 import type { StandbyStore } from './standby-store.ts';
 
 /** Name that a copied standby gives to its primary. */
-const STANDBY = 'walreceiver';
+export const STANDBY = 'walreceiver';
 
 /** With `synchronous`, a write waits until the standby has it. */
 export type StandbyKind = 'synchronous' | 'asynchronous';
@@ -27,7 +27,7 @@ export class PostgresPair implements StandbyStore {
     const settings = kind === 'synchronous' ? [`synchronous_standby_names=${STANDBY}`] : [];
     const primary = await PostgresServer.start({ settings });
     try {
-      const pair = new PostgresPair(primary, await PostgresServer.start({ settings, follows: primary }));
+      const pair = new PostgresPair(primary, await PostgresServer.start({ follows: primary }));
       await createLog({ log: [primary.url], logPassword: null, clusterName }, () => 'c0c0c0c0');
       return pair;
     } catch (error) {
@@ -48,6 +48,11 @@ export class PostgresPair implements StandbyStore {
   async failOver(rest: () => Promise<unknown>): Promise<void> {
     await this.#primary.end('SIGKILL');
     await rest();
+    this.promote();
+  }
+
+  /** Promotes the standby, whatever has become of the primary. */
+  promote(): void {
     this.#standby.promote();
     [this.#primary, this.#standby] = [this.#standby, this.#primary];
   }

@@ -1,0 +1,160 @@
+/** One session on one PostgreSQL server. It runs one statement at a time. */
+import { Socket } from 'node:net';
+import { userInfo } from 'node:os';
+import type { ConnectionOptions } from 'node:tls';
+import { Client, type ClientConfig } from 'pg';
+import type { PostgresTarget } from '../../config/postgres-url.ts';
+import { defaultPassword, type Environment, tlsAttempts, tlsOptions } from './credentials.ts';
+
+export interface SessionOptions {
+  /** Password; null to use `PGPASSWORD` or the password file. */
+  readonly password: string | null;
+  readonly applicationName: string;
+  readonly env: Environment;
+}
+
+export interface Answer {
+  readonly rows: readonly Readonly<Record<string, unknown>>[];
+  /** A commit whose wait for a standby is cancelled succeeds with a warning. */
+  readonly warnings: readonly string[];
+}
+
+const KEEP_ALIVE_SECONDS = 10;
+
+export class Session {
+  readonly createdMs = performance.now();
+  readonly #target: PostgresTarget;
+  readonly #options: SessionOptions;
+  #link: { readonly client: Client; readonly socket: Socket } | null = null;
+  #ended: Error | null = null;
+  /** Rejects the running call. A race against a promise that lives as long as the session would retain every result. */
+  #interrupt: ((error: Error) => void) | null = null;
+  #warnings: string[] = [];
+
+  constructor(target: PostgresTarget, options: SessionOptions) {
+    this.#target = target;
+    this.#options = options;
+  }
+
+  get isOpen(): boolean {
+    return this.#link !== null && this.#ended === null;
+  }
+
+  /** Connects and authenticates. There is no timeout: `end` interrupts it. */
+  async open(): Promise<void> {
+    const faults = new Set<string>();
+    for (const usesTls of tlsAttempts(this.#target)) {
+      const ssl = usesTls && tlsOptions(this.#target, this.#options.env);
+      try {
+        return await this.#connect(ssl);
+      } catch (error) {
+        this.#link?.socket.destroy();
+        faults.add(messageOf(error));
+        if (this.#ended !== null) break;
+      }
+    }
+    throw new Error([...faults].join('; '));
+  }
+
+  async #connect(ssl: ConnectionOptions | false): Promise<void> {
+    const target = this.#target;
+    const { password, env } = this.#options;
+    const { user = env['USER'] ?? userInfo().username, dbname: database = user } = target;
+    const binding = { isOffered: false, isVerified: false };
+    const requireBinding = (isBound: boolean): void => {
+      if (target.channel_binding === 'require' && !isBound) throw new Error('channel_binding=require needs SCRAM authentication over TLS');
+    };
+    const socket = new Socket();
+    const client = new Client({
+      ...driverOptions(target, this.#options),
+      user,
+      database,
+      ssl,
+      enableChannelBinding: ssl !== false && target.channel_binding !== 'disable',
+      password: () => {
+        requireBinding(binding.isOffered);
+        return password ?? defaultPassword(target, database, user, env);
+      },
+      stream: () => socket,
+    });
+    this.#link = { client, socket };
+    client.connection.on('authenticationSASL', ({ mechanisms }: { readonly mechanisms: readonly string[] }) => {
+      binding.isOffered = ssl !== false && mechanisms.includes('SCRAM-SHA-256-PLUS');
+    });
+    client.connection.on('authenticationSASLFinal', () => {
+      binding.isVerified = binding.isOffered;
+    });
+    // Errors of a failed attempt are reported by `connect`.
+    client.on('error', () => undefined);
+    await this.#run(() => client.connect());
+    requireBinding(binding.isVerified);
+    client.on('error', (error) => this.end(error.message));
+    client.on('end', () => this.end('the connection was closed'));
+    client.on('notice', ({ code = '', message = '' }) => {
+      // The severity is translated, the SQLSTATE is not.
+      if (/^(?:01|57)/.test(code)) this.#warnings.push(message);
+    });
+  }
+
+  async #run<T>(call: () => Promise<T>): Promise<T> {
+    if (this.#ended !== null) throw this.#ended;
+    try {
+      return await new Promise<T>((resolve, reject) => {
+        this.#interrupt = reject;
+        call().then(resolve, reject);
+      });
+    } finally {
+      this.#interrupt = null;
+    }
+  }
+
+  /** @throws DatabaseError from the server; any other error ends the session, and the statement may have taken effect */
+  async query(text: string, values: readonly unknown[] = []): Promise<Answer> {
+    const client = this.#link?.client;
+    if (client === undefined) throw new Error('the session is not open');
+    this.#warnings = [];
+    try {
+      const { rows } = await this.#run(() => client.query<Answer['rows'][number]>(text, [...values]));
+      return { rows, warnings: this.#warnings };
+    } catch (error) {
+      if (codeOf(error) === null) this.end(messageOf(error));
+      throw error;
+    }
+  }
+
+  end(reason: string): void {
+    if (this.#ended !== null) return;
+    this.#ended = new Error(reason);
+    // An idle session logs off, which keeps the server's log clean. A dead server would never close its side.
+    if (this.#interrupt === null) this.#link?.client.end().catch(() => undefined);
+    else this.#interrupt(this.#ended);
+    setImmediate(() => this.#link?.socket.destroy());
+  }
+}
+
+function driverOptions(target: PostgresTarget, { applicationName }: SessionOptions): ClientConfig {
+  return {
+    host: target.hostaddr ?? target.host,
+    port: Number(target.port),
+    options: target.options,
+    application_name: target.application_name ?? target.fallback_application_name ?? applicationName,
+    keepAlive: target.keepalives !== '0',
+    keepAliveInitialDelayMillis: 1000 * Number(target.keepalives_idle ?? KEEP_ALIVE_SECONDS),
+    statement_timeout: Number(target.statement_timeout ?? 0),
+    lock_timeout: Number(target.lock_timeout ?? 0),
+    idle_in_transaction_session_timeout: Number(target.idle_in_transaction_session_timeout ?? 0),
+    ...(target.sslnegotiation === 'direct' ? { sslnegotiation: 'direct' } : {}),
+  };
+}
+
+/** SQLSTATE of an error that PostgreSQL returned; null for other errors. */
+export function codeOf(error: unknown): string | null {
+  if (!(error instanceof Error) || !('code' in error) || !('severity' in error)) return null;
+  return typeof error.code === 'string' ? error.code : null;
+}
+
+export function messageOf(error: unknown): string {
+  // A host with several addresses fails with one error for each, and no message.
+  if (error instanceof AggregateError) return error.errors.map(messageOf).join(', ');
+  return error instanceof Error ? error.message : String(error);
+}
