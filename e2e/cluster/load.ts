@@ -37,7 +37,7 @@ class Writer {
       const key = `k${at % KEYS_PER_WRITER}`;
       await this.#write(key, `${at}-${randomBytes(30).toString('hex')}${this.#load.padding}`);
       await this.#readBack(key);
-      await pause(REST_MS);
+      await pause(this.#load.restMs);
     }
   }
 
@@ -53,7 +53,7 @@ class Writer {
         return;
       }
       if (answer !== null && answer.status !== 503 && answer.status !== 421) this.#load.blame('a write was refused', answer);
-      await pause(RETRY_MS);
+      await pause(Math.max(RETRY_MS, this.#load.restMs));
     }
   }
 
@@ -92,6 +92,7 @@ export class Load {
   readonly #faults: string[] = [];
   #turn = 0;
   going = true;
+  restMs = REST_MS;
   /** Number of reads with a token that returned the correct value. */
   readBack = 0;
 

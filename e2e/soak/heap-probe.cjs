@@ -1,0 +1,14 @@
+// Preloaded into every thread of a node under soak. Regularly collects garbage, and writes the thread's live heap and buffers to a file.
+const { renameSync, rmSync, writeFileSync } = require('node:fs');
+const { join } = require('node:path');
+const { getHeapStatistics } = require('node:v8');
+const { threadId } = require('node:worker_threads');
+
+const file = join(process.env['SOAK_HEAP_DIR'] ?? '', `${process.pid}-${threadId}`);
+setInterval(() => {
+  globalThis.gc?.();
+  const heap = getHeapStatistics();
+  writeFileSync(`${file}.new`, String(heap.used_heap_size + heap.external_memory));
+  renameSync(`${file}.new`, `${file}.bytes`);
+}, Number(process.env['SOAK_HEAP_MS'])).unref();
+process.on('exit', () => rmSync(`${file}.bytes`, { force: true }));
