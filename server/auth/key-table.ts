@@ -27,7 +27,7 @@ export class KeyTable {
 
   /** @throws ReplicaUnavailableError when this node has no readable state */
   bySecretHash(secretHash: string): KeyLookup {
-    return this.#look(`hash:${secretHash}`, () => this.#engine.read(GROUP, { type: 'keyBySecretHash', secretHash }));
+    return this.#look(secretHash, () => this.#engine.read(GROUP, { type: 'keyBySecretHash', secretHash }));
   }
 
   /** @throws ReplicaUnavailableError when this node has no readable state */

@@ -37,8 +37,8 @@ function write(api: ApiRuntime, request: ApiRequest, reply: ApiReply, status: nu
   if (api.stopping.aborted) all.push('connection', 'close');
   reply.hijack();
   raw.writeHead(status, all);
-  // ASCII needs no conversion.
-  raw.end(text, bytes === text.length ? 'latin1' : 'utf8');
+  // The responses to a batch of requests are written together, after all its handlers have run. ASCII needs no conversion.
+  process.nextTick(() => raw.end(text, bytes === text.length ? 'latin1' : 'utf8'));
   api.metrics.durations(request.method, request.routeOptions.url ?? 'none', status).answered(request.startedMs);
 }
 

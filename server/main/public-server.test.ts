@@ -10,6 +10,7 @@ import { freePorts } from '../../e2e/cluster/ports.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { undiciFetch } from '../../lib/client/node/undici-fetch.ts';
 import type { NodeSettings } from '../config/node-settings.ts';
+import { ENTRY, apiFixture, ask } from '../http/testing/api-fixture.ts';
 import { TestAuthority } from '../peers/testing-certificates.ts';
 import { PublicServer, type PublicServerOptions } from './public-server.ts';
 import type { WebDoor } from './web-door.ts';
@@ -29,10 +30,10 @@ async function serve(
   tls: NodeSettings['tls'],
   more: Partial<NodeSettings> = {},
   web: Pick<WebDoor, 'open' | 'handle'> | null = null,
-  { connectionsMax = 1_000, onRefused = () => undefined }: Partial<PublicServerOptions> = {},
+  { connectionsMax = 1_000, onRefused = () => undefined, api: realApi }: Partial<PublicServerOptions> = {},
 ): Promise<number> {
   const [port = 0] = await freePorts(1);
-  const api = { routing: (_request: unknown, response: { end(text: string): void }) => response.end('ok') };
+  const api = realApi ?? { routing: (_request: unknown, response: { end(text: string): void }) => response.end('ok') };
   const settings = { tls, apiDoor: 'node', listen: { host: HOST, port }, hstsMaxAgeMs: 0, keepAliveMs: 65_000, ...more };
   const server = new PublicServer({ settings, api, web, connectionsMax, onRefused } as unknown as PublicServerOptions);
   await server.listen();
@@ -137,5 +138,40 @@ describe('the public port', () => {
       expect(statusCode).toBe(200);
     }
     expect(new Set(await Promise.all(said))).toEqual(new Set(['HTTP/1.1 408 Request Timeout']));
+  });
+});
+
+describe('raw connections to the API', () => {
+  const start = apiFixture();
+
+  async function open(value: string): Promise<{ socket: Socket; request: string; responses: (count: number) => Promise<void> }> {
+    const { app, apis } = start();
+    await ask(app, 'PUT', ENTRY, { value: `${value}!` });
+    const socket = connect(await serve(null, {}, null, { api: app }), HOST);
+    ends.push(() => socket.destroy());
+    let received = '';
+    socket.setEncoding('utf8').on('data', (chunk: string) => (received += chunk));
+    return {
+      socket,
+      request: `GET ${ENTRY} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer ${apis.adminKey}\r\n\r\n`,
+      responses: async (count) => {
+        await vi.waitFor(() => expect(received.split('!"').length - 1).toBe(count), { timeout: 10_000 });
+      },
+    };
+  }
+
+  test('stay usable after pipelined reads of a large entry', async () => {
+    const { socket, request, responses } = await open('x'.repeat(100_000));
+    for (const count of [2, 4, 6]) {
+      socket.write(request + request);
+      await responses(count);
+    }
+    expect(socket.readyState).toBe('open');
+  });
+
+  test('get their response if the client half-closes behind its request', async () => {
+    const { socket, request, responses } = await open('x');
+    socket.end(request);
+    await expect(responses(1)).resolves.toBeUndefined();
   });
 });

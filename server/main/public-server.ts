@@ -6,7 +6,7 @@ import type { FastifyInstance } from 'fastify';
 import type { NodeSettings } from '../config/node-settings.ts';
 import { answerClientError } from '../http/client-error.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
-import { AcceptFirst } from './accept-first.ts';
+import { RequestBatches } from './request-batches.ts';
 import type { WebDoor } from './web-door.ts';
 
 export interface PublicServerOptions {
@@ -46,7 +46,7 @@ export class PublicServer {
     const strictTransport =
       settings.tls === null || settings.hstsMaxAgeMs === 0 ? null : `max-age=${Math.round(settings.hstsMaxAgeMs / 1000)}`;
     const throughNext = settings.apiDoor === 'next' && web !== null;
-    const accepting = new AcceptFirst();
+    const batches = new RequestBatches();
     const handle = (request: IncomingMessage, response: ServerResponse): void => {
       const { method = '', url = '/' } = request;
       // Pages are only looked at. What else a client wants of them, the API refuses with a reason.
@@ -55,13 +55,13 @@ export class PublicServer {
       const forWeb = forPage || (throughNext && web.open && isApiPath(url));
       if (strictTransport !== null) response.setHeader('strict-transport-security', strictTransport);
       if (web !== null && forWeb && isReadable(url)) web.handle(request, response);
-      else accepting.run(() => api.routing(request, response));
+      else batches.add(request.socket, () => api.routing(request, response));
     };
     const options = { ...HTTP_SERVER_OPTIONS, keepAliveTimeout: settings.keepAliveMs };
     this.#server =
       settings.tls === null ? createHttp(options, handle) : createHttps({ ...options, ...readCertificate(settings.tls) }, handle);
     this.#server.maxConnections = connectionsMax;
-    this.#server.on('connection', () => accepting.accepted());
+    this.#server.on('connection', () => batches.accepted());
     this.#server.on('drop', onRefused);
     // Node reports bytes here that it could not parse as a request.
     this.#server.on('clientError', answerClientError);

@@ -30,7 +30,8 @@ const WRITER: Pragmas = [
   ['synchronous', 'NORMAL', 1],
   // Checkpoints happen when the owner asks for them, between turns of the loop.
   ['wal_autocheckpoint', '0', 0],
-  ['cache_size', '-65536', -65_536],
+  // A commit that has split a page walks the whole page cache, so a larger one slows writes down.
+  ['cache_size', '-8192', -8192],
   // Readers delay the writer for moments only, when they first open the file. Anything that takes longer is a second writer.
   ['busy_timeout', '1000', 1000],
   ...COMMON,
@@ -42,7 +43,7 @@ const CHECKPOINTER: Pragmas = [['synchronous', 'NORMAL', 1], ['wal_autocheckpoin
 /**
  * Settings for copies. SQLite counts writing the new file as a write, so `query_only` cannot be set. The file is opened for reading only.
  */
-const COPIER: Pragmas = [['cache_size', '-32768', -32_768], ['busy_timeout', '5000', 5000], ...COMMON];
+const COPIER: Pragmas = [['cache_size', '-16384', -16_384], ['busy_timeout', '5000', 5000], ...COMMON];
 
 const READER: Pragmas = [['query_only', 'ON', 1], ...COPIER];
 

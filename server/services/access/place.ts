@@ -92,7 +92,13 @@ export class Places {
   #place(namespace: string, token: Token, isExplained: (element: TokenElement) => boolean): Place {
     const group = this.#map.place(namespace);
     const demand = this.#map.demand(group, namespace, token);
-    return { group, namespace, ...demand, unexplained: demand.unexplained.filter((element) => !isExplained(element)) };
+    return {
+      group,
+      namespace,
+      elements: demand.elements,
+      appliedMin: demand.appliedMin,
+      unexplained: demand.unexplained.filter((element) => !isExplained(element)),
+    };
   }
 
   /** The place of a whole group. Call `ready` first. */

@@ -47,9 +47,9 @@ function nameOf(group: string, namespace: string, key: string): string {
 }
 
 /** Estimated memory of a row. Each string is held twice: as it is, and in the rendered response. */
-function bytesOf({ namespace, key, message, updatedBy, value = '' }: EntryRow): number {
+function bytesOf({ namespace, key, message, updatedBy, description = '', value = '' }: EntryRow): number {
   const width = Buffer.byteLength(value) === value.length ? 1 : 2;
-  return ROW_BYTES + 2 * width * (namespace.length + key.length + message.length + updatedBy.length + value.length);
+  return ROW_BYTES + 2 * width * (namespace.length + key.length + message.length + updatedBy.length + description.length + value.length);
 }
 
 function answerOf<N extends QueryName>(item: Item, answer: ReadAnswer<QueryName>, checked: LogPosition | null): CachedAnswer<N> {

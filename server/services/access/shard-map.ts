@@ -118,7 +118,8 @@ export class ShardMap {
   demand(group: string, namespace: string | null, token: Token): Demand {
     if (token.length === 0) return NOTHING;
     const { ledger } = this.#snapshot.registry;
-    if (token.every((element) => element.group === group) && ledger.length === 0) return { ...NOTHING, elements: token };
+    if (token.every((element) => element.group === group) && ledger.length === 0)
+      return { elements: token, appliedMin: 0, unexplained: NOTHING.unexplained };
     if (namespace !== null) {
       const partition = (): number => this.#partitionOf(namespace);
       const { own, appliedMin, unexplained } = project(token, { group, namespace, partition }, ledger);

@@ -20,6 +20,8 @@ const CREATE = `
   CREATE VIRTUAL TABLE IF NOT EXISTS texts
     USING fts5(text, content='', contentless_delete=1, detail=none, tokenize='trigram case_sensitive 1');
   CREATE VIRTUAL TABLE IF NOT EXISTS events USING fts5(words, content='', contentless_delete=1, detail=none, tokenize='ascii');
+  -- By default FTS5 rewrites a level once a tenth of its rows is deleted, which costs each overwrite ten rows.
+  INSERT INTO texts (texts, rank) VALUES ('deletemerge', 50);
 `;
 
 interface UnseenRevision {

@@ -1,14 +1,17 @@
 import { setImmediate as iteration } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { ACCEPTS_MAX, AcceptFirst } from './accept-first.ts';
+import { ACCEPTS_MAX, RequestBatches } from './request-batches.ts';
+
+const CONNECTION = {};
 
 test('requests wait while each iteration accepts a connection, and then run in order', async () => {
-  const accepting = new AcceptFirst();
+  const batches = new RequestBatches();
   const served: number[] = [];
-  accepting.run(() => served.push(0));
+  batches.add(CONNECTION, () => served.push(0));
+  await iteration();
   for (const request of [1, 2, 3]) {
-    accepting.accepted();
-    accepting.run(() => served.push(request));
+    batches.accepted();
+    batches.add(CONNECTION, () => served.push(request));
     await iteration();
   }
   expect(served).toEqual([0]);
@@ -17,11 +20,13 @@ test('requests wait while each iteration accepts a connection, and then run in o
 });
 
 test('an endless stream of connections does not starve requests', async () => {
-  const accepting = new AcceptFirst();
+  const batches = new RequestBatches();
+  batches.add(CONNECTION, () => undefined);
+  await iteration();
   let served = 0;
   for (let connections = 0; connections < 2 * ACCEPTS_MAX; connections += 1) {
-    accepting.accepted();
-    accepting.run(() => (served += 1));
+    batches.accepted();
+    batches.add(CONNECTION, () => (served += 1));
     await iteration();
   }
   expect(served).toBe(2 * ACCEPTS_MAX);
