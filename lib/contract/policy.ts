@@ -8,6 +8,12 @@ import { matchesPattern } from './patterns.ts';
 export const POLICY_COLOURS = ['red', 'orange', 'yellow', 'green', 'teal', 'blue', 'purple', 'grey'] as const;
 export type PolicyColour = (typeof POLICY_COLOURS)[number];
 
+/** A JSON Schema for the values of all keys that match a pattern. */
+export interface SchemaRule {
+  readonly keys: string;
+  readonly schema: Record<string, unknown> | boolean;
+}
+
 /** Settings of one policy. */
 export interface PolicyContent {
   readonly label?: string | undefined;
@@ -20,6 +26,7 @@ export interface PolicyContent {
   readonly own?: readonly string[] | undefined;
   /** Patterns of keys whose values are masked until somebody asks to see them. A pattern with `!` in front exempts keys. */
   readonly secret?: readonly string[] | undefined;
+  readonly schemas?: SchemaRule[] | undefined;
 }
 
 /** A setting in force, and the path whose policy sets it. An empty path is the policy of the whole cluster. */
@@ -62,6 +69,14 @@ export function policyInForce(namespace: string, policyOf: (path: string) => Pol
     secret.push(...(policy.secret ?? []).map((value) => ({ value, from })));
   }
   return { label, colour, protectedBy, own, secret };
+}
+
+/** Returns the schemas of all policies that apply to a namespace. A value has to match each one whose pattern matches its key. */
+export function schemasInForce(namespace: string, policyOf: (path: string) => PolicyContent | undefined): readonly InForce<SchemaRule>[] {
+  return policyPaths(namespace).flatMap((from) => {
+    const { schemas = [], except = [] } = policyOf(from) ?? {};
+    return except.some((path) => isWithin(namespace, path)) ? [] : schemas.map((value) => ({ value, from }));
+  });
 }
 
 export function isOwnKey({ own }: Pick<PolicyInForce, 'own'>, key: string): boolean {

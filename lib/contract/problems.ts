@@ -95,6 +95,9 @@ export const PROBLEMS = {
   'invalid-routing': kind(422, 'The change would make the registry invalid'),
   'claims-too-large': kind(422, 'The provider sends more about the person than can be stored'),
   'invalid-value': kind(422, 'The value is not valid for its type'),
+  'invalid-schema': kind(422, 'The JSON Schema is not valid or not supported'),
+  'schema-mismatch': kind(422, 'The value does not match its schema'),
+  'schema-too-slow': kind(422, 'Schema validation exceeded its time or memory limit'),
   'idempotency-key-reused': kind(422, 'The idempotency key was already used for another request'),
 
   // Present condition of the cluster.

@@ -18,12 +18,12 @@ export function yamlFault(text: string): ValueFault | null {
 }
 
 /** Returns the documents of a text, or the first error in them. */
-export function composeYaml(text: string): readonly YamlDocument[] | ValueFault {
+export function composeYaml(text: string, options: { readonly merge?: true } = {}): readonly YamlDocument[] | ValueFault {
   const tokens = parseYaml(text);
   if (isFault(tokens)) return tokens;
   const documents: YamlDocument[] = [];
   // Equal keys are found in `contentFault`, since the composer compares each key with every other.
-  const composer = new Composer({ uniqueKeys: false, prettyErrors: false, logLevel: 'silent', strict: true });
+  const composer = new Composer({ uniqueKeys: false, prettyErrors: false, logLevel: 'silent', strict: true, ...options });
   for (const document of composer.compose(tokens)) {
     const [error] = document.errors;
     if (error !== undefined) return faultAt(text, error.pos[0], withoutQuotedText(error.message) + hintAt(text, error.pos[0]));

@@ -66,7 +66,8 @@ export function explain(error: unknown): string {
   for (const detail of error.problem?.errors ?? []) {
     const place =
       detail.line === undefined ? (detail.pointer ?? detail.parameter ?? '') : `line ${detail.line}, column ${detail.column ?? 1}`;
-    if (detail.detail !== error.message) lines.push(`  ${place === '' ? '' : `${place}: `}${detail.detail}`);
+    const where = [detail.key ?? '', place, detail.valuePointer ?? ''].filter((part) => part !== '').join(', ');
+    if (detail.detail !== error.message) lines.push(`  ${where === '' ? '' : `${where}: `}${detail.detail}`);
   }
   for (const group of error.problem?.groups ?? []) {
     lines.push(

@@ -3,6 +3,7 @@ import { Listing } from '../listing.ts';
 import { query } from '../request.ts';
 import type {
   BatchAnswer,
+  BatchDryRun,
   BatchRequest,
   DeletedList,
   DeleteEntryAnswer,
@@ -176,6 +177,16 @@ export class Config {
       repeatable: 'key',
       changes: { namespace, keys: [key] },
     });
+  }
+
+  /** Throws what `batch` would throw, but changes nothing. */
+  async dryRunBatch(
+    namespace: string,
+    body: BatchRequest,
+    { confirm, ...options }: ConfirmedWriteOptions = {},
+  ): Promise<Answer<BatchDryRun>> {
+    const path = `${namespacePath(namespace)}/batch${query({ confirm, dryRun: true })}`;
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'always' });
   }
 
   /** Applies all operations or none: at most 128 operations and 4 MiB. */

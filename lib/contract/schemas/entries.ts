@@ -158,6 +158,11 @@ export const BatchChange = z
   .meta({ id: 'BatchChange' });
 export type BatchChange = z.infer<typeof BatchChange>;
 
+export const BatchDryRun = z
+  .object({ dryRun: z.literal(true), namespace: NamespaceName, namespaceCreated: z.boolean() })
+  .meta({ id: 'BatchDryRun' });
+export type BatchDryRun = z.infer<typeof BatchDryRun>;
+
 export const BatchAnswer = z
   .object({ version: Version, namespace: NamespaceName, namespaceCreated: z.boolean(), changes: z.array(BatchChange) })
   .meta({ id: 'BatchAnswer' });

@@ -25,6 +25,11 @@ function later(what: string) {
   return z.never({ error: `this version of Confman knows no ${what} yet: leave the field out` }).optional();
 }
 
+const SchemaRule = z.strictObject({
+  keys: Pattern.refine((text) => !text.startsWith('!'), { error: 'the pattern of a schema cannot begin with "!"' }),
+  schema: z.union([z.record(z.string(), z.unknown()), z.boolean()], { error: 'it must be a JSON Schema: an object, true or false' }),
+});
+
 const fields = {
   label: Label.optional().meta({ description: 'Short name of the environment, for example `production`' }),
   colour: z.enum(POLICY_COLOURS).optional(),
@@ -32,13 +37,18 @@ const fields = {
   except: z.array(NamespaceName).max(PATHS_MAX).optional().meta({ description: 'Paths below that this policy does not protect' }),
   own: z.array(Pattern).max(PATTERNS_MAX).optional().meta({ description: 'Keys whose values differ between environments on purpose' }),
   secret: z.array(Pattern).max(PATTERNS_MAX).optional().meta({ description: 'Keys whose values are masked; `!` in front takes keys out' }),
+  schemas: z
+    .array(SchemaRule)
+    .max(PATTERNS_MAX)
+    .optional()
+    .meta({ description: 'JSON Schemas that the values of matching keys must satisfy' }),
 };
 
 export const Policy = z.object(fields).meta({ id: 'Policy' });
 export type Policy = z.infer<typeof Policy>;
 
 export const PutPolicyRequest = z
-  .strictObject({ ...fields, message: Message.optional(), review: later('reviews'), schemas: later('schemas') })
+  .strictObject({ ...fields, message: Message.optional(), review: later('reviews') })
   .meta({ id: 'PutPolicyRequest' });
 export type PutPolicyRequest = z.infer<typeof PutPolicyRequest>;
 
@@ -51,6 +61,7 @@ export const PolicyInForce = z
     protectedBy: z.array(z.string()).meta({ description: 'Paths whose policies protect the namespace' }),
     own: z.array(inForce(z.string())),
     secret: z.array(inForce(z.string())),
+    schemas: z.array(inForce(SchemaRule)).optional(),
   })
   .meta({ id: 'PolicyInForce' });
 
@@ -82,6 +93,36 @@ export type PolicyList = z.infer<typeof PolicyList>;
 export const PolicyHistory = z.object({ items: z.array(PolicyRevision), nextCursor: NextCursor }).meta({ id: 'PolicyHistory' });
 export type PolicyHistory = z.infer<typeof PolicyHistory>;
 
+export const SchemaError = z
+  .object({
+    key: z.string(),
+    valuePointer: z.string().meta({ description: 'JSON Pointer into the value' }),
+    detail: z.string().meta({ description: 'What the schema expects there' }),
+    line: z.int(),
+    column: z.int(),
+    offset: z.int(),
+    policy: z.string().meta({ description: 'Path of the policy with the schema; empty for the cluster' }),
+  })
+  .meta({ id: 'SchemaError' });
+export type SchemaError = z.infer<typeof SchemaError>;
+
+const mismatches = {
+  items: z.array(z.object({ namespace: NamespaceName, key: z.string(), errors: z.array(SchemaError) })),
+  checked: z.int().meta({ description: 'Entries that have a schema and were validated' }),
+};
+
+export const SchemaCheck = z.object({ ...mismatches, nextCursor: NextCursor }).meta({ id: 'SchemaCheck' });
+export type SchemaCheck = z.infer<typeof SchemaCheck>;
+
+export const SchemaImpact = z
+  .object({
+    ...mismatches,
+    count: z.int().meta({ description: 'Entries that do not match; `items` has the first 100' }),
+    complete: z.boolean().meta({ description: 'False if the scan stopped at its time limit' }),
+  })
+  .meta({ id: 'SchemaImpact' });
+export type SchemaImpact = z.infer<typeof SchemaImpact>;
+
 export const PolicyChange = z
   .object({
     path: z.string(),
@@ -90,6 +131,8 @@ export const PolicyChange = z
     weaker: z.array(z.string()).meta({ description: 'What the change makes less strict, in words' }),
     pending: z.array(z.string()).meta({ description: 'Groups that do not know of the change yet; it will take effect there in a moment' }),
     version: Version.nullable(),
+    warnings: z.array(z.string()).optional().meta({ description: 'Keywords of schemas that have no effect' }),
+    mismatches: SchemaImpact.optional().meta({ description: 'With `dryRun`: stored entries that the schemas would not accept' }),
   })
   .meta({ id: 'PolicyChange' });
 export type PolicyChange = z.infer<typeof PolicyChange>;

@@ -13,6 +13,9 @@ export const ProblemDetailError = z
     line: z.int().optional(),
     column: z.int().optional(),
     offset: z.int().optional(),
+    key: z.string().optional().meta({ description: 'schema-mismatch: the key of the entry' }),
+    valuePointer: z.string().optional().meta({ description: 'schema-mismatch: JSON Pointer into the value' }),
+    policy: z.string().optional().meta({ description: 'schema-mismatch: path of the policy with the schema; empty for the cluster' }),
     element: z.int().optional().meta({ description: 'Which element of a version token, from 1' }),
   })
   .meta({ id: 'ProblemDetailError' });

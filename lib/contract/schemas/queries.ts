@@ -118,6 +118,9 @@ export const ConfirmQuery = z.strictObject({
 });
 export type ConfirmQuery = z.infer<typeof ConfirmQuery>;
 
+export const BatchQuery = ConfirmQuery.extend(DryRunQuery.shape);
+export type BatchQuery = z.infer<typeof BatchQuery>;
+
 const Instant = InstantText.transform((text) => Date.parse(text));
 
 export const NamespaceAuditQuery = PageQuery.extend({

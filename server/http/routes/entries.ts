@@ -13,7 +13,7 @@ import { listEntries } from '../../services/entries/list-entries.ts';
 import { dryRunPut, putEntry } from '../../services/entries/put-entry.ts';
 import { restoreEntry } from '../../services/entries/restore-entry.ts';
 import { searchEntries } from '../../services/lists/search-entries.ts';
-import { writeBatch } from '../../services/entries/write-batch.ts';
+import { dryRunBatch, writeBatch } from '../../services/entries/write-batch.ts';
 import { toEntry } from '../../services/rows.ts';
 import type { EntryRow } from '../../state/types.ts';
 import { cachedJsonBody, jsonBody, readAnswer, wroteAnswer } from '../answer.ts';
@@ -215,19 +215,26 @@ export const entryRoutes = [
       return wroteAnswer(result, 200, { etag: entityTag(result.data.version, false) });
     },
   }),
-  route<queries.ConfirmQuery, entries.BatchRequest>({
+  route<queries.BatchQuery, entries.BatchRequest>({
     id: 'writeBatch',
     method: 'POST',
     path: '/api/v1/namespaces/:namespace/batch',
     right: 'write',
     kind: 'write',
     summary: 'Several changes at once: all or nothing, one token',
-    query: queries.ConfirmQuery,
+    query: queries.BatchQuery,
     body: entries.BatchRequest,
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
-    answers: { 200: { description: 'All changes were made', schema: entries.BatchAnswer } },
-    handle: async ({ api, write, params, body }) =>
-      wroteAnswer(await writeBatch(api.services, write(), { namespace: params.namespace, body })),
+    answers: {
+      200: {
+        description: 'All changes were made; with `dryRun`, all are valid',
+        schema: z.union([entries.BatchAnswer, entries.BatchDryRun]),
+      },
+    },
+    handle: async ({ api, write, params, query, body }) =>
+      query.dryRun
+        ? readAnswer(await dryRunBatch(api.services, write(), { namespace: params.namespace, body }))
+        : wroteAnswer(await writeBatch(api.services, write(), { namespace: params.namespace, body })),
   }),
   route<queries.SearchQuery>({
     id: 'searchEntries',

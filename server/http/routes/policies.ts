@@ -3,9 +3,12 @@ import * as policies from '../../../lib/contract/schemas/policies.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { listPolicies } from '../../services/rules/list-policies.ts';
 import { dryRunPolicy, getPolicy, policyHistory, putPolicy } from '../../services/rules/policies.ts';
+import { checkNamespace } from '../../services/schemas/stored-entries.ts';
 import { type Answer, readAnswer, wroteAnswer } from '../answer.ts';
 import { expectedRevision } from '../preconditions.ts';
 import { type AnyRoute, type RouteContext, route } from '../route.ts';
+
+const POLICY_BYTES_MAX = 1024 * 1024;
 
 const HEADERS = {
   'If-Match': 'Only when the policy has this revision, in double quotes',
@@ -55,6 +58,7 @@ function routesOf(
       summary: `Sets the policy of ${of}`,
       query: queries.DryRunQuery,
       body: policies.PutPolicyRequest,
+      bodyBytesMax: () => POLICY_BYTES_MAX,
       headers: HEADERS,
       answers: { 200: { description: 'Changed; with `dryRun` only what that would do', schema: policies.PolicyChange } },
       handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), context.body),
@@ -96,6 +100,20 @@ export const policyRoutes = [
     summary: 'All policies that concern what the caller may read',
     answers: { 200: { description: 'The policies, by path', schema: policies.PolicyList } },
     handle: async ({ api, call }) => readAnswer(await listPolicies(api.services, call)),
+  }),
+  route<queries.PageQuery>({
+    id: 'checkSchemas',
+    method: 'GET',
+    path: '/api/v1/namespaces/:namespace/schema-mismatches',
+    right: 'read',
+    kind: 'read',
+    summary: 'List the stored entries that do not match their schemas',
+    query: queries.PageQuery,
+    answers: {
+      200: { description: 'The mismatches in one page of entries; an empty page may still have a next', schema: policies.SchemaCheck },
+    },
+    handle: async ({ api, call, params, query }) =>
+      readAnswer(await checkNamespace(api.services, call, { namespace: params.namespace, ...query })),
   }),
   ...routesOf('/api/v1/namespaces/:namespace/policy', 'Policy', 'a path', ({ namespace }) => namespace),
   ...routesOf('/api/v1/policy', 'ClusterPolicy', 'the whole cluster', () => ''),

@@ -8,7 +8,7 @@ import type { Call, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { LeaderRedirect, ServiceError } from '../errors.ts';
 import { CLUSTER_GROUP, type Place } from './place.ts';
-import { judgeWrite } from '../rules/judge-write.ts';
+import { type Judged, judgeWrite } from '../rules/judge-write.ts';
 import { stoppingError } from './read-faults.ts';
 
 const GENERATED_KEY_BYTES = 10;
@@ -24,7 +24,7 @@ export interface Written extends WriteResult<Accepted | Refused> {
   readonly deadlineMs: number;
 }
 
-export interface WriteRequest {
+export interface WriteRequest extends Pick<Judged, 'right' | 'pointerTo'> {
   /** Namespace that the command changes; null for what belongs to the whole cluster. */
   readonly namespace: string | null;
   readonly body: CommandBody;
@@ -52,7 +52,7 @@ export async function writeCommand(
   deadlineMs = writeDeadline(services, call),
 ): Promise<Written> {
   const { places, rules, sources, waits } = services;
-  const { namespace, body, frees } = request;
+  const { namespace, frees, right, pointerTo } = request;
   const key = call.write.idempotencyKey ?? generateKey(sources);
   const command: Omit<ProposedCommand, 'body' | 'epoch'> = {
     actor: { keyId: call.principal.keyId, name: call.principal.name },
@@ -61,7 +61,10 @@ export async function writeCommand(
   };
   const after = call.write.clock;
   for (let attempt = 1; ; attempt += 1) {
-    const epoch = namespace === null ? 0 : judgeWrite(services, call, { namespace, body, attempt });
+    const { epoch, body } =
+      namespace === null
+        ? { epoch: 0, body: request.body }
+        : await judgeWrite(services, call, { namespace, body: request.body, right, pointerTo, attempt });
     const place = await placeOfWrite(services, namespace, call, deadlineMs);
     const { group } = place;
     const timeoutMs = Math.max(1, deadlineMs - sources.tickMs());

@@ -1,6 +1,7 @@
 /** Judges values before they are proposed: applying a command never parses a value. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { Precondition, PutOperation } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
 import type { WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
@@ -47,8 +48,7 @@ export async function judgedPut(
   const fault = await services.values.judge(known, value);
   if (fault === null) return put(known === 'text' ? ['text'] : ['text', known]);
   // This replica may be behind, so the value is refused only for the type that a linearizable read returns.
-  const linear: WriteCall = { ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } };
-  const { data } = await services.reads.read(namespace, { type: 'entry', namespace, key }, linear);
+  const { data } = await services.reads.read(namespace, { type: 'entry', namespace, key }, linearizable(call));
   const current = data?.type ?? 'text';
   if (current === known) throw invalidValue(known, fault, key, pointer);
   await checkValue(services, current, value, key, pointer);
@@ -77,7 +77,7 @@ function checkSize(services: Services, { key, value }: WantedPut, pointer: Value
   });
 }
 
-async function checkValue(services: Services, type: EntryType, value: string, key: string, pointer: ValuePointer): Promise<void> {
+export async function checkValue(services: Services, type: EntryType, value: string, key: string, pointer: ValuePointer): Promise<void> {
   const fault = await services.values.judge(type, value);
   if (fault !== null) throw invalidValue(type, fault, key, pointer);
 }

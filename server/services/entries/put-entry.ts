@@ -1,12 +1,11 @@
 /** Creates or changes one entry, or says what that would do (`dryRun`). */
 import type { DryRunAnswer, PutEntryRequest, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
-import type { Change, EntryState, Precondition } from '../../state/types.ts';
+import type { Change, Precondition } from '../../state/types.ts';
 import type { ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
-import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
-import { judgedPut } from './judged-put.ts';
-import { stateToEntry, toEntry } from '../rows.ts';
+import { dryRunEntries } from './dry-run.ts';
+import { stateToEntry } from '../rows.ts';
 import { writeEntries } from './write-entries.ts';
 
 /** Precondition on the entry, as it was before the write. */
@@ -44,23 +43,13 @@ export function writeAnswer(group: string, namespace: string, changes: readonly 
   };
 }
 
-/** Whether an entry of `group` is at the version that a precondition names. */
-function isAtVersion(group: string, entry: EntryState, version: NonNullable<Precondition['ifMatch']>): boolean {
-  const { position } = entry;
-  return position.index === version.index && position.term === version.term && (entry.group ?? group) === (version.group ?? group);
-}
-
-/** Judges value, names and preconditions by this replica's state, and writes nothing. */
+/** Validates a put, and writes nothing. */
 export async function dryRunPut(services: Services, call: WriteCall, input: PutEntryInput): Promise<ReadResult<DryRunAnswer>> {
-  const { namespace, key, body } = input;
+  const { namespace, key, body, precondition } = input;
   requireNamespace(call.principal, 'write', namespace);
-  await judgedPut(services, call, namespace, { key, value: body.value, type: body.type ?? null }, POINTER, false);
-  const inNamespace = await services.reads.read(namespace, { type: 'namespace', namespace }, call);
-  if (inNamespace.data === null && services.settings.strictNamespaces) {
-    throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read: inNamespace });
-  }
-  const read = await entryToChange(services, call, input);
-  const entry = read.data;
+  const wanted = { op: 'put', key, value: body.value, type: body.type ?? null, ...precondition } as const;
+  const read = await dryRunEntries(services, call, namespace, [wanted], () => POINTER);
+  const [entry = null] = read.data.entries;
   const data: DryRunAnswer = {
     dryRun: true,
     namespace,
@@ -68,30 +57,7 @@ export async function dryRunPut(services: Services, call: WriteCall, input: PutE
     type: body.type ?? entry?.type ?? 'text',
     created: entry === null,
     previousRevision: entry?.revision ?? null,
-    namespaceCreated: inNamespace.data === null,
+    namespaceCreated: read.data.namespaceCreated,
   };
   return { ...read, data };
-}
-
-/**
- * The entry that a dry run would change.
- *
- * @throws ServiceError `version-conflict` if the precondition does not hold
- */
-async function entryToChange(services: Services, call: WriteCall, input: PutEntryInput): Promise<ReadResult<EntryState | null>> {
-  const { namespace, key, precondition } = input;
-  const query = { type: 'entry', namespace, key } as const;
-  const found = await services.reads.read(namespace, query, call);
-  if (holds(precondition, found)) return found;
-  // This replica may be behind. Only a linearizable read can tell whether the write itself would conflict.
-  const latest = await services.reads.read(namespace, query, { ...call, consistency: { ...call.consistency, mode: 'linearizable' } });
-  if (holds(precondition, latest)) return latest;
-  const current = latest.data === null ? null : toEntry(latest.group, latest.data);
-  const detail = current === null ? `${key} does not exist` : `${key} is at version ${current.version}`;
-  throw new ServiceError('version-conflict', detail, { current }, { read: latest });
-}
-
-function holds({ ifMatch, ifAbsent }: Precondition, { group, data: entry }: ReadResult<EntryState | null>): boolean {
-  if (ifAbsent === true) return entry === null;
-  return ifMatch === undefined || (entry !== null && isAtVersion(group, entry, ifMatch));
 }

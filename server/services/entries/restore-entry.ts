@@ -1,9 +1,10 @@
 /** Writes the value of an old revision as a new revision. This also brings a deleted key back. */
 import type { RestoreRequest, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
-import type { Precondition } from '../../state/types.ts';
+import type { CommandBody, Precondition } from '../../state/types.ts';
 import type { WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { requireNamespace } from '../guards.ts';
+import { judgeWrite } from '../rules/judge-write.ts';
 import { writeAnswer } from './put-entry.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
@@ -21,7 +22,7 @@ export async function restoreEntry(services: Services, call: WriteCall, input: R
   const { revision, message = `Restored from revision ${revision}` } = body;
   const command = { type: 'restore', namespace, key, revision, message, ...precondition } as const;
   const deadlineMs = writeDeadline(services, call);
-  if (!services.settings.strictNamespaces) await bringNamespaceBack(services, call, input, deadlineMs);
+  if (!services.settings.strictNamespaces) await bringNamespaceBack(services, call, input, command, deadlineMs);
   const written = await writeCommand(services, call, { namespace, body: command, frees: false }, deadlineMs);
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [key] });
@@ -34,6 +35,7 @@ async function bringNamespaceBack(
   services: Services,
   call: WriteCall,
   { namespace, key, body: { revision }, precondition }: RestoreInput,
+  restore: CommandBody,
   deadlineMs: number,
 ): Promise<void> {
   const { reads } = services;
@@ -44,7 +46,8 @@ async function bringNamespaceBack(
   // The namespace is not created for a revision that cannot be restored.
   const old = await reads.read(namespace, { type: 'revision', namespace, key, revision }, latest);
   if (old.data === null || old.data.value === null) return;
+  await judgeWrite(services, call, { namespace, body: restore, attempt: 1 });
   const create = { type: 'put-namespace', namespace, description: null, owner: null } as const;
   const own: WriteCall = { ...call, write: { ...call.write, idempotencyKey: null } };
-  await writeCommand(services, own, { namespace, body: create, frees: false }, deadlineMs);
+  await writeCommand(services, own, { namespace, body: create, frees: false, right: 'write' }, deadlineMs);
 }

@@ -1,32 +1,45 @@
 /** Writes several entries of one namespace in one command: all of them or none. */
 import { BATCH_BYTES_MAX } from '../../../lib/contract/schemas/common.ts';
-import type { BatchAnswer, BatchChange, BatchOperation, BatchRequest } from '../../../lib/contract/schemas/entries.ts';
+import type { BatchAnswer, BatchChange, BatchDryRun, BatchOperation, BatchRequest } from '../../../lib/contract/schemas/entries.ts';
 import type { ProblemDetailError } from '../../../lib/contract/schemas/problem.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { Change, Precondition } from '../../state/types.ts';
-import type { WriteCall, WriteResult } from '../call.ts';
+import type { ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
 import { versionPosition } from '../access/version-position.ts';
+import { dryRunEntries } from './dry-run.ts';
 import { writeEntries } from './write-entries.ts';
 import type { Wanted } from './write-entries.ts';
 
-export async function writeBatch(
-  services: Services,
-  call: WriteCall,
-  input: { readonly namespace: string; readonly body: BatchRequest },
-): Promise<WriteResult<BatchAnswer>> {
-  const { namespace, body } = input;
+interface BatchInput {
+  readonly namespace: string;
+  readonly body: BatchRequest;
+}
+
+const pointerTo = (at: number): string => `/operations/${at}/value`;
+
+async function wantedOf(services: Services, call: WriteCall, { namespace, body }: BatchInput): Promise<readonly Wanted[]> {
   requireNamespace(call.principal, 'write', namespace);
   checkKeys(body.operations);
   checkBytes(body.operations);
   const wanted: Wanted[] = [];
   for (const [at, operation] of body.operations.entries()) wanted.push(await toWanted(services, call, operation, at));
-  const written = await writeEntries(services, call, namespace, wanted, {
-    message: body.message ?? '',
-    pointerTo: (at) => `/operations/${at}/value`,
-  });
+  return wanted;
+}
+
+/** Validates a batch, and writes nothing. */
+export async function dryRunBatch(services: Services, call: WriteCall, input: BatchInput): Promise<ReadResult<BatchDryRun>> {
+  const { namespace } = input;
+  const read = await dryRunEntries(services, call, namespace, await wantedOf(services, call, input), pointerTo);
+  return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated } };
+}
+
+export async function writeBatch(services: Services, call: WriteCall, input: BatchInput): Promise<WriteResult<BatchAnswer>> {
+  const { namespace, body } = input;
+  const wanted = await wantedOf(services, call, input);
+  const written = await writeEntries(services, call, namespace, wanted, { message: body.message ?? '', pointerTo });
   const { changes, namespaceCreated } = written.data;
   const version = formatVersion(written.group, written.position);
   return { ...written, data: { version, namespace, namespaceCreated, changes: changes.map(toBatchChange) } };

@@ -1,5 +1,5 @@
 /** Writes entries of one namespace in one command. */
-import type { Change, CheckOperation, DeleteOperation, Operation, PutOperation } from '../../state/types.ts';
+import type { Change, CheckOperation, CommandBody, DeleteOperation, Operation, PutOperation } from '../../state/types.ts';
 import type { WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { judgedAgain, judgedPut } from './judged-put.ts';
@@ -34,23 +34,13 @@ export async function writeEntries(
   options: { readonly message: string; readonly pointerTo: (operation: number) => string },
 ): Promise<WriteResult<EntriesWritten>> {
   const deadlineMs = writeDeadline(services, call);
-  const operations: Operation[] = [];
-  for (const [at, operation] of wanted.entries()) {
-    operations.push(
-      operation.op === 'put' ? await judgedPut(services, call, namespace, operation, options.pointerTo(at), true) : operation,
-    );
-  }
+  const { message, pointerTo } = options;
+  const operations = await judgedOperations(services, call, namespace, wanted, pointerTo, true);
   const frees = operations.every((operation) => operation.op !== 'put');
   const subject = { namespace, keys: operations.map((operation) => operation.key) };
   for (let attempt = 1; ; attempt += 1) {
-    const body = {
-      type: 'write',
-      namespace,
-      operations: [...operations],
-      message: options.message,
-      createNamespace: !services.settings.strictNamespaces && !frees,
-    } as const;
-    const written = await writeCommand(services, call, { namespace, body, frees }, deadlineMs);
+    const body = writeBody(services, namespace, operations, message);
+    const written = await writeCommand(services, call, { namespace, body, frees, pointerTo }, deadlineMs);
     const { data } = written;
     if (data.kind === 'written') {
       const { group, position, replayed, clock, clockIgnored } = written;
@@ -60,6 +50,31 @@ export async function writeEntries(
     if (data.code !== 'type-changed' || attempt === JUDGED_MAX) throw await refusalOf(services, call, written, data, subject);
     services.types.met(namespace, data.type);
     const put = operations[data.operation] as PutOperation;
-    operations[data.operation] = await judgedAgain(services, put, data.type, options.pointerTo(data.operation));
+    operations[data.operation] = await judgedAgain(services, put, data.type, pointerTo(data.operation));
   }
+}
+
+/** Validates the size and the type of each put. `judgedPut` explains `mayGuess`. */
+export async function judgedOperations(
+  services: Services,
+  call: WriteCall,
+  namespace: string,
+  wanted: readonly Wanted[],
+  pointerTo: (operation: number) => string,
+  mayGuess: boolean,
+): Promise<Operation[]> {
+  const operations: Operation[] = [];
+  for (const [at, operation] of wanted.entries())
+    operations.push(operation.op === 'put' ? await judgedPut(services, call, namespace, operation, pointerTo(at), mayGuess) : operation);
+  return operations;
+}
+
+export function writeBody(
+  { settings }: Services,
+  namespace: string,
+  operations: readonly Operation[],
+  message: string,
+): Extract<CommandBody, { type: 'write' }> {
+  const createNamespace = !settings.strictNamespaces && operations.some(({ op }) => op === 'put');
+  return { type: 'write', namespace, operations: [...operations], message, createNamespace };
 }

@@ -17,12 +17,12 @@ import { tellGroups } from './tell-groups.ts';
 const JUDGED_MAX = 8;
 
 /** @throws ServiceError `level-too-low` while a member runs a program without documents */
-export async function requireDocuments(services: Services, call: Call): Promise<void> {
-  if (await reachesLevel(services, call, CLUSTER_GROUP, PEOPLE_LEVEL)) return;
+export async function requireDocuments(services: Services, call: Call, needed: number = PEOPLE_LEVEL): Promise<void> {
+  if (await reachesLevel(services, call, CLUSTER_GROUP, needed)) return;
   const { level } = services.engine.view(CLUSTER_GROUP);
   throw new ServiceError(
     'level-too-low',
-    `this needs command level ${PEOPLE_LEVEL}, the cluster has ${level}: it rises by itself once every member runs this version and is connected`,
+    `this needs command level ${needed}, the cluster has ${level}: it rises by itself once every member runs this version and is connected`,
   );
 }
 

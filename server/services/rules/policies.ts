@@ -15,6 +15,9 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../guards.ts';
+import { PEOPLE_LEVEL, REVIEW_LEVEL } from '../levels.ts';
+import { lintSchemas, weakenedSchemas } from '../schemas/policy-schemas.ts';
+import { impactOf } from '../schemas/stored-entries.ts';
 import { changeDocument, readDocument, requireDocuments } from './documents.ts';
 
 const KIND = 'policy';
@@ -46,7 +49,10 @@ export async function getPolicy(services: Services, call: Call, path: string): P
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const own = document === null || document.content === null ? null : revisionOf(document);
-  return { ...read, data: { path, own, inForce: mutable(services.rules.inForce(path)) } };
+  return {
+    ...read,
+    data: { path, own, inForce: { ...mutable(services.rules.inForce(path)), schemas: [...services.rules.schemas(path)] } },
+  };
 }
 
 /** A copy with mutable lists, as the contract's types require. */
@@ -72,10 +78,21 @@ export async function policyHistory(
 /** Describes in which ways a change protects less than before. */
 export function weakened(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
   const where = path === '' ? 'the cluster' : path;
-  if (before.protected !== true) return [];
-  if (after.protected !== true) return [`deleting in ${where} needs no confirmation any more`];
+  const weaker = [...weakenedSchemas(before.schemas, after.schemas)];
+  if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
   const known = before.except ?? [];
-  return (after.except ?? []).filter((one) => !known.includes(one)).map((one) => `${one} is no longer protected by the policy of ${where}`);
+  const excepted = protects(before) && protects(after) ? (after.except ?? []).filter((one) => !known.includes(one)) : [];
+  return [...weaker, ...excepted.map((one) => `${one} is no longer protected by the policy of ${where}`)];
+}
+
+/** Whether a policy has anything that `except` exempts from. */
+const protects = (policy: PolicyContent): boolean => policy.protected === true || (policy.schemas ?? []).length > 0;
+
+/** Checks that every node enforces what a policy asks for, and that its schemas are valid. Returns warnings. */
+async function validateContent(services: Services, call: Call, { path, body }: PutPolicyInput): Promise<string[]> {
+  const schemas = body?.schemas ?? [];
+  await requireDocuments(services, call, schemas.length > 0 ? REVIEW_LEVEL : PEOPLE_LEVEL);
+  return lintSchemas(services, path, schemas);
 }
 
 function checkRevision(path: string, current: DocumentRow | null, expected: number | null): void {
@@ -112,7 +129,7 @@ function judge(
     if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
     return { content: null, weaker: weakened(path, before, {}) };
   }
-  const { message: _message, review: _review, schemas: _schemas, ...content } = body;
+  const { message: _message, review: _review, ...content } = body;
   checkExcept(path, content.except ?? []);
   return { content, weaker: weakened(path, before, content) };
 }
@@ -121,6 +138,7 @@ function judge(
 export async function putPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
   const { path, body } = input;
   requirePath(call, 'admin', path);
+  const warnings = await validateContent(services, call, input);
   let weaker: readonly string[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, (current) => {
     const judged = judge(input, current);
@@ -130,16 +148,17 @@ export async function putPolicy(services: Services, call: WriteCall, input: PutP
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
-  return { ...written, data: { path, revision, dryRun: false, weaker: [...weaker], pending: [...pending], version } };
+  return { ...written, data: { path, revision, dryRun: false, weaker: [...weaker], pending: [...pending], version, warnings } };
 }
 
 export async function dryRunPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
   const { path } = input;
   requirePath(call, 'admin', path);
-  await requireDocuments(services, call);
+  const warnings = await validateContent(services, call, input);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
-  const { weaker } = judge(input, document?.content === null ? null : document);
+  const { weaker, content } = judge(input, document?.content === null ? null : document);
+  const mismatches = await impactOf(services, call, path, content ?? {});
   const revision = (document?.revision ?? 0) + 1;
-  return { ...read, data: { path, revision, dryRun: true, weaker: [...weaker], pending: [], version: null } };
+  return { ...read, data: { path, revision, dryRun: true, weaker: [...weaker], pending: [], version: null, warnings, mismatches } };
 }

@@ -2,7 +2,14 @@
  * The rules by which this node judges changes: who may do what, and the policies of each path. A command that changes a namespace carries
  * the epoch of the rules that it was judged by. A group that knows a later epoch refuses the command, and it is judged again.
  */
-import { type PolicyContent, type PolicyInForce, policyInForce } from '../../../lib/contract/policy.ts';
+import {
+  type InForce,
+  type PolicyContent,
+  type PolicyInForce,
+  policyInForce,
+  type SchemaRule,
+  schemasInForce,
+} from '../../../lib/contract/policy.ts';
 import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from '../access/read-faults.ts';
@@ -51,6 +58,12 @@ export class Rules {
   inForce(namespace: string): PolicyInForce {
     this.epoch();
     return policyInForce(namespace, (path) => this.#policies.get(path));
+  }
+
+  /** The schemas in force for a namespace, as this node has applied them. */
+  schemas(namespace: string): readonly InForce<SchemaRule>[] {
+    this.epoch();
+    return schemasInForce(namespace, (path) => this.#policies.get(path));
   }
 
   /** Whether the rules changed so recently that a request now under way may have been admitted by the old ones. */

@@ -53,3 +53,20 @@ test('answers what is under way when it is closed', async () => {
   expect((await asked)?.offset).toBe(large.length);
   expect((await validator.judge('json', large))?.offset).toBe(large.length);
 });
+
+const matchJob = (pattern: string, value: string) =>
+  ({ kind: 'match', schemas: [JSON.stringify({ pattern })], values: [{ type: 'text', value, schemas: [0] }] }) as const;
+
+test('stops a pattern that never finishes, and serves other namespaces before the jobs that wait behind it', async () => {
+  const validator = started();
+  const quick = matchJob('^a', 'a');
+  await Promise.all(['slow', 'other'].map(async (namespace) => validator.match(namespace, quick)));
+  const order: unknown[] = [];
+  const run = async (namespace: string, job: typeof quick) => order.push([namespace, await validator.match(namespace, job)]);
+  await Promise.all([run('slow', matchJob('^(a+)+$', `${'a'.repeat(80)}!`)), run('slow', quick), run('other', quick)]);
+  expect(order).toEqual([
+    ['other', [[]]],
+    ['slow', []],
+    ['slow', [[]]],
+  ]);
+});

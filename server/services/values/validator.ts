@@ -1,10 +1,13 @@
-/** Judges values: small ones on the calling thread, large ones on a thread of their own and within a bounded time. */
-import { Worker } from 'node:worker_threads';
-import type { WorkerOptions } from 'node:worker_threads';
+/** Validates values: the types of small ones on the calling thread, large ones and all schemas on other threads and within bounds. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';
-import type { ValueQuestion } from './worker.ts';
+import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
+import { ServiceError } from '../errors.ts';
+import type { MatchJob, MatchResult } from '../schemas/match-job.ts';
+import { JobPool, type ValueThread } from './job-pool.ts';
+
+export type { ValueThread };
 
 /** Longest value of each type that is judged on the calling thread. JSON parses at some 100 MB/s, YAML a hundred times slower. */
 const INLINE_CHARS_MAX: Readonly<Record<EntryType, number>> = {
@@ -15,86 +18,57 @@ const INLINE_CHARS_MAX: Readonly<Record<EntryType, number>> = {
   yaml: 4_096,
 };
 
-const JUDGE_MS_MAX = 5_000;
 const TOO_LONG: ValueFault = { detail: 'it takes too long to check: make it smaller or store it as text', line: 1, column: 1, offset: 0 };
 
-/** Built file of the thread that judges large values (`worker.ts`), and options for it. */
-export interface ValueThread {
-  readonly url: URL;
-  readonly options?: WorkerOptions | undefined;
-}
+/** Longest time that a schema validation waits for its turn. */
+const WAIT_MS_MAX = 5_000;
+/** For this long after a timeout, a namespace shares one lane with all other slow ones. */
+const SLOW_MS = 60_000;
 
-interface Pending {
-  readonly question: ValueQuestion;
-  readonly resolve: (fault: ValueFault | null) => void;
-}
+const tooBusy = (): ServiceError =>
+  new ServiceError('too-busy', 'too many values are waiting for schema validation', { retryAfterMs: 1000 });
 
 export class ValueValidator {
-  readonly #thread: ValueThread | null;
-  #worker: Worker | null = null;
-  #timer: NodeJS.Timeout | null = null;
-  /** Values that wait, in order. The first is being judged. */
-  readonly #queue: Pending[] = [];
-  #questions = 0;
-  #closed = false;
+  readonly #types: JobPool;
+  readonly #schemas: JobPool;
+  readonly #slow = new Set<string>();
 
-  /** @param thread null judges all values on the calling thread */
+  /** @param thread null validates all values on the calling thread */
   constructor(thread: ValueThread | null) {
-    this.#thread = thread;
+    this.#types = new JobPool(thread, { threads: 1, heapMiB: 512, jobMs: 5_000 });
+    // A job limits its own validation time. This limit also covers parsing.
+    this.#schemas = new JobPool(thread, { threads: 4, heapMiB: 256, jobMs: 20_000 });
   }
 
   /** Returns the fault of a value, or null if it is valid for its type. */
   async judge(type: EntryType, value: string): Promise<ValueFault | null> {
-    if (this.#thread === null || this.#closed || value.length <= INLINE_CHARS_MAX[type]) return valueFault(type, value);
-    this.#questions += 1;
-    const question: ValueQuestion = { id: this.#questions, type, value };
-    return new Promise((resolve) => {
-      this.#queue.push({ question, resolve });
-      if (this.#queue.length === 1) this.#ask();
-    });
+    if (value.length <= INLINE_CHARS_MAX[type]) return valueFault(type, value);
+    const result = await this.#types.run('', { kind: 'type', type, value });
+    if (result === 'dropped') return valueFault(type, value);
+    return result === 'exceeded' ? TOO_LONG : result;
+  }
+
+  /** Finds errors and typos in a schema for the policy of a path. */
+  async lint(path: string, schema: string): Promise<SchemaLint> {
+    const result = await this.#schemas.run(path, { kind: 'lint', schema });
+    if (result === 'dropped') throw tooBusy();
+    return result === 'exceeded' ? { errors: [{ pointer: '', detail: 'it takes too much time or memory to read' }], warnings: [] } : result;
+  }
+
+  /** Validates values of one namespace against schemas. */
+  async match(namespace: string, job: MatchJob): Promise<MatchResult> {
+    const untilMs = performance.now() + WAIT_MS_MAX;
+    const outcome = await this.#schemas.run(this.#slow.has(namespace) ? '/slow' : namespace, job, () => performance.now() < untilMs);
+    if (outcome === 'dropped') throw tooBusy();
+    const result = outcome === 'exceeded' ? [] : outcome;
+    if (result.length < job.values.length && !this.#slow.has(namespace)) {
+      this.#slow.add(namespace);
+      setTimeout(() => this.#slow.delete(namespace), SLOW_MS).unref();
+    }
+    return result;
   }
 
   async close(): Promise<void> {
-    this.#closed = true;
-    const worker = this.#worker;
-    this.#worker = null;
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    for (const { question, resolve } of this.#queue.splice(0)) resolve(valueFault(question.type, question.value));
-    await worker?.terminate();
-  }
-
-  #ask(): void {
-    const first = this.#queue[0];
-    if (first === undefined || this.#thread === null) return;
-    this.#worker ??= this.#start(this.#thread);
-    this.#worker.postMessage(first.question);
-    this.#timer = setTimeout(() => this.#abandon(TOO_LONG), JUDGE_MS_MAX);
-  }
-
-  #start(thread: ValueThread): Worker {
-    const worker = new Worker(thread.url, { ...thread.options, resourceLimits: { maxOldGenerationSizeMb: 512 } });
-    worker.unref();
-    worker.on('message', ({ id, fault }: { readonly id: number; readonly fault: ValueFault | null }) => {
-      if (this.#worker === worker && this.#queue[0]?.question.id === id) this.#answer(fault);
-    });
-    // The thread ran out of memory or its parser failed: this value cannot be judged, and the next one gets a new thread.
-    worker.on('error', () => {
-      if (this.#worker === worker) this.#abandon(TOO_LONG);
-    });
-    return worker;
-  }
-
-  #abandon(fault: ValueFault): void {
-    const worker = this.#worker;
-    this.#worker = null;
-    void worker?.terminate();
-    this.#answer(fault);
-  }
-
-  #answer(fault: ValueFault | null): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
-    this.#queue.shift()?.resolve(fault);
-    this.#ask();
+    await Promise.all([this.#types.close(), this.#schemas.close()]);
   }
 }

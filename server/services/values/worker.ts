@@ -1,14 +1,6 @@
-/** The thread that judges large values, so that reads do not wait for a parser. */
+/** A thread that validates values, so that reads do not wait for a parser or a schema. It gets one job at a time. */
 import { parentPort } from 'node:worker_threads';
-import type { EntryType } from '../../../lib/contract/model.ts';
-import { valueFault } from '../../../lib/values/value-fault.ts';
+import { type Job, runJob } from './jobs.ts';
 
-export interface ValueQuestion {
-  readonly id: number;
-  readonly type: EntryType;
-  readonly value: string;
-}
-
-parentPort?.on('message', ({ id, type, value }: ValueQuestion) => {
-  parentPort?.postMessage({ id, fault: valueFault(type, value) });
-});
+// A job that fails ends the thread, which its owner notices.
+parentPort?.on('message', (job: Job) => void runJob(job).then((result) => parentPort?.postMessage(result)));

@@ -1,0 +1,96 @@
+/** Finds the schemas of entries, has their values validated, and words the result. */
+import type { EntryType } from '../../../lib/contract/model.ts';
+import { matchesPattern } from '../../../lib/contract/patterns.ts';
+import { type InForce, isSecretKey, type SchemaRule } from '../../../lib/contract/policy.ts';
+import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+
+const ERRORS_MAX = 20;
+
+export interface TypedValue {
+  readonly key: string;
+  readonly type: EntryType;
+  readonly value: string;
+}
+
+export type SchemaRules = readonly InForce<SchemaRule>[];
+
+const texts = new WeakMap<SchemaRule, string>();
+
+function textOf(rule: SchemaRule): string {
+  const text = texts.get(rule) ?? JSON.stringify(rule.schema);
+  texts.set(rule, text);
+  return text;
+}
+
+export const rulesOfKey = (rules: SchemaRules, key: string): SchemaRules => rules.filter(({ value }) => matchesPattern(value.keys, key));
+
+/** Property names are part of a secret value too, unless the schema has them. */
+function pointerOf(path: readonly string[], secretIn: SchemaRule | null): string {
+  const isShown = (step: string): boolean => secretIn === null || /^\d{1,3}$/.test(step) || textOf(secretIn).includes(JSON.stringify(step));
+  return path.map((step) => `/${isShown(step) ? step.slice(0, 200).replaceAll('~', '~0').replaceAll('/', '~1') : '*'}`).join('');
+}
+
+/**
+ * Returns the errors of those entries that do not match their schemas, by key.
+ *
+ * @throws ServiceError `schema-too-slow`, or `too-busy` if the namespace has too much waiting for validation
+ */
+export async function schemaErrors(
+  services: Pick<Services, 'rules' | 'values'>,
+  namespace: string,
+  all: readonly TypedValue[],
+  rules: SchemaRules = services.rules.schemas(namespace),
+): Promise<ReadonlyMap<string, SchemaError[]>> {
+  const entries = all
+    .map(({ key, type, value }) => ({ key, type, value, own: rulesOfKey(rules, key) }))
+    .filter(({ own }) => own.length > 0);
+  const errors = new Map<string, SchemaError[]>();
+  if (entries.length === 0) return errors;
+  const used = [...new Set(entries.flatMap(({ own }) => own))];
+  const results = await services.values.match(namespace, {
+    kind: 'match',
+    schemas: used.map(({ value }) => textOf(value)),
+    values: entries.map(({ type, value, own }) => ({ type, value, schemas: own.map((rule) => used.indexOf(rule)) })),
+  });
+  for (const [at, { key, type, value }] of entries.entries()) {
+    const found = results[at];
+    if (found === undefined)
+      throw new ServiceError(
+        'schema-too-slow',
+        `validation stopped at ${key} in ${namespace}; the limits are 1 s per value, 3 s per batch and 256 MiB: simplify the patterns and references of its schema, or send less at once`,
+      );
+    if (found.length === 0) continue;
+    const isSecret = isSecretKey(services.rules.inForce(namespace), key, value);
+    const worded = found.map(({ path, schema, detail, ...place }) => {
+      const rule = must(used[schema], 'a mismatch names a schema of its job');
+      const hint = type === 'text' && detail.startsWith('must be of type') ? ', but the entry has the type text: change its type' : '';
+      return { ...place, key, detail: detail + hint, valuePointer: pointerOf(path, isSecret ? rule.value : null), policy: rule.from };
+    });
+    errors.set(key, worded);
+  }
+  return errors;
+}
+
+/**
+ * @param pointerTo returns the JSON Pointer to the value of a key in the request body
+ * @throws ServiceError `schema-mismatch` unless all entries match their schemas
+ */
+export async function requireSchemas(
+  services: Pick<Services, 'rules' | 'values'>,
+  namespace: string,
+  entries: readonly TypedValue[],
+  pointerTo: (key: string) => string | undefined = () => undefined,
+): Promise<void> {
+  const found = [...(await schemaErrors(services, namespace, entries)).values()].flat().slice(0, ERRORS_MAX);
+  const [first] = found;
+  if (first === undefined) return;
+  const { key, policy, valuePointer, detail } = first;
+  throw new ServiceError(
+    'schema-mismatch',
+    `${key} does not match its schema in the policy of ${policy === '' ? 'the cluster' : policy}: ${valuePointer === '' ? 'the value' : valuePointer} ${detail}`,
+    { errors: found.map((error) => ({ ...error, pointer: pointerTo(error.key) })) },
+  );
+}

@@ -1,0 +1,28 @@
+/** The work of the value threads. Arguments and results are plain data. */
+import type { EntryType } from '../../../lib/contract/model.ts';
+import type { ValueFault } from '../../../lib/values/fault.ts';
+import type { SchemaLint } from '../../../lib/values/schema/compile.ts';
+import { valueFault } from '../../../lib/values/value-fault.ts';
+import type { MatchJob, MatchResult } from '../schemas/match-job.ts';
+
+export type Job =
+  | { readonly kind: 'type'; readonly type: EntryType; readonly value: string }
+  | { readonly kind: 'lint'; readonly schema: string }
+  | MatchJob;
+
+export interface JobResults {
+  readonly type: ValueFault | null;
+  readonly lint: SchemaLint;
+  readonly match: MatchResult;
+}
+
+export async function runJob(job: Job): Promise<JobResults[Job['kind']]> {
+  switch (job.kind) {
+    case 'type':
+      return valueFault(job.type, job.value);
+    case 'lint':
+      return (await import('../../../lib/values/schema/compile.ts')).lintSchema(job.schema);
+    case 'match':
+      return (await import('../schemas/match-job.ts')).matchValues(job);
+  }
+}
