@@ -7,6 +7,7 @@ import { consoleEvents } from './console-events.ts';
 import { Listing } from './listing.ts';
 import { query } from './request.ts';
 import { type NamespaceFilter, askingFor, isMeant, subtreeParameter } from './subtree.ts';
+import { ChangeRequests } from './resources/change-requests.ts';
 import { Cluster, Keys, Lab, SignIn } from './resources/cluster.ts';
 import { Config } from './resources/config.ts';
 import { Namespaces } from './resources/namespaces.ts';
@@ -53,6 +54,7 @@ export interface AuditOptions extends ReadOptions, PageOptions, NamespaceFilter 
 export class ConfmanClient {
   readonly namespaces: Namespaces;
   readonly config: Config;
+  readonly changeRequests: ChangeRequests;
   readonly policies: Policies;
   readonly cluster: Cluster;
   readonly shards: Shards;
@@ -69,6 +71,7 @@ export class ConfmanClient {
     this.#exchange = exchange;
     this.namespaces = new Namespaces(exchange);
     this.config = new Config(exchange);
+    this.changeRequests = new ChangeRequests(exchange);
     this.policies = new Policies(exchange);
     this.cluster = new Cluster(exchange);
     this.shards = new Shards(exchange);

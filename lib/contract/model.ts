@@ -41,6 +41,8 @@ export interface Entry {
   readonly key: string;
   /** Value of the entry. It is absent only in lists that were requested with `values=false`. */
   readonly value?: string | undefined;
+  /** What the key is for. Absent if it has no description. */
+  readonly description?: string | undefined;
   readonly type: EntryType;
   /** Number of changes to this key, from 1. It is never reset, not even by a deletion. */
   readonly revision: number;
@@ -99,6 +101,19 @@ export const AUDIT_ACTIONS = [
   'policy.changed',
   'policy.weakened',
   'policy.deleted',
+  'request.opened',
+  'request.edited',
+  'request.commented',
+  'request.approved',
+  'request.changes-requested',
+  'request.review-removed',
+  'request.auto-publish-on',
+  'request.auto-publish-off',
+  'request.published',
+  'request.emergency',
+  'request.acknowledged',
+  'request.closed',
+  'request.reopened',
   'webhook.changed',
   'webhook.deleted',
   'person.signed-in',

@@ -72,6 +72,11 @@ export const Message = judged((text) => textFault(text, MESSAGE_CHARS_MAX), {
   maxLength: MESSAGE_CHARS_MAX,
 });
 
+export const EntryDescription = judged((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
+  description: 'What the key is for; empty removes the description. Changing only this writes no revision and wakes no watcher',
+  maxLength: DESCRIPTION_CHARS_MAX,
+});
+
 export const Description = judged((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
   description: 'What the namespace is for',
   maxLength: DESCRIPTION_CHARS_MAX,

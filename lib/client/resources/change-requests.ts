@@ -1,0 +1,126 @@
+import { namespacePath } from '../../contract/api-paths.ts';
+import type { RequestState } from '../../contract/change-requests.ts';
+import type {
+  ChangeRequest,
+  NewChangeRequest,
+  RequestAction,
+  RequestComment,
+  RequestDismissal,
+  RequestEdit,
+  RequestList,
+  RequestPublication,
+  RequestReceipt,
+  RequestReview,
+  RequestSummary,
+} from '../../contract/schemas/change-requests.ts';
+import type { Exchange } from '../exchange.ts';
+import { Listing, type PageOptions } from '../listing.ts';
+import { type WriteRequest, query } from '../request.ts';
+import type { Answer, ConfirmedWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
+
+/** Names a change request. A receipt or an item of a list will do. */
+export interface RequestName {
+  readonly namespace: string;
+  readonly number: number;
+}
+
+export interface ListRequestsOptions extends ReadOptions, PageOptions {
+  /** Only the requests of this namespace. */
+  readonly namespace?: string | undefined;
+  readonly state?: RequestState | undefined;
+  /** `me`: only requests on which the caller has to act. */
+  readonly waitingFor?: 'me' | undefined;
+}
+
+function pathOf({ namespace, number }: RequestName): string {
+  return `${namespacePath(namespace)}/change-requests/${number}`;
+}
+
+/** Methods of `/change-requests`. All of them throw `ConfmanError`. */
+export class ChangeRequests {
+  readonly #exchange: Exchange;
+
+  constructor(exchange: Exchange) {
+    this.#exchange = exchange;
+  }
+
+  /** Lists the requests that the caller may see, newest first. */
+  list(options: ListRequestsOptions = {}): Listing<RequestSummary, RequestList> {
+    const { namespace, state, waitingFor, limit } = options;
+    const path = `${namespace === undefined ? '/api/v1' : namespacePath(namespace)}/change-requests`;
+    return new Listing(
+      (cursor) =>
+        this.#exchange.call({
+          kind: 'read',
+          method: 'GET',
+          path: path + query({ state, waitingFor, limit, cursor }),
+          options,
+          cacheable: false,
+        }),
+      options.cursor,
+    );
+  }
+
+  async get(request: RequestName, options: ReadOptions = {}): Promise<Answer<ChangeRequest>> {
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(request), options, cacheable: false });
+  }
+
+  async create(namespace: string, body: NewChangeRequest, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${namespacePath(namespace)}/change-requests`, body, options);
+  }
+
+  /** Writes all changes at one version. With `whenApproved`, the state is still `open` if approvals are missing. */
+  async publish(
+    request: RequestName,
+    body: RequestPublication,
+    { confirm, ...options }: ConfirmedWriteOptions = {},
+  ): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/publish${query({ confirm })}`, body, options, { namespace: request.namespace });
+  }
+
+  /** Starts a new iteration, which voids all reviews. */
+  async edit(request: RequestName, body: RequestEdit, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/edits`, body, options);
+  }
+
+  /** Approves, requests changes, or withdraws the caller's review. */
+  async review(request: RequestName, body: RequestReview, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/reviews`, body, options);
+  }
+
+  /** Dismisses somebody's request for changes. */
+  async dismiss(request: RequestName, body: RequestDismissal, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/dismissals`, body, options);
+  }
+
+  async comment(request: RequestName, body: RequestComment, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/comments`, body, options);
+  }
+
+  /** Turns `whenApproved` off. */
+  async cancelAutoPublish(request: RequestName, body: RequestAction = {}, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/cancel-auto-publish`, body, options);
+  }
+
+  async close(request: RequestName, body: RequestAction = {}, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/close`, body, options);
+  }
+
+  async reopen(request: RequestName, body: RequestAction = {}, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/reopen`, body, options);
+  }
+
+  /** Creates a request that restores what a published one replaced. */
+  async revert(request: RequestName, body: RequestAction = {}, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/revert`, body, options);
+  }
+
+  /** Acknowledges an emergency publication. */
+  async acknowledge(request: RequestName, body: RequestAction = {}, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/acknowledge`, body, options);
+  }
+
+  async #post(path: string, body: unknown, options: WriteOptions, changes?: WriteRequest['changes']): Promise<Answer<RequestReceipt>> {
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'key', changes });
+  }
+}

@@ -1,0 +1,24 @@
+/** Constants of change requests, which the API, its clients and the state machine share. */
+
+export const REQUEST_STATES = ['draft', 'open', 'published', 'closed'] as const;
+export type RequestState = (typeof REQUEST_STATES)[number];
+
+export const STEP_KINDS = [
+  'create',
+  'edit',
+  'comment',
+  'approve',
+  'request-changes',
+  'withdraw',
+  'dismiss',
+  'auto-publish',
+  'cancel-auto-publish',
+  'publish',
+  'acknowledge',
+  'close',
+  'reopen',
+] as const;
+export type StepKind = (typeof STEP_KINDS)[number];
+
+export const TITLE_CHARS_MAX = 200;
+export const COMMENT_CHARS_MAX = 10_000;

@@ -1,0 +1,204 @@
+/** Schemas of change requests: proposed changes to one namespace, which are reviewed and then published at once. */
+import * as z from 'zod';
+import { COMMENT_CHARS_MAX, REQUEST_STATES, STEP_KINDS, TITLE_CHARS_MAX } from '../change-requests.ts';
+import { ACTOR_KINDS, textFault } from '../names.ts';
+import {
+  BATCH_OPERATIONS_MAX,
+  EntryDescription,
+  EntryType,
+  KeyName,
+  MESSAGE_CHARS_MAX,
+  NamespaceName,
+  Time,
+  Value,
+  Version,
+  judged,
+  pageOf,
+} from './common.ts';
+import { ProblemDetailError } from './problem.ts';
+
+function filledText(maxLength: number, description: string): z.ZodString {
+  return judged((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, maxLength)), {
+    description,
+    minLength: 1,
+    maxLength,
+  });
+}
+
+const Title = filledText(TITLE_CHARS_MAX, 'One line; becomes the message of the published revisions').regex(
+  /^[^\r\n]*$/,
+  'a title is one line',
+);
+const LongText = judged((text) => textFault(text, COMMENT_CHARS_MAX), { description: 'Plain text', maxLength: COMMENT_CHARS_MAX });
+const Reason = filledText(MESSAGE_CHARS_MAX, 'Recorded in the request');
+const Iteration = z.int().min(1).meta({ description: 'The iteration that the caller has seen. Every edit starts a new one' });
+
+const base = {
+  key: KeyName,
+  revision: z.int().min(0).optional().meta({
+    description:
+      'Revision that the change is based on, 0 for no entry. By default the one that the request already names, else the current one',
+  }),
+  ifMatch: z.string().optional().meta({ description: 'Instead of `revision`: the version that the change is based on, as in a batch' }),
+};
+
+const changes = [
+  z.strictObject({
+    op: z.literal('put'),
+    ...base,
+    value: Value,
+    type: EntryType.optional(),
+    description: EntryDescription.optional(),
+    ifNoneMatch: z.literal('*').optional().meta({ description: 'The same as `revision: 0`' }),
+  }),
+  z.strictObject({ op: z.literal('delete'), ...base }),
+  z.strictObject({ op: z.literal('describe'), ...base, description: EntryDescription }),
+] as const;
+
+/** Every operation of a batch is also a valid operation of a change request. */
+export const ProposedOperation = z.discriminatedUnion('op', changes).meta({ id: 'ProposedOperation' });
+export type ProposedOperation = z.infer<typeof ProposedOperation>;
+
+const TOO_MANY = `a change request has at most ${BATCH_OPERATIONS_MAX} operations`;
+
+export const NewChangeRequest = z
+  .strictObject({
+    title: Title,
+    description: LongText.optional(),
+    draft: z.boolean().optional().meta({ description: 'Only its author sees a draft' }),
+    operations: z.array(ProposedOperation).min(1, 'a change request has at least one operation').max(BATCH_OPERATIONS_MAX, TOO_MANY),
+  })
+  .meta({ id: 'NewChangeRequest' });
+export type NewChangeRequest = z.infer<typeof NewChangeRequest>;
+
+export const RequestEdit = z
+  .strictObject({
+    iteration: Iteration,
+    title: Title.optional(),
+    description: LongText.optional(),
+    draft: z.literal(false).optional().meta({ description: '`false` opens a draft for review' }),
+    operations: z
+      .array(z.discriminatedUnion('op', [...changes, z.strictObject({ op: z.literal('drop'), key: KeyName })]))
+      .max(BATCH_OPERATIONS_MAX, TOO_MANY)
+      .optional()
+      .meta({ description: 'Each replaces the change of its key; `drop` removes the key from the request. Other keys stay' }),
+  })
+  .meta({ id: 'RequestEdit' });
+export type RequestEdit = z.infer<typeof RequestEdit>;
+
+export const RequestReview = z
+  .strictObject({ iteration: Iteration, verdict: z.enum(['approve', 'request-changes', 'withdraw']), text: LongText.optional() })
+  .meta({ id: 'RequestReview' });
+export type RequestReview = z.infer<typeof RequestReview>;
+
+export const RequestDismissal = z
+  .strictObject({
+    iteration: Iteration,
+    reviewer: z.string().max(128).meta({ description: 'Id of the user who requested changes' }),
+    reason: Reason,
+  })
+  .meta({ id: 'RequestDismissal' });
+export type RequestDismissal = z.infer<typeof RequestDismissal>;
+
+export const RequestComment = z
+  .strictObject({ iteration: Iteration, key: KeyName.optional(), text: filledText(COMMENT_CHARS_MAX, 'Plain text') })
+  .meta({ id: 'RequestComment' });
+export type RequestComment = z.infer<typeof RequestComment>;
+
+export const RequestPublication = z
+  .strictObject({
+    iteration: Iteration,
+    whenApproved: z.boolean().optional().meta({ description: '`true`: publish as soon as the request is approved' }),
+    emergency: Reason.optional().meta({ description: 'Reason for publishing without approvals; for administrators of the namespace' }),
+  })
+  .refine(
+    ({ whenApproved, emergency }) => whenApproved !== true || emergency === undefined,
+    'whenApproved and emergency cannot be used together',
+  )
+  .meta({ id: 'RequestPublication' });
+export type RequestPublication = z.infer<typeof RequestPublication>;
+
+/** Body of closing, reopening, reverting, acknowledging, and cancelling an automatic publication. */
+export const RequestAction = z.strictObject({ iteration: Iteration.optional() }).meta({ id: 'RequestAction' });
+export type RequestAction = z.infer<typeof RequestAction>;
+
+const identity = { namespace: NamespaceName, number: z.int().min(1), iteration: Iteration, state: z.enum(REQUEST_STATES) };
+
+/** Response to every write. For a publication, `version` is that of the published entries. */
+export const RequestReceipt = z.object({ ...identity, version: Version }).meta({ id: 'RequestReceipt' });
+export type RequestReceipt = z.infer<typeof RequestReceipt>;
+
+const Actor = z.object({ id: z.string(), name: z.string(), kind: z.enum(ACTOR_KINDS) }).meta({ id: 'RequestActor' });
+
+export const RequestSummary = z
+  .object({
+    ...identity,
+    title: z.string(),
+    author: Actor,
+    createdAt: Time,
+    updatedAt: Time,
+    changeCount: z.int(),
+    commentCount: z.int(),
+    reviews: z
+      .array(z.object({ reviewer: Actor, verdict: z.enum(['approve', 'request-changes']) }))
+      .meta({ description: 'Of the current iteration' }),
+    requirements: z
+      .array(z.object({ path: z.string(), required: z.int(), given: z.int(), approvers: z.array(z.string()).nullable() }))
+      .meta({
+        description: 'Approvals by policy. `approvers` names access rules; null means editors and administrators. Empty once finished',
+      }),
+    approved: z.boolean().meta({ description: 'The request is open, has all approvals, and nobody requests changes' }),
+    outOfDate: z.array(KeyName).meta({ description: 'Keys whose entries have changed since their base revision' }),
+    status: z.string().meta({ description: 'One sentence on what the request still needs' }),
+    whenApproved: Actor.nullable().meta({ description: 'Who turned automatic publication on' }),
+    publishedVersion: Version.nullable(),
+    emergency: z.object({ reason: z.string(), acknowledgedBy: Actor.nullable() }).nullable(),
+    reverts: z.int().nullable().meta({ description: 'Number of the request that this one reverts' }),
+    waitingForMe: z.boolean(),
+    allowed: z
+      .array(z.enum(['edit', 'comment', 'review', 'dismiss', 'publish', 'emergency', 'acknowledge', 'close', 'reopen', 'revert']))
+      .meta({ description: "What the caller's rights allow in this state" }),
+  })
+  .meta({ id: 'RequestSummary' });
+export type RequestSummary = z.infer<typeof RequestSummary>;
+
+export const RequestList = pageOf(RequestSummary).meta({ id: 'RequestList' });
+export type RequestList = { readonly items: readonly RequestSummary[]; readonly nextCursor: string | null };
+
+const RequestChange = z
+  .object({
+    op: z.enum(['put', 'delete', 'describe']),
+    key: KeyName,
+    type: EntryType.nullable(),
+    value: z.string().nullable(),
+    description: z.string().nullable().meta({ description: 'null leaves the description as it is' }),
+    revision: z.int().meta({ description: 'Base revision; 0 for no entry' }),
+    currentRevision: z.int(),
+    base: z
+      .object({ type: EntryType, value: z.string() })
+      .nullable()
+      .meta({ description: 'null for a new entry, an expired revision, and beyond 8 MiB of base values' }),
+  })
+  .meta({ id: 'RequestChange' });
+
+const RequestStep = z
+  .object({
+    step: z.int(),
+    kind: z.enum(STEP_KINDS),
+    iteration: Iteration,
+    actor: Actor,
+    time: Time,
+    subject: z.string().nullable().meta({ description: 'The key of a comment; the name of the dismissed reviewer' }),
+    text: z.string(),
+  })
+  .meta({ id: 'RequestStep' });
+
+export const ChangeRequest = RequestSummary.extend({
+  description: z.string(),
+  changes: z.array(RequestChange),
+  steps: z.array(RequestStep),
+  schemaErrors: z
+    .array(ProblemDetailError)
+    .meta({ description: 'Why the current schemas would refuse the publication; pointers are into `changes`' }),
+}).meta({ id: 'ChangeRequest' });
+export type ChangeRequest = z.infer<typeof ChangeRequest>;
