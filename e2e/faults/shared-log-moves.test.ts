@@ -80,5 +80,23 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
     const again = await RealCluster.start({ nodes: 1, log: server.url, adminKey: own.adminKey, env });
     clusters.push(again);
     for (const load of [first, second]) await expectAllWritten(again, load);
+
+    // Nodes without volumes: a backup is taken while the database is down, and restored into a new log.
+    await server.end('SIGINT');
+    const [last, data] = [join(folder, 'last.confman-backup'), join(folder, 'restored')];
+    const rescue = { CONFMAN_CLUSTER_NAME: 'rescued', CONFMAN_CLUSTER_SECRET: 'a secret of the rescued cluster' };
+    const taken = await confman(['backup', last, '--consistency', 'eventual', '--endpoint', one(again).url], {
+      CONFMAN_KEY: own.adminKey,
+      HOME: folder,
+    });
+    expect(taken.code, taken.err).toBe(0);
+    await server.boot();
+    expect((await confman(['restore-backup', last, '--data', data, '--log', server.url], rescue)).out).toContain(
+      `log create --from ${data}`,
+    );
+    expect(await confman([...into, '--from', data], rescue)).toMatchObject({ code: 0, err: '' });
+    const rescued = await RealCluster.start({ nodes: 1, log: server.url, adminKey: own.adminKey, env: rescue });
+    clusters.push(rescued);
+    await expectAllWritten(rescued, second);
   });
 });

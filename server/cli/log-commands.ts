@@ -5,16 +5,16 @@ import { settingOption } from './shared-options.ts';
 
 /** Adds the commands that manage the log of a cluster in a store. */
 export function addLogCommands(command: Register, program: Command): void {
-  const log = program.command('log').description('the log of a cluster, where PostgreSQL or etcd keeps it (experimental)');
+  const log = program.command('log').description('manage an external log in PostgreSQL or etcd');
   command(
     'create',
-    'begin the log of a new cluster; nodes never do that by themselves',
+    'create the log of a cluster; nodes never create one',
     async () => (await import('./commands/log.ts')).createLog,
     [
       ...(['log', 'cluster-name'] as const).map((name) => settingOption([name, logTable[name]])),
       ['--log-password-file <file>', 'file with the password of the user in --log'],
-      ['--from <dir>', 'continue from the data directory of a stopped node that kept the log itself'],
-      ['--print-sql', 'only print the statements that create the tables in PostgreSQL, for whoever may run them'],
+      ['--from <dir>', 'continue from the data directory of a stopped node, or of a restored backup'],
+      ['--print-sql', 'only print the statements that create the tables in PostgreSQL'],
     ],
     log,
   );

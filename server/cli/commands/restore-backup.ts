@@ -23,6 +23,17 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   });
   await (progress as Progress | null)?.end();
   const versions = header.groups.map(({ group, term, index }) => `${group === 'default' ? '' : `${group}=`}${term}:${index}`).join(',');
+  if (settings.log.length > 0) {
+    await io.stdout.write(
+      [
+        `${settings.data} holds the backup of ${header.createdAt}, up to version ${versions}. It is NOT in the external log yet.`,
+        `1. Load it, with the same log settings: ${COMMAND} log create --from ${settings.data} --log URL`,
+        '2. Start nodes with that --log and empty data directories.',
+        '',
+      ].join('\n'),
+    );
+    return 0;
+  }
   await io.stdout.write(
     [
       `${settings.data} is ${member.name}, the one node of ${header.clusterName} (${header.clusterId}) in its new lineage ${lineageId}.`,
@@ -48,6 +59,7 @@ export function describeRestoreBackup(): string {
     'Makes the data directory of a one-node cluster from a backup, in a new lineage. Offline: no node runs on DIR,',
     `which must be empty. The file is checked as a whole before anything is changed. Takes the settings of ${COMMAND} node`,
     '(--config FILE, --id, --listen, --peer-listen, --advertise-url, --advertise-peer): the node is known by them.',
+    `For an external log, continue with: ${COMMAND} log create --log URL --from DIR`,
     '',
   ].join('\n');
 }
