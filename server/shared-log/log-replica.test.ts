@@ -27,12 +27,13 @@ const command = encodeCommand({
 async function replicaOver(
   store: Partial<SharedLog>,
   furthest = { term: 0, index: 0 },
+  clock = { ms: 0 },
 ): Promise<{ readonly replica: LogReplica; readonly log: MemoryLog; settle(): Promise<void> }> {
   const log = new MemoryLog(() => 0);
   await log.create(identity, BEGINNING);
   const deferred: (() => void)[] = [];
   const runtime: Runtime = {
-    nowMs: () => 0,
+    nowMs: () => clock.ms,
     wallMs: () => 1000,
     random: () => 0.5,
     soon: (run) => void deferred.push(run),
@@ -144,6 +145,19 @@ describe('a replica of a shared log', () => {
     replica.tick();
     await settle();
     expect(outcomes).toEqual(['ok']);
+  });
+
+  test('does not call a write refused if an earlier attempt may have reached the store', async () => {
+    const clock = { ms: 0 };
+    const append = async (): Promise<Append> =>
+      clock.ms === 0 ? { kind: 'unknown', detail: 'lost' } : { kind: 'refused', code: 'forbidden', detail: 'read-only' };
+    const { replica, settle } = await replicaOver({ append }, undefined, clock);
+    const answer = propose(replica);
+    await settle();
+    clock.ms = 200;
+    replica.tick();
+    await settle();
+    expect(answer.outcome?.kind).toBe('unknown');
   });
 
   test('refuses a command that no record can hold, and goes on', async () => {

@@ -21,8 +21,6 @@ import type { SharedLog } from './types.ts';
 
 /** Time without the store after which a node returns forwarded proposals, so that a node that reaches the store takes over. */
 const CUT_OFF_MS = 3_000;
-/** Delay before such a proposal is returned, because its node sends it again at once. */
-const RETURN_MS = 100;
 
 /** Functions of the node that the replica calls. None of them may call the replica back at once. */
 export interface ReplicaCallbacks {
@@ -172,8 +170,7 @@ export class LogReplica {
 
   propose(proposal: Proposal): void {
     if (!this.serving) proposal.settle({ kind: 'refused', code: 'not-ready' });
-    else if (proposal.forwarded && this.#isCutOff())
-      this.#options.runtime.after(RETURN_MS, () => proposal.settle({ kind: 'not-leader', leader: null }));
+    else if (proposal.forwarded && this.#isCutOff()) proposal.settle({ kind: 'not-leader', leader: null });
     else this.#proposals.push(proposal);
     this.wake();
   }

@@ -44,6 +44,7 @@ export class LogSimNode {
   wallSkewMs: number;
   /** Whether its state misses what is applied now. */
   forgets = false;
+  isDiskFull = false;
   crashes = 0;
   readonly #options: LogSimNodeOptions;
   readonly #random: Random;
@@ -127,7 +128,7 @@ export class LogSimNode {
         if (event === 'writes-lost' || event === 'state-set-aside') this.#options.parted(this);
       },
       drawId: () => this.#random.u32().toString(16).padStart(8, '0'),
-      disk: () => ({ freeBytes: 0, dataBytes: 0, full: false }),
+      disk: () => ({ freeBytes: 0, dataBytes: 0, full: this.isDiskFull }),
       observer: {
         published: () => this.#options.published(this),
         reopened: () => undefined,
@@ -154,7 +155,7 @@ export class LogSimNode {
     const [offsetMs, drift] = [random.between(0, 1e6), random.between(0.99, 1.01)];
     return {
       nowMs: () => offsetMs + scheduler.nowMs * drift,
-      wallMs: () => WALL_START_MS + scheduler.nowMs + this.wallSkewMs,
+      wallMs: () => Math.floor(WALL_START_MS + scheduler.nowMs + this.wallSkewMs),
       random: () => random.next(),
       // Other input may come first at times, so that nothing relies on it.
       soon: (run) => void scheduler.after(random.between(0, 0.05), lifeline, run),
