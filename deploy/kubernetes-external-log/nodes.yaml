@@ -1,0 +1,80 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: confman }
+spec:
+  replicas: 3
+  # A pod stops only after its replacement has caught up with the log.
+  strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
+  selector: { matchLabels: { app.kubernetes.io/name: confman } }
+  template:
+    metadata: { labels: { app.kubernetes.io/name: confman } }
+    spec:
+      terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile: { type: RuntimeDefault }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app.kubernetes.io/name: confman } }
+      containers:
+        - name: confman
+          image: confman
+          # Nodes advertise the DNS name of their IP address, which a wildcard certificate can cover.
+          command: [tini, --, sh, -c]
+          args:
+            - |
+              host=`echo "$POD_IP" | tr . -`.$POD_NAMESPACE.pod
+              export CONFMAN_ADVERTISE_URL=https://$host:6100 CONFMAN_ADVERTISE_PEER=$host:6101
+              exec confman node
+          env:
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+            - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: CONFMAN_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: CONFMAN_LOG, valueFrom: { secretKeyRef: { name: confman-log, key: url } } }
+            - { name: CONFMAN_LOG_PASSWORD_FILE, value: /etc/confman-log/password }
+            - { name: CONFMAN_LISTEN, value: '0.0.0.0:6100' }
+            - { name: CONFMAN_PEER_LISTEN, value: '0.0.0.0:6101' }
+            # Where browsers reach the console: by `kubectl port-forward service/confman 6100`, until there is an ingress.
+            - { name: CONFMAN_PUBLIC_URL, value: 'https://localhost:6100' }
+            - { name: CONFMAN_CLUSTER_SECRET_FILE, value: /etc/confman/cluster-secret }
+            - { name: CONFMAN_ADMIN_KEY_FILE, value: /etc/confman/admin-key }
+            - { name: CONFMAN_TLS_CERT, value: /etc/confman/tls.crt }
+            - { name: CONFMAN_TLS_KEY, value: /etc/confman/tls.key }
+            - { name: CONFMAN_PEER_TLS_CERT, value: /etc/confman/tls.crt }
+            - { name: CONFMAN_PEER_TLS_KEY, value: /etc/confman/tls.key }
+            - { name: CONFMAN_PEER_TLS_CA, value: /etc/confman/ca.crt }
+          ports:
+            - { name: api, containerPort: 6100 }
+            - { name: peers, containerPort: 6101 }
+          startupProbe:
+            { httpGet: { path: /health/ready, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 900 }
+          livenessProbe: { httpGet: { path: /health, port: api, scheme: HTTPS }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+          # Pods stay in the Service and serve reads while the store is down.
+          readinessProbe:
+            { httpGet: { path: /health/readable, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
+          # The Service has dropped the pod before its port closes.
+          lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
+          resources:
+            requests: { cpu: 250m, memory: 512Mi, ephemeral-storage: 2Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/confman }
+            - { name: secrets, mountPath: /etc/confman, readOnly: true }
+            - { name: log, mountPath: /etc/confman-log, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: data, emptyDir: {} }
+        - { name: secrets, secret: { secretName: confman, defaultMode: 0440 } }
+        - { name: log, secret: { secretName: confman-log, defaultMode: 0440 } }
+        - { name: tmp, emptyDir: {} }
