@@ -1,22 +1,23 @@
 'use client';
 
-import { usePathname } from 'next/navigation';
 import { useTheme } from 'next-themes';
+import { usePathname } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { Suspense, useState } from 'react';
+import { ReviewHost } from '@/app/_client/change/review-host.tsx';
 import { text } from '@/components/catalogue.ts';
 import { paths } from '@/components/paths.ts';
 import type { ThemeName } from '@/components/shell/account-menu.tsx';
 import { AccountMenu } from '@/components/shell/account-menu.tsx';
 import { PaletteButton } from '@/components/shell/palette-button.tsx';
 import { ReadingMenu } from '@/components/shell/reading-menu.tsx';
-import { useTypeAhead } from '@/components/shell/type-ahead.ts';
 import { TopBar } from '@/components/shell/top-bar.tsx';
+import { useTypeAhead } from '@/components/shell/type-ahead.ts';
+import { lazyPart, sidePart } from '@/components/ui/lazy-part.ts';
 import { MissingNotice } from '@/components/ui/missing-notice.tsx';
 import { ToastHost } from '@/components/ui/toast-host.tsx';
 import { useConsole } from '../_client/console.tsx';
 import { LiveStatus, useLive } from '../_client/live.tsx';
-import { lazyPart, sidePart } from '@/components/ui/lazy-part.ts';
 
 const Palette = lazyPart(async () => (await import('../_client/palette.tsx')).Palette);
 const RestoredNotice = sidePart(async () => (await import('../_client/restored-notice.tsx')).RestoredNotice);
@@ -75,6 +76,7 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactElem
       <div id="content" tabIndex={-1} className="flex min-h-0 flex-1 flex-col outline-none">
         {children}
       </div>
+      <ReviewHost />
       <ToastHost />
       <MissingNotice />
       {commanding ? (

@@ -1,21 +1,22 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
+import { usePathname } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useContext, useEffect, useEffectEvent, useState, useSyncExternalStore } from 'react';
-import { usePathname } from 'next/navigation';
 import { needsAttention } from '@/components/cluster/attention.ts';
 import { StatusButton } from '@/components/cluster/status-button.tsx';
 import { ClusterStrip } from '@/components/cluster/strip.tsx';
 import { paths } from '@/components/paths.ts';
 import { useNow } from '@/components/time.tsx';
+import type { Answer } from '@/lib/client/types.ts';
 import type { ClusterStatus } from '@/lib/contract/cluster.ts';
 import type { AuditEvent } from '@/lib/contract/model.ts';
 import type { WatchEvent } from '@/lib/contract/schemas/audit.ts';
 import type { MovesEvent, Registry } from '@/lib/contract/schemas/shards.ts';
-import type { Answer } from '@/lib/client/types.ts';
 import { refreshWhole } from '@/lib/queries/compare.ts';
 import { keys } from '@/lib/queries/keys.ts';
+import { invalidateMatrices } from '@/lib/queries/matrix.ts';
 import { catchUp } from './catch-up.ts';
 import { useConsole } from './console.tsx';
 import { EntryLists } from './entry-lists.ts';
@@ -76,7 +77,7 @@ export function LiveProvider({
   }
 
   function invalidateToldBy(action: AuditEvent['action']): void {
-    if (action.startsWith('policy.')) void queries.invalidateQueries({ queryKey: keys.policies() });
+    if (action.startsWith('policy.')) for (const queryKey of [keys.policies(), ['matrix']]) void queries.invalidateQueries({ queryKey });
     if (action.startsWith('key.')) void queries.invalidateQueries({ queryKey: keys.apiKeys() });
     if (!/^(?:group|routes|move|range)\./.test(action)) return;
     for (const queryKey of [keys.registry(), keys.moveTimes(), ['placement']]) void queries.invalidateQueries({ queryKey });
@@ -89,6 +90,7 @@ export function LiveProvider({
       const here = changes.filter((change) => change.namespace === namespace);
       const changed = here.some(({ key }) => key === null) ? null : here.flatMap(({ key }) => (key === null ? [] : [key]));
       lists.changed(namespace, changed);
+      invalidateMatrices(queries, namespace);
       void refreshWhole(queries, reader, namespace, changed);
       void queries.invalidateQueries({ queryKey: keys.namespace(namespace) });
       void queries.invalidateQueries({ queryKey: keys.deleted(namespace) });

@@ -1,31 +1,31 @@
 'use client';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { BookOpenCheck, Clock, FileText, Folder, LogOut, Moon, Plus, Search, Server, Sun, SunMoon, TextSearch } from 'lucide-react';
-import { usePathname, useRouter } from 'next/navigation';
+import { Clock, FileText, Folder, LogOut, Moon, Plus, Search, Server, SlidersHorizontal, Sun, SunMoon, TextSearch } from 'lucide-react';
 import { useTheme } from 'next-themes';
+import { usePathname, useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useDeferredValue } from 'react';
-import { paletteText } from '@/components/catalogue/palette.ts';
-import { menusText } from '@/components/catalogue/menus.ts';
 import { text } from '@/components/catalogue.ts';
+import { menusText } from '@/components/catalogue/menus.ts';
+import { paletteText } from '@/components/catalogue/palette.ts';
+import { MASK } from '@/components/config/secret.tsx';
+import { snippetOf } from '@/components/config/snippet.ts';
 import { namespaceOfPath, paths } from '@/components/paths.ts';
 import type { Command, CommandGroup } from '@/components/shell/command-palette.tsx';
 import { CommandPalette } from '@/components/shell/command-palette.tsx';
 import { iconOf } from '@/components/shell/nav-icons.ts';
 import { pagesFor } from '@/components/shell/nav.ts';
 import { useZoneChoice } from '@/components/time.tsx';
-import { namespacesQuery } from '@/lib/queries/namespaces.ts';
+import { isSecretKey, policyInForce } from '@/lib/contract/policy.ts';
 import { findQuery, isNamedBy, wordsOf } from '@/lib/queries/find.ts';
+import { namespacesQuery } from '@/lib/queries/namespaces.ts';
 import { policiesQuery } from '@/lib/queries/policies.ts';
 import { searchQuery } from '@/lib/queries/search.ts';
-import { isSecretKey, policyInForce } from '@/lib/contract/policy.ts';
-import { MASK } from '@/components/config/secret.tsx';
-import { snippetOf } from '@/components/config/snippet.ts';
-import { focusValueAt } from './focus-value.ts';
-import { useMay } from './use-may.ts';
 import { useConsole } from './console.tsx';
+import { focusValueAt } from './focus-value.ts';
 import { useLive } from './live.tsx';
+import { useMay } from './use-may.ts';
 
 /** Maximum number of results of each kind. */
 const SHOWN = 8;
@@ -103,7 +103,7 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
           id: `value ${namespace} ${key}`,
           label: key,
           hint: namespace,
-          line: isSecret(namespace, key) ? MASK : lineOf(value, wanted),
+          line: isSecret(namespace, key, value) ? MASK : lineOf(value, wanted),
           Icon: TextSearch,
           run: () => openEntry(namespace, key),
         })),
@@ -130,15 +130,16 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
 }
 
 /** Returns a function that tells whether the value of a key is hidden. Until the policies are loaded, all values are. */
-function useSecretKeys(): (namespace: string, key: string) => boolean {
+function useSecretKeys(): (namespace: string, key: string, value: string) => boolean {
   const { reader } = useConsole();
   const { data, isPending } = useQuery(policiesQuery(reader));
   const policies = new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]));
-  return (namespace, key) =>
+  return (namespace, key, value) =>
     isPending ||
     isSecretKey(
       policyInForce(namespace, (path) => policies.get(path)),
       key,
+      value,
     );
 }
 
@@ -193,7 +194,7 @@ function useActions(onSignOut: () => void): readonly Command[] {
     ...(['session', 'eventual', 'linearizable'] as const).map((mode) => ({
       id: `mode ${mode}`,
       label: paletteText.mode(menusText.reading.modes[mode]),
-      Icon: BookOpenCheck,
+      Icon: SlidersHorizontal,
       run: () => setChoice({ ...choice, mode }),
     })),
     ...[null, ...(status?.nodes.map(({ id }) => id) ?? [])].map((node) => ({

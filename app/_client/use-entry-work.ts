@@ -1,12 +1,9 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { workText } from '@/components/catalogue/config-work.ts';
 import { useEnvironment } from '@/components/config/environment.tsx';
-import type { CopyTarget } from '@/components/config/dialogs/copy-dialog.tsx';
 import type { TransferFormat } from '@/components/config/transfer/parse-import.ts';
 import { exportName, writeExport } from '@/components/config/transfer/write-export.ts';
-import { isConfmanError } from '@/lib/client/errors.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { useConsole } from './console.tsx';
 
@@ -15,56 +12,6 @@ export interface Working<T> {
   readonly pending: boolean;
   readonly error: string | null;
   readonly run: (input: T) => void;
-}
-
-/** Copies or renames an entry. Both are atomic and never overwrite an existing entry. */
-export function useCopyEntry(
-  kind: 'copy' | 'rename',
-  namespace: string,
-  key: string,
-  onDone: (target: CopyTarget) => void,
-): Working<CopyTarget> {
-  const { reader } = useConsole();
-  const queries = useQueryClient();
-  const mutation = useMutation({
-    mutationFn: async (target: CopyTarget) => {
-      const { data } = await reader.client.config.get(namespace, key, reader.options(1));
-      const { value, type, version } = data;
-      if (kind === 'copy') {
-        await reader.client.config.put(
-          target.namespace,
-          target.key,
-          { value, type, message: `Copied from ${namespace} ${key}` },
-          { ifNoneMatch: '*' },
-        );
-        return;
-      }
-      await reader.client.config.batch(namespace, {
-        operations: [
-          { op: 'put', key: target.key, value, type, ifNoneMatch: '*' },
-          { op: 'delete', key, ifMatch: version },
-        ],
-        message: `Renamed from ${key}`,
-      });
-    },
-    onSuccess: async (_answer, target) => {
-      onDone(target);
-      await Promise.all([
-        queries.invalidateQueries({ queryKey: keys.entries(namespace) }),
-        queries.invalidateQueries({ queryKey: keys.entries(target.namespace) }),
-        queries.invalidateQueries({ queryKey: keys.namespaces() }),
-      ]);
-    },
-  });
-  const explain = (error: Error): string => {
-    if (!isConfmanError(error, 'version-conflict')) return error.message;
-    return error.problem?.operation === 1 ? workText.copyEntry.moved : workText.copyEntry.exists;
-  };
-  return {
-    pending: mutation.isPending,
-    error: mutation.error === null ? null : explain(mutation.error),
-    run: (target) => mutation.mutate(target),
-  };
 }
 
 /** Changes the description and the owner of a namespace. */

@@ -2,13 +2,15 @@
 
 import { useEffect, useEffectEvent, useState } from 'react';
 import { workText } from '@/components/catalogue/config-work.ts';
+import type { Edit } from '@/components/change/edit.ts';
+import { storedOf } from '@/components/change/edit.ts';
 import type { ImportSource } from '@/components/config/dialogs/import-source.tsx';
 import { emptySource, SOURCE_MIB_MAX } from '@/components/config/dialogs/import-source.tsx';
 import { fileEntries } from '@/components/config/transfer/file-entries.ts';
 import { parseDocument } from '@/components/config/transfer/parse-import.ts';
+import { ConfmanError } from '@/lib/client/errors.ts';
 import type { ImportRow } from '@/lib/values/import/plan-import.ts';
 import { planImport } from '@/lib/values/import/plan-import.ts';
-import { ConfmanError } from '@/lib/client/errors.ts';
 import { useConsole } from './console.tsx';
 
 /** Pause after typing before a pasted document is read. */
@@ -22,8 +24,15 @@ export interface Importing {
   readonly comparing: boolean;
 }
 
-/** Returns what an import would change in a namespace. The result is updated whenever the source changes. */
-export function useImport(namespace: string): Importing {
+/** Returns the edits of an import plan. */
+export function importEdits(namespace: string, plan: readonly ImportRow[] | null, overwrite: boolean): readonly Edit[] {
+  return (plan ?? [])
+    .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
+    .map(({ key, now, wanted }) => ({ namespace, key, before: now && storedOf(now), after: wanted, warning: wanted.note }));
+}
+
+/** Plans an import whenever its source changes. `namespace` is null for one that does not exist yet. */
+export function useImport(namespace: string | null): Importing {
   const { reader } = useConsole();
   const [source, setSourceState] = useState<ImportSource>(emptySource);
   const [result, setResult] = useState<{ readonly plan: readonly ImportRow[] | null; readonly fault: string | null }>({
@@ -43,13 +52,13 @@ export function useImport(namespace: string): Importing {
       const parsed =
         from.kind === 'files'
           ? { kind: 'entries' as const, entries: await fileEntries(from.files) }
-          : await parseDocument(from.format, from.document);
+          : await parseDocument(from.format, from.document, from.flatten ? '/' : null);
       if (signal.aborted) return;
       if (parsed.kind === 'fault') {
         setResult({ plan: null, fault: `${workText.import.unreadable(workText.import.formats[from.format])}: ${parsed.message}` });
         return;
       }
-      const plan = await planImport(parsed.entries, await existing(signal));
+      const plan = await planImport(parsed.entries, await existing(signal), { inferTypes: from.inferTypes && from.kind === 'document' });
       if (!signal.aborted) setResult({ plan, fault: null });
     } catch (error) {
       if (signal.aborted) return;
@@ -61,6 +70,7 @@ export function useImport(namespace: string): Importing {
   });
 
   async function existing(signal: AbortSignal) {
+    if (namespace === null) return [];
     try {
       return await reader.client.config.list(namespace, { ...reader.options(1), values: true, limit: 1000, signal }).all();
     } catch (error) {

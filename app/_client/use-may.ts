@@ -7,9 +7,15 @@ import { useConsole } from './console.tsx';
 
 /** Returns whether the reader has a role, or a higher one, in a namespace. */
 export function useMay(role: Exclude<Role, 'viewer'>, namespace: string): boolean {
+  return useMayIn()(role, namespace);
+}
+
+/** Like `useMay`, for components that deal with several namespaces. */
+export function useMayIn(): (role: Exclude<Role, 'viewer'>, namespace: string) => boolean {
   const { grants } = useConsole().session;
-  return grants.some(
-    (grant) =>
-      ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && (grant.scope === null || grant.scope.some((path) => isWithin(namespace, path))),
-  );
+  return (role, namespace) =>
+    grants.some(
+      (grant) =>
+        ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && (grant.scope === null || grant.scope.some((path) => isWithin(namespace, path))),
+    );
 }

@@ -1,26 +1,24 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
-import { useRef, useState } from 'react';
+import { useState } from 'react';
+import type { StoredContent } from '@/components/change/edit.ts';
 import type { SaveOutcome } from '@/components/entry/save-outcome.ts';
-import { systemEnvironment } from '@/lib/client/environment.ts';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import type { EntryType } from '@/lib/contract/model.ts';
-import { listed } from '@/lib/queries/entries.ts';
-import { keys } from '@/lib/queries/keys.ts';
-import type { EntryPages } from '@/lib/queries/patch-entries.ts';
-import { withEntry } from '@/lib/queries/patch-entries.ts';
+import { toastSaved } from './change/saved-toast.ts';
+import { refreshAfterWrite, useSubmit } from './change/submit.ts';
 import { useConsole } from './console.tsx';
 
-/** Time limit for a save. It is longer than an election. */
+/** Time limit for a dry run. It is longer than an election. */
 const SAVE_MS = 12_000;
 
 export interface SaveRequest {
   readonly value: string;
   readonly type: EntryType;
   readonly message: string;
-  /** Version that the entry must have; null if it must not exist. */
-  readonly base: string | null;
+  /** The entry as the user saw it; null if it must not exist. */
+  readonly base: StoredContent | null;
 }
 
 /** Result of a successful save. */
@@ -43,44 +41,21 @@ export function useSave(namespace: string, key: string): Saving {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
-  const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
+  const submit = useSubmit();
 
-  const keyOf = (request: SaveRequest): string => {
-    const body = JSON.stringify([namespace, key, request]);
-    if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
-    return sent.current.idempotencyKey;
-  };
-
-  const save = async (request: SaveRequest): Promise<Saved | null> => {
+  const save = async ({ value, type, message, base }: SaveRequest): Promise<Saved | null> => {
     setOutcome({ kind: 'saving' });
-    const { value, type, message, base } = request;
     try {
-      const answer = await reader.client.config.put(
+      const saved = await submit({
         namespace,
-        key,
-        { value, type, ...(message === '' ? {} : { message }) },
-        {
-          idempotencyKey: keyOf(request),
-          timeoutMs: SAVE_MS,
-          ...(base === null ? { ifNoneMatch: '*' as const } : { ifMatch: base }),
-        },
-      );
-      sent.current = null;
-      const { version, revision } = answer.data;
-      queries.setQueryData(keys.entry(namespace, key), { data: { ...answer.data, value }, meta: answer.meta });
-      // The cached list gets the saved entry at once, however many pages it has, because the reader probably returns to it.
-      const list = queries.getQueryData<EntryPages>(keys.entries(namespace));
-      const patched = list === undefined ? null : withEntry(list, key, listed({ ...answer.data, value }));
-      if (patched !== null) queries.setQueryData(keys.entries(namespace), patched);
-      const whole = patched !== null && patched.pages.length > 1;
-      setOutcome({ kind: 'saved', version, replayed: answer.meta.replayed });
-      void Promise.all([
-        queries.invalidateQueries({ queryKey: keys.entry(namespace, key) }),
-        queries.invalidateQueries({ queryKey: keys.namespace(namespace) }),
-        ...(whole ? [] : [queries.invalidateQueries({ queryKey: keys.entries(namespace) })]),
-        ...(answer.data.created ? [queries.invalidateQueries({ queryKey: keys.namespaces() })] : []),
-      ]);
-      return { version, revision };
+        edits: [{ namespace, key, before: base, after: { value, type } }],
+        message,
+        confirmed: false,
+      });
+      setOutcome({ kind: 'saved', version: saved.version, replayed: saved.replayed });
+      refreshAfterWrite(queries, [namespace]);
+      toastSaved([saved]);
+      return saved;
     } catch (error) {
       setOutcome(outcomeOf(error));
       return null;

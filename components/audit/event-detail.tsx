@@ -103,7 +103,7 @@ function Difference({ change, nonce }: { readonly change: Change; readonly nonce
       const { before, after } = change;
       return (
         <div className="flex min-h-36 flex-col bg-surface">
-          <Secret namespace={after.namespace} entryKey={after.key}>
+          <Secret namespace={after.namespace} entryKey={after.key} values={[before?.value, after.value]}>
             <DiffView
               before={before?.value ?? ''}
               after={after.value ?? ''}

@@ -1,10 +1,10 @@
 import { count, number } from './words.ts';
 
-/** Environments side by side, and bringing values over. */
+/** Environments side by side, and promotion. */
 export const compareText = {
   title: 'Compare',
   titleFor: (from: string, to: string) => `${from} and ${to}`,
-  lead: 'See what differs between two namespaces, and bring values over.',
+  lead: 'See what differs between two namespaces, and promote changes.',
   from: 'From',
   to: 'To',
   choose: 'Choose a namespace',
@@ -18,7 +18,9 @@ export const compareText = {
   table: 'Comparison',
   columns: { key: 'Key', state: 'Difference' },
   summary: (n: number) => (n === 0 ? 'No differences' : count(n, 'difference', 'differences')),
-  own: (n: number) => `${number(n)} on purpose`,
+  own: (n: number) => `${number(n)} environment-specific`,
+  secretsLeft: (n: number) => `${count(n, 'secret', 'secrets')} not selected`,
+  secretsHint: 'Select all skips secrets. Select each one that you want to promote.',
   same: 'Both are the same',
   sameHint: 'Every key has the same value and type in both namespaces.',
   noMatch: (filter: string) => `No difference matches “${filter}”`,
@@ -30,7 +32,7 @@ export const compareText = {
     type: 'Different type',
     'only-left': (to: string) => `Missing in ${to}`,
     'only-right': (to: string) => `Only in ${to}`,
-    own: 'On purpose',
+    own: 'Environment-specific',
   },
 
   /** One namespace at two times. */
@@ -50,9 +52,7 @@ export const compareText = {
     restore: (n: number, all: boolean) => (all ? `Restore all ${count(n, 'key', 'keys')}` : `Restore ${count(n, 'key', 'keys')}`),
     readOnly: 'You can look back, but you do not have permission to change this namespace.',
     title: (n: number, namespace: string) => `Restore ${count(n, 'key', 'keys')} of ${namespace}`,
-    lead: (moment: string) => `As of ${moment}. Everything is saved together, or not at all.`,
-    leadParts: (moment: string, steps: number) =>
-      `As of ${moment}, in ${number(steps)} steps of up to 128. Each step is saved completely or not at all.`,
+    lead: (moment: string) => `As of ${moment}.`,
     message: (moment: string) => `Restored as of ${moment}`,
     restoreThis: 'Restore this value',
     deleteThis: 'Delete this key',
@@ -63,34 +63,18 @@ export const compareText = {
   select: (key: string) => `Select ${key}`,
   selectAll: 'Select all differences shown',
   chosen: (n: number) => `${number(n)} selected`,
-  bring: (n: number, to: string) => (n === 0 ? `Bring values to ${to}` : `Bring ${count(n, 'value', 'values')} to ${to}`),
+  promote: (n: number, to: string) => (n === 0 ? `Promote to ${to}` : `Promote ${count(n, 'change', 'changes')} to ${to}`),
+  source: (from: string) => `From ${from}.`,
+  message: (from: string) => `Promoted from ${from}`,
   readOnly: (to: string) => `You can compare, but you do not have permission to change ${to}.`,
 
   detail: {
     open: (key: string, state: string) => `${key}: ${state}`,
     changed: (who: string) => `changed by ${who}`,
-    never: 'There is no such key.',
-    bringThis: (to: string) => `Bring to ${to}`,
+
+    bringThis: (to: string) => `Promote to ${to}`,
     deleteThis: (to: string) => `Delete in ${to}`,
     openEntry: 'Open entry',
     history: 'History',
-  },
-
-  bringing: {
-    title: (n: number, to: string) => `Bring ${count(n, 'value', 'values')} to ${to}`,
-    lead: (from: string) => `From ${from}. Everything is saved together, or not at all.`,
-    leadParts: (from: string, steps: number) =>
-      `From ${from}, in ${number(steps)} steps of up to 128. Each step is saved completely or not at all.`,
-    list: 'Changes',
-    becomes: 'becomes',
-    added: 'missing',
-    deleted: 'deleted',
-    showDiff: 'Show all lines',
-    message: (from: string) => `From ${from}`,
-    submit: (n: number) => `Save ${count(n, 'value', 'values')}`,
-    done: (n: number, to: string) => `${count(n, 'value', 'values')} saved in ${to}`,
-    changed: (key: string) => `Somebody else has just changed ${key}`,
-    changedBody: 'Nothing was saved. The list below shows the latest values. Check them, then save again.',
-    onlyOther: (keys: number) => `${count(keys, 'key', 'keys')} will be deleted`,
   },
 } as const;

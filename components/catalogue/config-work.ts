@@ -21,51 +21,52 @@ export const workText = {
     use: (namespace: string) => `Use ${namespace}`,
   },
 
-  run: {
-    progress: 'Progress',
-    running: (done: number, total: number) => `${number(done)} of ${count(total, 'entry', 'entries')} done`,
-    done: (total: number) => `${count(total, 'entry', 'entries')} done`,
-    cancelled: (done: number, total: number) => `Stopped after ${number(done)} of ${count(total, 'entry', 'entries')}`,
-    cancelledHint: 'Changes made so far are kept.',
-    goOn: 'Resume',
-    skip: 'Skip it and continue',
-    stop: 'Stop',
-    stopping: 'Stopping after this step',
-    failed: (done: number, total: number) => `Stopped at ${number(done)} of ${count(total, 'entry', 'entries')}`,
-    failedHint: 'Nothing from the failed step was saved. Earlier steps were.',
-    unknown: (done: number, total: number) =>
-      `The step after ${number(done)} of ${count(total, 'entry', 'entries')} may or may not have been saved`,
-    close: 'Close',
-  },
-
   bulkDelete: {
-    title: (n: number) => `Delete ${count(n, 'entry', 'entries')}?`,
-    lead: (namespace: string) => `From ${namespace}. Services will no longer find them.`,
-    steps: (steps: number) =>
-      steps === 1
-        ? 'Either all of them are deleted, or none.'
-        : `This takes ${number(steps)} steps of up to 128 entries. Each step is applied completely or not at all.`,
-    kept: 'You can restore them from their history.',
-    guarded: 'If somebody changes an entry in the meantime, its step is not applied.',
-    more: (n: number) => `and ${number(n)} more`,
+    title: (keys: readonly string[]) => `Delete ${keys.length === 1 ? keys[0] : count(keys.length, 'entry', 'entries')}?`,
+    lead: 'Deleted keys can be restored from their history.',
     done: (n: number) => `${count(n, 'entry', 'entries')} deleted`,
-    submit: (n: number) => `Delete ${count(n, 'entry', 'entries')}`,
+    submit: (n: number) => (n === 1 ? 'Delete' : `Delete ${number(n)} entries`),
   },
 
   copyEntry: {
-    copyTitle: (key: string) => `Copy ${key}`,
-    renameTitle: (key: string) => `Rename ${key}`,
     to: 'New key',
     namespace: 'To namespace',
-    renameLead: 'The entry moves to the new key in a single step. Its history stays with the old key.',
-    copyLead: 'The value and type are copied, the history is not.',
-    exists: 'An entry with that key already exists.',
-    moved: 'Somebody else has just changed this entry. Close this dialog, check the entry, and try again.',
-    copy: 'Copy',
-    rename: 'Rename',
-    copied: (key: string) => `Copied to ${key}`,
-    renamed: (key: string) => `Renamed to ${key}`,
-    sameKey: 'This is already its key.',
+    rename: (from: string, to: string) => ({
+      title: `Rename ${from}`,
+      lead: 'Clients that read the old key will no longer find it. Its history stays with the old key.',
+      message: `Renamed ${from} to ${to}`,
+      submit: 'Rename',
+      done: `Renamed to ${to}`,
+    }),
+    duplicate: (namespace: string, from: string, to: string) => ({
+      title: `Duplicate ${from}`,
+      message: `Duplicated from ${namespace} ${from}`,
+      submit: 'Duplicate',
+      done: `Duplicated as ${to}`,
+    }),
+    unmasked: 'This secret will not be masked under its new name. Ask an administrator to mark it first.',
+    unpinned: 'The new key is not marked as environment-specific. An administrator can mark it.',
+  },
+
+  copyNamespace: {
+    path: 'New path',
+    withSecrets: 'Include secrets',
+    rename: (from: string, to: string) => ({
+      title: `Rename ${from}`,
+      lead: 'Moves the entries and settings. Clients, access rules and API keys that name the old path must be updated. Namespaces below it stay.',
+      message: `Renamed namespace ${from} to ${to}`,
+      submit: 'Rename',
+      done: `Renamed to ${to}`,
+    }),
+    duplicate: (from: string, to: string) => ({
+      title: `Duplicate ${from}`,
+      lead: 'Copies every entry into a new namespace.',
+      message: `Duplicated from ${from}`,
+      submit: 'Duplicate',
+      done: `${to} created`,
+    }),
+    forbidden: (namespace: string) => `You do not have permission to create ${namespace}`,
+    kept: (namespace: string) => `${namespace} was not deleted, because it got new keys during the rename`,
   },
 
   editNamespace: {
@@ -82,7 +83,7 @@ export const workText = {
   },
 
   policy: {
-    title: 'Label, colour and protection',
+    title: 'Settings',
     lead: 'Applies to this namespace and everything below it.',
     label: 'Label',
     labelHint: 'For example production. Shown wherever something is read or changed here.',
@@ -100,17 +101,16 @@ export const workText = {
     },
     protected: 'Protect against deletions',
     protectedHint: 'To delete anything, people have to type the name of the namespace.',
-    own: 'Keys that differ on purpose',
-    ownHint: 'One per line. * stands for any text without a slash, ** for any text. Comparisons do not count these keys.',
+    own: 'Environment-specific keys',
+    ownHint: 'One per line. * stands for any text without a slash, ** for any text. Their values may differ between environments.',
     secret: 'Secret keys',
-    secretHint:
-      'Their values are hidden until somebody asks. Without any, keys such as password or token are hidden. ! makes an exception.',
-    saved: 'Policy saved',
+    secretHint: 'Masked in addition to detected passwords, tokens and API keys. Start a pattern with ! to unmask keys.',
+    saved: 'Settings saved',
   },
 
   import: {
     title: 'Import entries',
-    lead: (namespace: string) => `Into ${namespace}. You will see a preview before anything is saved.`,
+    lead: (namespace: string) => `Into ${namespace}.`,
     file: 'Choose a file',
     folder: 'Choose a folder',
     drop: 'or drop files here, or paste below',
@@ -131,7 +131,9 @@ export const workText = {
     submit: (n: number) => `Import ${count(n, 'entry', 'entries')}`,
     comparing: 'Comparing with existing entries',
     preview: 'Preview',
-    space: 'Only white space changes',
+    leftOut: 'These entries are invalid and will not be imported',
+    inferTypes: 'Use suggested types',
+    flatten: 'Flatten nested keys',
     shown: (n: number) => `${number(n)} more are not listed`,
     tooLarge: (mib: number) => `These files are larger than ${number(mib)} MiB in total. Import them in parts.`,
   },

@@ -1,18 +1,19 @@
 'use client';
 
-import { Link } from '../ui/link.tsx';
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { useRef, useState } from 'react';
 import type { Compared } from '../../lib/contract/compare.ts';
 import { text } from '../catalogue.ts';
 import { compareText } from '../catalogue/compare.ts';
 import { entryText } from '../catalogue/entry.ts';
+import { InlineDiff } from '../change/edit-list.tsx';
 import { EnvironmentBadge } from '../config/environment.tsx';
 import { DiffView } from '../entry/diff-view.tsx';
 import { paths } from '../paths.ts';
 import { Ago } from '../time.tsx';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
+import { Link } from '../ui/link.tsx';
 import type { ComparedRow } from './plan.ts';
 import type { Sides } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
@@ -23,18 +24,21 @@ export interface DetailDialogProps {
   readonly sides: Sides;
   readonly row: ComparedRow;
   readonly nonce: string;
+  /** Explains why a namespace does not have the key. */
+  readonly renderMissing: (namespace: string) => ReactNode;
   /** Copies only this value to the second side; null if this is not possible. */
   readonly onBring: (() => void) | null;
   readonly onClose: () => void;
 }
 
 /** Dialog that compares one key on both sides: what differs, and who changed it when. */
-export function DetailDialog({ sides, row, nonce, onBring, onClose }: DetailDialogProps): ReactElement {
+export function DetailDialog({ sides, row, nonce, renderMissing, onBring, onClose }: DetailDialogProps): ReactElement {
   const close = useRef<HTMLButtonElement>(null);
   const [shown, setShown] = useState(!row.secret);
   const { key, left, right } = row;
   const { from, to, names } = sides;
   const times = sides.kind === 'times';
+  const [fromName, toName] = times ? [names.from, names.to] : [from, to];
   return (
     <Dialog
       open
@@ -48,22 +52,25 @@ export function DetailDialog({ sides, row, nonce, onBring, onClose }: DetailDial
     >
       <DialogBody className="flex flex-col gap-3">
         <div className="grid gap-3 sm:grid-cols-2">
-          <Side name={times ? names.from : from} namespace={from} entryKey={key} side={left} />
-          <Side name={times ? names.to : to} namespace={to} entryKey={key} side={right} />
+          <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
+          <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? compareText.missing : renderMissing(from)} />
         </div>
         {row.renamed === null ? null : <p className="text-sm text-ink-soft">{compareText.renamed(row.renamed)}</p>}
         {left !== null && right !== null && left.type !== right.type ? (
           <p className="text-sm">{entryText.review.typeChange(text.types[right.type], text.types[left.type])}</p>
         ) : null}
         {shown ? (
-          <DiffView
-            before={left?.value ?? ''}
-            after={right?.value ?? ''}
-            beforeLabel={times ? names.from : from}
-            afterLabel={times ? names.to : to}
-            type={(left ?? right)?.type ?? 'text'}
-            nonce={nonce}
-          />
+          <>
+            <InlineDiff before={right} after={left} />
+            <DiffView
+              before={right?.value ?? ''}
+              after={left?.value ?? ''}
+              beforeLabel={toName}
+              afterLabel={fromName}
+              type={(left ?? right)?.type ?? 'text'}
+              nonce={nonce}
+            />
+          </>
         ) : (
           <Button onClick={() => setShown(true)}>{text.table.reveal(key)}</Button>
         )}
@@ -89,11 +96,13 @@ function Side({
   namespace,
   entryKey,
   side,
+  missing,
 }: {
   readonly name: string;
   readonly namespace: string;
   readonly entryKey: string;
   readonly side: Compared | null;
+  readonly missing: ReactNode;
 }): ReactElement {
   return (
     <section aria-label={name} className="flex flex-col gap-1 rounded-md border px-3 py-2 text-sm">
@@ -102,7 +111,7 @@ function Side({
         <EnvironmentBadge namespace={namespace} />
       </span>
       {side === null ? (
-        <span className="text-ink-soft">{words.never}</span>
+        <span className="text-ink-soft">{missing}</span>
       ) : (
         <>
           <span className="text-ink-soft">

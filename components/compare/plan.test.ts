@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { bringOperations, compareEntries } from '../../lib/contract/compare.ts';
 import type { Entry } from '../../lib/contract/model.ts';
-import { countStates, isChosenWithAll, partnersOf, rowsOf } from './plan.ts';
+import { partnersOf } from '../config/stages.ts';
+import { countStates, isChosenWithAll, rowsOf } from './plan.ts';
 
 function entry(key: string, value: string, version = '2:1'): Entry {
   return { namespace: 'n', key, value, type: 'text', revision: 1, version, createdAt: '', updatedAt: '', updatedBy: '', message: '' };
@@ -34,10 +35,16 @@ describe('bringing over', () => {
   });
 });
 
+test('an environment-specific key still counts if it is missing or has another type', () => {
+  const policy = { own: [{ value: '*/url', from: '' }], secret: [] };
+  const compared = compareEntries([entry('a/url', '1'), entry('b/url', '1')], [{ ...entry('b/url', '2'), type: 'number' }]);
+  expect(rowsOf(compared, policy, policy).map(isChosenWithAll)).toEqual([true, true]);
+});
+
 test.each([
   ['shop/staging', { from: 'shop/staging', to: 'shop/prod' }],
   ['shop/prod', { from: 'shop/staging', to: 'shop/prod' }],
-  ['shop/dev', { from: 'shop/dev', to: 'shop/prod' }],
+  ['shop/dev', { from: 'shop/dev', to: 'shop/staging' }],
   ['web', null],
 ])('%s is compared with its neighbour', (namespace, partners) => {
   expect(partnersOf(namespace, ['shop/dev', 'shop/prod', 'shop/prod/eu', 'shop/staging', 'web'])).toEqual(partners);

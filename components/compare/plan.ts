@@ -1,4 +1,5 @@
 import type { ComparedKey, ComparedState } from '../../lib/contract/compare.ts';
+import { differsInValueOnly } from '../../lib/contract/compare.ts';
 import type { PolicyInForce } from '../../lib/contract/policy.ts';
 import { isOwnKey, isSecretKey } from '../../lib/contract/policy.ts';
 
@@ -18,8 +19,8 @@ export function rowsOf(
 ): readonly ComparedRow[] {
   return keys.map((compared) => ({
     ...compared,
-    own: compared.state !== 'same' && (isOwnKey(left, compared.key) || isOwnKey(right, compared.key)),
-    secret: isSecretKey(left, compared.key) || isSecretKey(right, compared.key),
+    own: differsInValueOnly(compared) && (isOwnKey(left, compared.key) || isOwnKey(right, compared.key)),
+    secret: [left, right].some((policy) => isSecretKey(policy, compared.key, compared.left?.value, compared.right?.value)),
   }));
 }
 
@@ -38,25 +39,4 @@ export function countStates(rows: readonly ComparedRow[]): Readonly<Record<Exclu
   const counts = { value: 0, type: 0, 'only-left': 0, 'only-right': 0, own: 0 };
   for (const { state, own } of rows) if (state !== 'same') counts[own ? 'own' : state] += 1;
   return counts;
-}
-
-/**
- * Returns the namespaces that are compared first. The second one is to be changed: `prod` lacks what `staging` has, and not the other way
- * round.
- */
-export function partnersOf(namespace: string, names: readonly string[]): { readonly from: string; readonly to: string } | null {
-  const parent = namespace.slice(0, namespace.lastIndexOf('/') + 1);
-  const siblings = names.filter((name) => name !== namespace && name.startsWith(parent) && !name.slice(parent.length).includes('/'));
-  const live = isLive(namespace.slice(parent.length));
-  const rank = (name: string): number => {
-    const leaf = name.slice(parent.length);
-    return (live ? /^(?:stag|pre)/i.test(leaf) : isLive(leaf)) ? 0 : 1;
-  };
-  const [other] = siblings.toSorted((a, b) => rank(a) - rank(b));
-  if (other === undefined) return null;
-  return live ? { from: other, to: namespace } : { from: namespace, to: other };
-}
-
-function isLive(leaf: string): boolean {
-  return /^(?:prod|live|main)/i.test(leaf);
 }

@@ -1,4 +1,5 @@
 import { compareText } from '../catalogue/compare.ts';
+import type { Edit } from '../change/edit.ts';
 import type { ComparedRow } from './plan.ts';
 import { isChosenWithAll } from './plan.ts';
 
@@ -26,7 +27,7 @@ export function placesOf(from: string, to: string): Sides {
     to,
     names: a === b ? { from, to } : { from: a, to: b },
     moment: null,
-    message: compareText.bringing.message(from),
+    message: compareText.message(from),
   };
 }
 
@@ -47,20 +48,15 @@ export function isMeantByAll(row: ComparedRow, { kind }: Sides): boolean {
   return kind === 'times' ? row.state !== 'same' : isChosenWithAll(row);
 }
 
-/** Returns the texts of the dialog in which selected changes are reviewed. */
-export function reviewText(
-  { from, to, names, moment }: Sides,
-  keys: number,
-  steps: number,
-): { readonly title: string; readonly lead: string } {
-  const { bringing, times } = compareText;
-  return moment !== null
-    ? {
-        title: times.title(keys, to),
-        lead: steps > 1 ? times.leadParts(moment, steps) : times.lead(moment),
-      }
-    : {
-        title: bringing.title(keys, names.to),
-        lead: steps > 1 ? bringing.leadParts(from, steps) : bringing.lead(from),
-      };
+/** Returns the change that makes the second side equal to the first in these rows. */
+export function promotionOf(
+  { from, to, names, moment, message }: Sides,
+  rows: readonly ComparedRow[],
+): { readonly title: string; readonly lead: string; readonly message: string; readonly edits: readonly Edit[] } {
+  return {
+    title: moment === null ? compareText.promote(rows.length, names.to) : compareText.times.title(rows.length, to),
+    lead: moment === null ? compareText.source(from) : compareText.times.lead(moment),
+    message,
+    edits: rows.map(({ key, left, right, secret }) => ({ namespace: to, key, before: right, after: left, secret })),
+  };
 }

@@ -3,7 +3,7 @@ import { Mark } from '../shell/mark.tsx';
 
 export interface EmptyStateProps {
   readonly title: string;
-  readonly lead: string;
+  readonly lead: ReactNode;
   /** Level of the heading; `h1` if the page has no other one. */
   readonly heading?: 'h1' | 'h2' | undefined;
   readonly children?: ReactNode;

@@ -138,7 +138,7 @@ export function EntriesTable({
                 tabbable={index === tabbable}
                 onFocus={onFocus}
                 columns={columns}
-                secret={isSecretKey(environment, entry.key)}
+                secret={isSecretKey(environment, entry.key, entry.value)}
                 onChange={onChange}
               />
             );

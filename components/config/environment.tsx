@@ -2,7 +2,7 @@
 
 import { ShieldCheck } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
-import { createContext, useContext, useMemo } from 'react';
+import { createContext, useCallback, useContext, useMemo } from 'react';
 import type { PolicyContent, PolicyInForce } from '../../lib/contract/policy.ts';
 import { policyInForce } from '../../lib/contract/policy.ts';
 import { text } from '../catalogue.ts';
@@ -24,8 +24,14 @@ export function EnvironmentProvider({ policies, children }: { readonly policies:
  * purpose.
  */
 export function useEnvironment(namespace: string): PolicyInForce {
+  const policyOf = usePolicyOf();
+  return useMemo(() => policyOf(namespace), [namespace, policyOf]);
+}
+
+/** Like `useEnvironment`, for components that deal with several namespaces. */
+export function usePolicyOf(): (namespace: string) => PolicyInForce {
   const policies = useContext(Context);
-  return useMemo(() => policyInForce(namespace, (path) => policies.get(path)), [namespace, policies]);
+  return useCallback((namespace) => policyInForce(namespace, (path) => policies.get(path)), [policies]);
 }
 
 /** Label of a namespace in its colour, such as “production”; nothing if it has no label. */

@@ -14,6 +14,8 @@ export interface NamespaceMenuProps {
   readonly onExport: () => void;
   readonly onEdit: () => void;
   readonly onPolicy: () => void;
+  readonly onDuplicate: () => void;
+  readonly onRename: () => void;
   readonly onDelete: () => void;
 }
 

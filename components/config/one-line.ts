@@ -11,13 +11,3 @@ export function oneLine(value: string, type: EntryType): string {
   const trimmed = value.trim().replaceAll(DIRECTIONS, '•');
   return type === 'json' ? trimmed.replaceAll(/\s+/g, ' ') : trimmed.replaceAll(/\s*\r?\n\s*/g, ' ↵ ');
 }
-
-/** Cuts two lines to a length at which their first difference can still be seen. */
-export function cutToDifference(before: string, after: string, chars: number): readonly [string, string] {
-  let same = 0;
-  while (same < before.length && before[same] === after[same]) same += 1;
-  const start = same < chars * 0.75 ? 0 : same - Math.floor(chars / 4);
-  const cut = (line: string): string =>
-    `${start === 0 ? '' : '…'}${line.slice(start, start + chars)}${line.length > start + chars ? '…' : ''}`;
-  return [cut(before), cut(after)];
-}

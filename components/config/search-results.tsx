@@ -1,11 +1,11 @@
-import { Link } from '../ui/link.tsx';
 import type { ReactElement } from 'react';
 import type { Entry } from '../../lib/contract/model.ts';
-import { workText } from '../catalogue/config-work.ts';
 import { isSecretKey } from '../../lib/contract/policy.ts';
+import { workText } from '../catalogue/config-work.ts';
 import { paths } from '../paths.ts';
 import { Ago } from '../time.tsx';
-import { useEnvironment } from './environment.tsx';
+import { Link } from '../ui/link.tsx';
+import { EnvironmentBadge, useEnvironment } from './environment.tsx';
 import { SecretLine } from './secret.tsx';
 import { snippetOf } from './snippet.ts';
 import { TypeTag } from './type-tag.tsx';
@@ -29,6 +29,7 @@ export function SearchResults({ entries, query }: SearchResultsProps): ReactElem
               <Marked {...inKey(entry.key, query)} />
             </Link>
             <span className="min-w-0 text-xs break-all text-ink-soft">{entry.namespace}</span>
+            <EnvironmentBadge namespace={entry.namespace} />
             <span className="ml-auto flex shrink-0 items-center gap-3 self-center text-xs text-ink-faint max-sm:hidden">
               <TypeTag type={entry.type} />
               <Ago time={entry.updatedAt} />
@@ -49,7 +50,7 @@ function inKey(key: string, query: string): { readonly before: string; readonly 
 }
 
 function Place({ entry: { namespace, key, value = '' }, query }: { readonly entry: Entry; readonly query: string }): ReactElement {
-  const isSecret = isSecretKey(useEnvironment(namespace), key);
+  const isSecret = isSecretKey(useEnvironment(namespace), key, value);
   const snippet = snippetOf(value, query);
   if (isSecret) {
     return (

@@ -38,16 +38,18 @@ export interface Masking {
  * Returns whether the values of a key are hidden on this page. This only protects against people who look at the screen. Everybody who may
  * read the key can show its value.
  */
-export function useMasking(namespace: string, key: string): Masking {
+export function useMasking(namespace: string, key: string, values: SecretProps['values'], always = false): Masking {
   const environment = useEnvironment(namespace);
   const { names, show } = useContext(Context);
   const name = JSON.stringify([namespace, key]);
-  return { masked: isSecretKey(environment, key) && !names.has(name), reveal: () => show(name) };
+  return { masked: (always || isSecretKey(environment, key, ...values)) && !names.has(name), reveal: () => show(name) };
 }
 
 export interface SecretProps {
   readonly namespace: string;
   readonly entryKey: string;
+  /** Values that the children show. They are checked for credentials. */
+  readonly values: readonly (string | null | undefined)[];
   /** Whether the button gets the focus at once. */
   readonly takesFocus?: boolean | undefined;
   readonly onReveal?: (() => void) | undefined;
@@ -55,8 +57,8 @@ export interface SecretProps {
 }
 
 /** Shows the values of a key. If they are secret, a button shows them first. */
-export function Secret({ namespace, entryKey, takesFocus = false, onReveal, children }: SecretProps): ReactElement {
-  const { masked, reveal } = useMasking(namespace, entryKey);
+export function Secret({ namespace, entryKey, values, takesFocus = false, onReveal, children }: SecretProps): ReactElement {
+  const { masked, reveal } = useMasking(namespace, entryKey, values);
   const [asked, setAsked] = useState(false);
   if (masked) {
     return (

@@ -43,7 +43,7 @@ export function ChangedNotice({ seen, entry, nonce, onSeen }: ChangedNoticeProps
         {type === seen.type ? null : ` ${entryText.review.typeChange(text.types[seen.type], text.types[type])}`}
       </Notice>
       {value === seen.value ? null : (
-        <Secret namespace={entry.namespace} entryKey={entry.key}>
+        <Secret namespace={entry.namespace} entryKey={entry.key} values={[seen.value, value]}>
           <DiffView
             before={seen.value}
             after={value}

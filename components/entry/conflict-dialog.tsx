@@ -82,7 +82,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
           </div>
           {same ? null : (
             <>
-              <Secret namespace={props.namespace} entryKey={theirs.key}>
+              <Secret namespace={props.namespace} entryKey={theirs.key} values={[theirs.value, draft.base?.value]}>
                 <ConflictParts
                   conflicts={merge.conflicts}
                   choices={merge.choices}

@@ -1,12 +1,13 @@
 'use client';
 
-import { History } from 'lucide-react';
+import { Check, Server } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { AnswerMeta } from '../../lib/client/types.ts';
 import { REGISTRY_GROUP } from '../../lib/contract/token.ts';
 import { text } from '../catalogue.ts';
 import { cx } from '../ui/cx.ts';
 import { OnDemand } from '../ui/on-demand.tsx';
+import type { OwnChange } from './own-change.ts';
 
 /** Waiting time in milliseconds from which readers notice a delay. */
 const NOTICED_MS = 100;
@@ -21,22 +22,26 @@ function bareVersion(version: string): string {
     .join(', ');
 }
 
-/**
- * Shows which node has answered, how, and from which version. It is an icon if everything is normal, and a text if the node has waited long
- * or lost contact.
- */
-export function FreshnessBadge({ read }: { readonly read: AnswerMeta }): ReactElement | null {
+/** One line that says which version a page shows, which node served it, and that node's commit lag. A click shows the details. */
+export function FreshnessBadge({ read, own = null }: { readonly read: AnswerMeta; readonly own?: OwnChange | null }): ReactElement | null {
   const { replicas } = read;
   const [replica] = replicas;
   if (replica === undefined) return null;
   // An answer from several groups is as late and as stale as its worst part.
   const waited = Math.max(...replicas.map(({ waitedMs }) => waitedMs ?? 0));
   const stale = replicas.some((one) => one.stale);
+  const lags = replicas.flatMap(({ lag }) => lag ?? []);
+  const words = text.freshness;
   const said = [
-    replicas.length > 1 ? text.freshness.groups(replicas.length) : `${replica.node} · ${replica.role}`,
-    ...(replicas.length > 1 || read.version === null ? [] : [bareVersion(read.version)]),
-    ...(waited > 0 ? [`+${text.freshness.waitedMs(waited)}`] : []),
-  ].join(' ');
+    own === null
+      ? replicas.length > 1 || read.version === null
+        ? words.groups(replicas.length)
+        : words.version(bareVersion(read.version))
+      : (own.included ? words.includes : words.lacks)(own.version),
+    words.servedBy(replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`),
+    words.lag(lags.length < replicas.length ? null : Math.max(...lags)),
+    ...(waited >= NOTICED_MS ? [words.waited(waited)] : []),
+  ].join(' · ');
   return (
     <OnDemand
       kind="dialog"
@@ -46,14 +51,18 @@ export function FreshnessBadge({ read }: { readonly read: AnswerMeta }): ReactEl
         <button
           type="button"
           data-testid="freshness"
-          title={said}
+
           className={cx(
-            'tnum inline-flex h-6 items-center gap-1.5 rounded-full px-1.5 text-2xs whitespace-nowrap',
+            'tnum inline-flex min-h-6 text-left items-center gap-1.5 rounded-full px-1.5 text-2xs',
             stale ? 'border border-bad/40 bg-bad-wash font-medium text-bad' : 'text-ink-faint hover:bg-ink/6 hover:text-ink',
           )}
         >
-          <History className="size-3.5" aria-hidden />
-          <span className={cx(!stale && waited < NOTICED_MS && 'sr-only')}>{said}</span>
+          {own?.included === true ? (
+            <Check className="size-3.5 shrink-0 text-ok" aria-hidden />
+          ) : (
+            <Server className="size-3 shrink-0" aria-hidden />
+          )}
+          <span className={cx(own?.included === false && 'text-warn')}>{said}</span>
           {stale ? <span>{text.freshness.stale}</span> : null}
         </button>
       }

@@ -25,7 +25,7 @@ export interface ChangesListProps {
   readonly loading: boolean;
 }
 
-/** Changes of a namespace as a timeline. Each change is a link to the state of the namespace after it. */
+/** Changes of a namespace as a timeline. Each change is a link to its diff. */
 export function ChangesList({ changes, chosen, hrefOf, onChoose, onOlder, loading }: ChangesListProps): ReactElement {
   return (
     <>
@@ -91,7 +91,7 @@ function Line({ change: { version, first, keys }, isChosen, href, onChoose }: Li
           {keys.length > 1 ? said.together(keys.length) : actionText(first.action)}
         </Link>
         {keys.length === 0 ? null : (
-          <p className="font-mono text-[0.8125rem] break-all">
+          <p className="font-mono text-[0.8125rem] break-words">
             {keys.slice(0, NAMED).join(', ')}
             {keys.length > NAMED ? <span className="font-sans text-ink-soft"> {said.more(keys.length - NAMED)}</span> : null}
           </p>

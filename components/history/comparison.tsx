@@ -94,7 +94,7 @@ function Difference({ pair, before, after, nonce }: Pick<ComparisonProps, 'pair'
   return (
     <>
       <What left={left} right={right} />
-      <Secret namespace={right.namespace} entryKey={right.key}>
+      <Secret namespace={right.namespace} entryKey={right.key} values={[left?.value, right.value]}>
         <DiffView
           fill
           before={left?.value ?? ''}

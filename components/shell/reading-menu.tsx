@@ -1,6 +1,6 @@
 'use client';
 
-import { BookOpenCheck } from 'lucide-react';
+import { SlidersHorizontal } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { ReadingChoice } from '../../lib/queries/token-cookie.ts';
 import { text } from '../catalogue.ts';
@@ -26,7 +26,7 @@ export function ReadingMenu(props: ReadingMenuProps): ReactElement {
       popup={props}
       trigger={
         <Button look="quiet" aria-label={said === '' ? text.reading.open : `${text.reading.open}: ${said}`}>
-          <BookOpenCheck aria-hidden />
+          <SlidersHorizontal aria-hidden />
           {said === '' ? null : <span className="font-mono text-xs text-accent">{said}</span>}
         </Button>
       }

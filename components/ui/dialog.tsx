@@ -11,6 +11,12 @@ import { cx } from './cx.ts';
 import { useNonce } from './nonce.tsx';
 import { OverDialogs } from './over-dialogs.ts';
 
+const SIZES = {
+  narrow: 'sm:top-[12vh] sm:max-h-[76vh] sm:w-[30rem]',
+  medium: 'sm:top-[5vh] sm:max-h-[90vh] sm:w-[min(58rem,94vw)]',
+  wide: 'sm:top-[5vh] sm:max-h-[90vh] sm:w-[min(72rem,94vw)]',
+} as const;
+
 export interface DialogProps {
   readonly open: boolean;
   readonly onOpenChange: (open: boolean) => void;
@@ -19,9 +25,9 @@ export interface DialogProps {
   /** Content above the title, such as the environment in which something will change. */
   readonly where?: ReactNode;
   /** Element that gets the focus when the dialog opens. */
-  readonly initialFocus: RefObject<HTMLElement | null>;
+  readonly initialFocus: RefObject<HTMLElement | null> | (() => HTMLElement | null);
   /** Width of the dialog. `wide` has room for two texts side by side. */
-  readonly size?: 'narrow' | 'wide' | undefined;
+  readonly size?: 'narrow' | 'medium' | 'wide' | undefined;
   readonly children: ReactNode;
 }
 
@@ -55,7 +61,7 @@ export function Dialog({
             onInput={() => setTyped(true)}
             className={cx(
               'fixed inset-x-0 bottom-0 z-50 flex max-h-[94dvh] flex-col overflow-hidden rounded-t-lg border bg-surface shadow-float transition duration-150 outline-none data-ending-style:translate-y-2 data-ending-style:opacity-0 data-starting-style:translate-y-2 data-starting-style:opacity-0 sm:inset-x-auto sm:bottom-auto sm:left-1/2 sm:-translate-x-1/2 sm:rounded-lg',
-              size === 'narrow' ? 'sm:top-[12vh] sm:max-h-[76vh] sm:w-[30rem]' : 'sm:top-[5vh] sm:max-h-[90vh] sm:w-[min(72rem,94vw)]',
+              SIZES[size],
             )}
           >
             {where}

@@ -11,14 +11,30 @@ import { useNonce } from './nonce.tsx';
 import type { Toast } from './toast.ts';
 
 const SHOWN_MS = 5000;
+const WITH_ACTION_MS = 15_000;
 
 /** Shows each toast once. */
 export function ToastList({ said }: { readonly said: readonly Toast[] }): ReactElement {
   const [manager] = useState(() => Base.createToastManager());
   const shown = useRef(0);
   const show = useEffectEvent((all: readonly Toast[]) => {
-    for (const { title, detail, look } of all.slice(shown.current)) {
-      manager.add({ title, description: detail, type: look ?? 'ok', timeout: SHOWN_MS, priority: look === 'bad' ? 'high' : 'low' });
+    for (const { title, detail, look, action } of all.slice(shown.current)) {
+      const id: string = manager.add({
+        title,
+        description: detail,
+        type: look ?? 'ok',
+        timeout: action === undefined ? SHOWN_MS : WITH_ACTION_MS,
+        ...(action && {
+          actionProps: {
+            children: action.label,
+            onClick: () => {
+              manager.close(id);
+              action.run();
+            },
+          },
+        }),
+        priority: look === 'bad' ? 'high' : 'low',
+      });
     }
     shown.current = all.length;
   });
@@ -29,7 +45,7 @@ export function ToastList({ said }: { readonly said: readonly Toast[] }): ReactE
         <Base.Portal>
           <Base.Viewport
             aria-label={text.notifications}
-            className="fixed right-3 bottom-3 left-3 z-50 flex flex-col-reverse items-end gap-2 sm:left-auto sm:w-80"
+            className="fixed right-3 bottom-10 left-3 z-30 max-sm:bottom-28 flex flex-col-reverse items-end gap-2 sm:left-auto sm:w-80"
           >
             <Toasts />
           </Base.Viewport>
@@ -47,7 +63,7 @@ function Toasts(): ReactElement {
         <Base.Root
           key={toast.id}
           toast={toast}
-          className="w-full rounded-lg border bg-raised shadow-float transition duration-150 data-ending-style:translate-y-2 data-ending-style:opacity-0 data-starting-style:translate-y-2 data-starting-style:opacity-0"
+          className="w-full data-limited:hidden rounded-lg border bg-raised shadow-float transition duration-150 data-ending-style:translate-y-2 data-ending-style:opacity-0 data-starting-style:translate-y-2 data-starting-style:opacity-0"
         >
           <Base.Content className="flex items-start gap-2.5 py-2.5 pr-2 pl-3 text-sm">
             {toast.type === 'bad' ? (
@@ -59,6 +75,7 @@ function Toasts(): ReactElement {
               <Base.Title className="font-medium" />
               <Base.Description className="text-ink-soft empty:hidden" />
             </div>
+            <Base.Action className={buttonStyle({ size: 'sm' })} />
             <Base.Close aria-label={text.dismiss} className={buttonStyle({ look: 'quiet', size: 'icon-xs' })}>
               <X aria-hidden />
             </Base.Close>

@@ -3,6 +3,8 @@ export interface Toast {
   readonly title: string;
   readonly detail?: string | undefined;
   readonly look?: 'ok' | 'bad' | undefined;
+  /** Button of the toast, which then stays longer. */
+  readonly action?: { readonly label: string; readonly run: () => void } | undefined;
 }
 
 type Listener = (toast: Toast) => void;

@@ -6,7 +6,7 @@ import { expectUsable, LOOKS } from '../support/looks.ts';
 
 const dialogOf = (page: Page) => page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
 
-test('brings five values from staging to production in one change, unless somebody was faster', async ({ as, api, namespace }) => {
+test('promotes five values from staging to production in one change, unless somebody was faster', async ({ as, api, namespace }) => {
   test.slow();
   const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];
   const { config, policies } = api.client;
@@ -21,7 +21,7 @@ test('brings five values from staging to production in one change, unless somebo
   const page = await as('editor');
   await page.goto(paths.compare(staging, production));
   const table = page.getByRole('table', { name: 'Comparison' });
-  await expect(table.getByRole('button', { name: 'db/url: On purpose' })).toBeVisible();
+  await expect(table.getByRole('button', { name: 'db/url: Environment-specific' })).toBeVisible();
   await expect(table.getByRole('button', { name: 'left/over: Only in prod' })).toBeVisible();
   for (const view of LOOKS) {
     await page.setViewportSize(view.viewport);
@@ -31,14 +31,14 @@ test('brings five values from staging to production in one change, unless somebo
 
   // Three clicks: all that production lacks, the review, and the save.
   await page.getByRole('checkbox', { name: 'Select all differences shown' }).click();
-  await page.getByRole('button', { name: 'Bring 5 values to prod' }).click();
+  await page.getByRole('button', { name: 'Promote 5 changes to prod' }).click();
   await expect(dialogOf(page)).toContainText('production');
   await config.put(production, 'db/pool', { value: 'theirs' });
-  await dialogOf(page).getByRole('button', { name: 'Save 5 values' }).click();
+  await dialogOf(page).getByRole('button', { name: 'Save 5 changes' }).click();
   await expect(dialogOf(page).getByRole('alert')).toContainText('Somebody else has just changed db/pool');
   await expect(dialogOf(page)).toContainText('theirs');
   expect((await api.entry(production, 'db/pool')).value).toBe('theirs');
-  await dialogOf(page).getByRole('button', { name: 'Save 5 values' }).click();
+  await dialogOf(page).getByRole('button', { name: 'Save 5 changes' }).click();
   await expect(dialogOf(page)).toHaveCount(0);
   const saved = await Promise.all(five.map(async (key) => api.entry(production, key)));
   expect(new Set(saved.map(({ value, version }) => `${value} ${version}`)).size).toBe(1);
@@ -69,8 +69,8 @@ test('compares ten thousand keys, and is used by keyboard', async ({ as, api, na
   await expect(new Shell(page).strip).toContainText('live');
   await row.focus();
   await page.keyboard.press('x');
-  await expect(page.getByRole('button', { name: 'Bring 1 value to prod' })).toBeEnabled();
-  await page.getByRole('button', { name: 'Bring 1 value to prod' }).press('Enter');
+  await expect(page.getByRole('button', { name: 'Promote 1 change to prod' })).toBeEnabled();
+  await page.getByRole('button', { name: 'Promote 1 change to prod' }).press('Enter');
   await expect(dialogOf(page).getByRole('textbox')).toBeFocused();
   await page.keyboard.press('Enter');
   await expect(dialogOf(page)).toHaveCount(0);

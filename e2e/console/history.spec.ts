@@ -73,9 +73,9 @@ test('restores nothing over a change that somebody made in between, and shows it
   );
   await history.restoreButton.click();
   await history.submit.click();
-  await expect(history.dialog.getByRole('alert')).toContainText('Somebody else has just changed this key');
+  await expect(history.dialog.getByRole('alert')).toContainText('Somebody else has just changed shared');
   await expect(history.dialog).toContainText('becomes revision 4');
-  await expect(history.dialog.getByRole('textbox', { name: 'Now: revision 3' })).toHaveText('theirs');
+  await expect(history.dialog).toContainText('theirs → one');
   expect((await api.entry(namespace, 'shared')).value).toBe('theirs');
   await history.submit.click();
   await expect(history.dialog).toHaveCount(0);

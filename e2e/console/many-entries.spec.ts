@@ -116,10 +116,10 @@ test('copies, renames and deletes, one and many', async ({ as, api, namespace })
   await expect(entry.editor).toHaveText('key-00');
 
   await entry.more.click();
-  await page.getByRole('menuitem', { name: 'Copy' }).click();
+  await page.getByRole('menuitem', { name: 'Duplicate' }).click();
   await config.dialog.getByRole('textbox', { name: 'New key' }).fill('key-01');
-  await config.dialog.getByRole('button', { name: 'Copy' }).click();
-  await expect(config.dialog.getByRole('alert')).toContainText('An entry with that key already exists');
+  await config.dialog.getByRole('button', { name: 'Duplicate' }).click();
+  await expect(config.dialog.getByRole('alert')).toContainText('The key key-01 already exists');
   await page.keyboard.press('Escape');
 
   await config.open(namespace);

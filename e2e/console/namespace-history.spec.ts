@@ -40,13 +40,13 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
   // The address holds the moment.
   await page.reload();
   await page.getByRole('button', { name: 'Restore all 3 keys' }).click();
-  await expect(pages.dialog).toContainText('Everything is saved together, or not at all');
+  await expect(pages.dialog).toContainText('Saved together, or not at all');
   await expect(pages.dialog.getByRole('textbox')).toHaveValue(/^Restored as of 20/);
   await config.put(namespace, 'changed', { value: 'theirs' });
-  await pages.dialog.getByRole('button', { name: 'Save 3 values' }).click();
+  await pages.dialog.getByRole('button', { name: 'Save 3 changes' }).click();
   await expect(pages.dialog.getByRole('alert')).toContainText('Somebody else has just changed changed');
   expect((await api.entry(namespace, 'changed')).value).toBe('theirs');
-  await pages.dialog.getByRole('button', { name: 'Save 3 values' }).click();
+  await pages.dialog.getByRole('button', { name: 'Save 3 changes' }).click();
   await expect(page.getByRole('heading', { name: 'Nothing has changed since' })).toBeVisible();
   const { items } = (await config.list(namespace, { consistency: 'linearizable' }).page()).data;
   expect(items.map(({ key, value }) => [key, value])).toEqual([
@@ -65,7 +65,7 @@ test('looks back from a namespace that is gone, and says when history ends', asy
   await page.goto(paths.changes(namespace, data.version));
   await expect(page.getByRole('button', { name: 'only: Deleted since' })).toBeVisible();
   await page.getByRole('button', { name: 'Restore all 1 key' }).click();
-  await new ConfigPages(page).dialog.getByRole('button', { name: 'Save 1 value' }).click();
+  await new ConfigPages(page).dialog.getByRole('button', { name: 'Save 1 change' }).click();
   await expect(page.getByRole('heading', { name: 'Nothing has changed since' })).toBeVisible();
   expect((await api.entry(namespace, 'only')).value).toBe('x');
 

@@ -53,7 +53,7 @@ test('hides secrets until somebody asks, wherever values are shown', async ({ as
   await expect(entry.editor).toBeFocused();
   await entry.replaceValue(`${needle}-4`);
   await entry.reviewButton.click();
-  await expect(entry.review.getByRole('textbox', { name: 'Current value' })).toHaveText(`${needle}-2`);
+  await expect(entry.diff).toContainText(`${needle}-2`);
   await entry.save.click();
   await expect(entry.committed).toBeVisible();
 
@@ -66,7 +66,7 @@ test('hides secrets until somebody asks, wherever values are shown', async ({ as
   await pages.open(namespace);
   await pages.choose('Import');
   await pages.dialog.getByRole('textbox', { name: /^Document/ }).fill(`db/password: ${needle}-5\n`);
-  const preview = pages.dialog.getByRole('region', { name: 'Preview' });
+  const preview = pages.dialog.getByRole('list', { name: /^Changes in/ });
   await expect(preview).toContainText('••••');
   await expect(preview).not.toContainText(needle);
   await preview.getByRole('button', { name: 'Show the value of db/password' }).click();

@@ -18,9 +18,7 @@ test('keeps what is typed and saves it when the leader goes away in the middle o
     await page.keyboard.insertText(' and while it was away');
     await entry.reviewAndSave('Through an election');
     // Whether the election was over in time or not: the truth is told, and asking again never writes twice.
-    await entry.settle(async () =>
-      expect(entry.review.getByRole('textbox', { name: 'New value' })).toContainText('typed before and while it was away'),
-    );
+    await entry.settle(async () => expect(entry.diff).toContainText('typed before and while it was away'));
   } finally {
     await api.cut(leader, false);
   }
@@ -39,7 +37,7 @@ test('keeps what is typed when the session ends, and saves it after signing in a
   await page.getByLabel('API key').fill(await api.keyOf('editor'));
   await page.getByRole('button', { name: 'Sign in' }).click();
   // Back in the review, with what was typed.
-  await expect(entry.review.getByRole('textbox', { name: 'New value' })).toHaveText('typed');
+  await expect(entry.diff).toContainText('typed');
   await entry.save.click();
   await expect(entry.committed).toBeVisible();
   expect((await api.entry(namespace, 'limit')).value).toBe('typed');

@@ -23,7 +23,7 @@ test('tells the truth about a save without a quorum, keeps the text, and saves i
     await expect(entry.review.getByRole('alert')).toContainText(
       /Not saved: the cluster has no leader right now|may or may not have been saved/,
     );
-    await expect(entry.review.getByRole('textbox', { name: 'New value' })).toHaveText('new');
+    await expect(entry.diff).toContainText('new');
   } finally {
     await api.cutAll(false);
   }

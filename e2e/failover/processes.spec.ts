@@ -48,7 +48,7 @@ test('tells the fate of a save truly when the leader dies in the middle of it, a
       await expect(entry.review.getByRole('alert')).toContainText(
         /Not saved: the cluster has no leader right now|may or may not have been saved/,
       );
-      await expect(entry.review.getByRole('textbox', { name: 'New value' })).toHaveText('new');
+      await expect(entry.diff).toContainText('new');
     });
     await expect(new Shell(page).strip).toContainText('Degraded');
     await expect(entry.committed).toContainText('on 2 of 3 nodes');
@@ -84,7 +84,7 @@ test('loses nothing that is typed when the node of its page is killed, and goes 
     await entry.reviewAndSave();
     // No answer at all: whether it was heard cannot be known here, and that is what is said.
     await expect(entry.review.getByRole('alert')).toContainText('may or may not have been saved', LONG);
-    await expect(entry.review.getByRole('textbox', { name: 'New value' })).toContainText('typed before and while it was gone');
+    await expect(entry.diff).toContainText('typed before and while it was gone');
   } finally {
     await backAgain(processes, leader);
   }

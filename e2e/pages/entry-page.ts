@@ -48,6 +48,10 @@ export class EntryPage {
     return this.page.getByRole('dialog').and(this.page.locator(':not([aria-modal=false])'));
   }
 
+  get diff(): Locator {
+    return this.review.getByRole('list', { name: /^Changes in/ });
+  }
+
   get message(): Locator {
     return this.review.getByRole('textbox', { name: /^Why are you making this change/ });
   }

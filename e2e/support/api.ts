@@ -43,6 +43,24 @@ export class Api {
     return (await this.client.config.get(namespace, key, { consistency: 'linearizable' })).data;
   }
 
+  /** Writes entries in one batch. Numbers and booleans get their types. */
+  async fill(namespace: string, values: Readonly<Record<string, string | number | boolean>>): Promise<void> {
+    await this.client.config.batch(namespace, {
+      operations: Object.entries(values).map(([key, value]) => ({
+        op: 'put',
+        key,
+        value: String(value),
+        type: typeof value === 'string' ? 'text' : typeof value === 'number' ? 'number' : 'boolean',
+      })),
+    });
+  }
+
+  /** The latest values of a namespace, by key. */
+  async values(namespace: string): Promise<Record<string, string | undefined>> {
+    const entries = await this.client.config.list(namespace, { consistency: 'linearizable' }).all();
+    return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
+  }
+
   /** The cookie by which a browser reads no less than this client has seen or written; null before that is anything. */
   seen(): { readonly name: string; readonly value: string } | null {
     const [cluster] = historiesOf(this.client.session.token).flatMap((history) => history?.split('.')[0] ?? []);

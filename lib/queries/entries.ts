@@ -1,6 +1,7 @@
 import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { Answer } from '../client/types.ts';
 import type { Entry } from '../contract/model.ts';
+import { previewOf } from '../contract/preview.ts';
 import type { EntryList } from '../contract/schemas/entries.ts';
 import { keys } from './keys.ts';
 import type { Reader } from './reader.ts';
@@ -13,16 +14,13 @@ import { failuresOf } from './retry.ts';
 const FIRST_PAGE = 100;
 const PAGE = 1000;
 
-/** Length of a value in a list. Only one line is shown, so a page need not contain whole files. */
-const PREVIEW_CHARS = 200;
+/** An entry in a list, which shows one line of each value. A `truncated` value must never be written back. */
+export type ListedEntry = Entry & { readonly truncated?: true };
 
 /** Shortens the value of an entry for a list. */
-export function listed(entry: Entry): Entry {
-  const { value } = entry;
-  // The last character is removed if only half of its surrogate pair would remain.
-  return value === undefined || value.length <= PREVIEW_CHARS
-    ? entry
-    : { ...entry, value: value.slice(0, PREVIEW_CHARS).replace(/[\ud800-\udbff]$/, '') };
+export function listed(entry: Entry): ListedEntry {
+  const value = entry.value && previewOf(entry.value);
+  return value === entry.value ? entry : { ...entry, value, truncated: true };
 }
 
 /** Query for the entries of a namespace with the beginning of each value. All pages show the same state. */

@@ -1,12 +1,13 @@
 'use client';
 
 import { FileUp, FolderUp } from 'lucide-react';
-import type { DragEvent, ReactElement, RefObject } from 'react';
+import type { DragEvent, ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { workText } from '../../catalogue/config-work.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Field, NativeSelect, TextArea } from '../../ui/field.tsx';
+import { CheckField } from '../../ui/form-fields.tsx';
 import type { TextFile } from '../transfer/file-entries.ts';
 import { readTextFile } from '../transfer/file-entries.ts';
 import type { ImportFormat } from '../transfer/parse-import.ts';
@@ -20,9 +21,21 @@ export interface ImportSource {
   readonly files: readonly TextFile[];
   /** Whether the selected files are larger than an import may be. */
   readonly tooLarge: boolean;
+  /** Whether new keys of untyped formats get the type that their values suggest. */
+  readonly inferTypes: boolean;
+  /** Whether nested maps become one key per leaf. */
+  readonly flatten: boolean;
 }
 
-export const emptySource: ImportSource = { kind: 'document', document: '', format: 'yaml', files: [], tooLarge: false };
+export const emptySource: ImportSource = {
+  kind: 'document',
+  document: '',
+  format: 'yaml',
+  files: [],
+  tooLarge: false,
+  inferTypes: true,
+  flatten: false,
+};
 
 /** Maximum size of an import, because a page cannot hold more at once. */
 export const SOURCE_MIB_MAX = 64;
@@ -30,10 +43,9 @@ export const SOURCE_MIB_MAX = 64;
 export interface ImportSourceFieldsProps {
   readonly source: ImportSource;
   readonly onSource: (source: ImportSource) => void;
-  readonly first: RefObject<HTMLButtonElement | null>;
 }
 
-export function ImportSourceFields({ source, onSource, first }: ImportSourceFieldsProps): ReactElement {
+export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps): ReactElement {
   const file = useRef<HTMLInputElement>(null);
   const folder = useRef<HTMLInputElement>(null);
   const [over, setOver] = useState(false);
@@ -51,7 +63,7 @@ export function ImportSourceFields({ source, onSource, first }: ImportSourceFiel
     const format = only === undefined ? null : formatOfName(only.path);
     onSource(
       only?.text !== undefined && only.text !== null && format !== null
-        ? { kind: 'document', document: only.text, format, files, tooLarge: false }
+        ? { ...source, kind: 'document', document: only.text, format, files, tooLarge: false }
         : { ...emptySource, kind: 'files', files },
     );
   };
@@ -78,7 +90,7 @@ export function ImportSourceFields({ source, onSource, first }: ImportSourceFiel
           over ? 'border-accent bg-accent-wash' : 'border-line-strong/70',
         )}
       >
-        <Button ref={first} onClick={() => file.current?.click()}>
+        <Button onClick={() => file.current?.click()}>
           <FileUp aria-hidden />
           {workText.import.file}
         </Button>
@@ -140,7 +152,8 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
         {(control) => (
           <TextArea
             {...control}
-            rows={6}
+            data-autofocus
+            rows={5}
             value={source.document}
             spellCheck={false}
             onChange={({ target }) => onSource({ ...source, document: target.value, format: formatOf(target.value) })}
@@ -148,23 +161,31 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
           />
         )}
       </Field>
-      <label className="flex items-center gap-2 text-sm">
-        <span className="text-ink-soft">{workText.import.format}</span>
-        <NativeSelect
-          value={source.format}
-          onChange={(event) => {
-            setChosen(true);
-            onSource({ ...source, format: event.target.value as ImportFormat });
-          }}
-          className="w-auto"
-        >
-          {IMPORT_FORMATS.map((each) => (
-            <option key={each} value={each}>
-              {workText.import.formats[each]}
-            </option>
-          ))}
-        </NativeSelect>
-      </label>
+      <div className="flex flex-wrap items-center gap-x-5 gap-y-2">
+        <label className="flex items-center gap-2 text-sm">
+          <span className="text-ink-soft">{workText.import.format}</span>
+          <NativeSelect
+            value={source.format}
+            onChange={(event) => {
+              setChosen(true);
+              onSource({ ...source, format: event.target.value as ImportFormat });
+            }}
+            className="w-auto"
+          >
+            {IMPORT_FORMATS.map((each) => (
+              <option key={each} value={each}>
+                {workText.import.formats[each]}
+              </option>
+            ))}
+          </NativeSelect>
+        </label>
+        <CheckField checked={source.inferTypes} onChange={(inferTypes) => onSource({ ...source, inferTypes })}>
+          {workText.import.inferTypes}
+        </CheckField>
+        <CheckField checked={source.flatten} onChange={(flatten) => onSource({ ...source, flatten })}>
+          {workText.import.flatten}
+        </CheckField>
+      </div>
     </>
   );
 }

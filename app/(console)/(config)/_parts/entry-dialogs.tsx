@@ -3,16 +3,17 @@
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Suspense, useEffect, useState } from 'react';
-import { entryText } from '@/components/catalogue/entry.ts';
-import type { Base, Draft, DraftAction } from '@/components/entry/draft.ts';
-import { paths } from '@/components/paths.ts';
-import { toast } from '@/components/ui/toast.ts';
-import type { Entry, EntryType } from '@/lib/contract/model.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import type { Saved, Saving } from '@/app/_client/use-save.ts';
+import { entryText } from '@/components/catalogue/entry.ts';
+import type { Base, Draft, DraftAction } from '@/components/entry/draft.ts';
+import { SaveFailure } from '@/components/entry/save-failure.tsx';
+import { paths } from '@/components/paths.ts';
 import { lazyPart } from '@/components/ui/lazy-part.ts';
+import { toast } from '@/components/ui/toast.ts';
+import type { Entry, EntryType } from '@/lib/contract/model.ts';
 
-const ReviewDialog = lazyPart(async () => (await import('@/components/entry/review-dialog.tsx')).ReviewDialog);
+const ReviewDialog = lazyPart(async () => (await import('@/components/change/review-dialog.tsx')).ReviewDialog);
 const ConflictDialog = lazyPart(async () => (await import('@/components/entry/conflict-dialog.tsx')).ConflictDialog);
 
 /** The open dialog. A merge stays with the version of its start, because a newer one would discard what was typed in it. */
@@ -52,13 +53,15 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   };
 
   const saveOnto = async (onto: Base | null, value: string, type: EntryType): Promise<void> => {
-    const saved = await save({ value, type, message: message.trim(), base: onto?.version ?? null });
+    const saved = await save({ value, type, message: message.trim(), base: onto });
     if (saved === null) return;
     act({ type: 'saved', version: saved.version, value, entryType: type });
     onOpen(null);
     setMessage('');
     onSaved(saved, value, type);
   };
+
+  const saveDraft = (): void => void saveOnto(draft.base, draft.value, draft.type);
 
   // The entry may have changed again during a merge. After a conflict, the page may not have read yet what the server has reported.
   const noticeNewer = (): void => {
@@ -93,16 +96,21 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
     <Suspense>
       {merging === null && open === 'review' ? (
         <ReviewDialog
-          namespace={namespace}
-          entryKey={entryKey}
-          onClose={close}
-          draft={draft}
-          outcome={outcome}
-          role={session.role}
-          nonce={nonce}
+          title={draft.base === null ? entryText.review.titleCreate : entryText.review.title}
+          edits={[{ namespace, key: entryKey, before: draft.base, after: draft }]}
+          notices={
+            outcome.kind === 'refused' || outcome.kind === 'unknown' ? (
+              <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} />
+            ) : null
+          }
+          submit={entryText.review.save}
+          ready
+          saving={outcome.kind === 'saving'}
+          locked={outcome.kind === 'unknown'}
           message={message}
           onMessage={setMessage}
-          onSave={() => void saveOnto(draft.base, draft.value, draft.type)}
+          onSubmit={saveDraft}
+          onClose={close}
         />
       ) : null}
       {merging === null ? null : (

@@ -41,16 +41,8 @@ export interface EntryWorkbenchProps {
 }
 
 /** Everything that is needed to edit one entry: its type, its value, the review, the save and its result. */
-export function EntryWorkbench({
-  namespace,
-  entryKey,
-  entry,
-  gone = false,
-  about,
-  notices,
-  blocked = null,
-  onSaved,
-}: EntryWorkbenchProps): ReactElement {
+export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
+  const { namespace, entryKey, entry, gone = false, about, notices, blocked = null, onSaved } = props;
   const { clusterId, nonce } = useConsole();
   const base = useMemo(() => baseOf(entry), [entry]);
   const { draft, act, restored, hasOthers, showOther } = useDraft(
@@ -81,7 +73,7 @@ export function EntryWorkbench({
       return;
     }
     setOpen('review');
-    void saving.check({ value: draft.value, type: draft.type, message: '', base: draft.base?.version ?? null });
+    void saving.check({ value: draft.value, type: draft.type, message: '', base: draft.base });
   };
 
   const editor = (
@@ -121,7 +113,13 @@ export function EntryWorkbench({
       {entry === null ? (
         editor
       ) : (
-        <Secret namespace={namespace} entryKey={entryKey} takesFocus={chosenByName} onReveal={() => setRevealed(true)}>
+        <Secret
+          namespace={namespace}
+          entryKey={entryKey}
+          values={[entry.value]}
+          takesFocus={chosenByName}
+          onReveal={() => setRevealed(true)}
+        >
           {editor}
         </Secret>
       )}

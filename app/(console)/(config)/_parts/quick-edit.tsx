@@ -3,9 +3,7 @@
 import type { ReactElement } from 'react';
 import { useReducer, useState } from 'react';
 import { useSave } from '@/app/_client/use-save.ts';
-import { entryText } from '@/components/catalogue/entry.ts';
 import { draftReducer } from '@/components/entry/draft.ts';
-import { toast } from '@/components/ui/toast.ts';
 import type { Entry } from '@/lib/contract/model.ts';
 import type { OpenDialog } from './entry-dialogs.tsx';
 import { baseOf, EntryDialogs } from './entry-dialogs.tsx';
@@ -35,7 +33,7 @@ export function QuickEdit({ entry, value, onClose }: QuickEditProps): ReactEleme
         setOpen(next);
         if (next === null) onClose();
       }}
-      onSaved={(_saved, saved) => toast({ title: entryText.saved.isNow(entry.key, saved) })}
+      onSaved={onClose}
     />
   );
 }

@@ -1,16 +1,15 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { Suspense } from 'react';
-import { useConsole } from '@/app/_client/console.tsx';
+import { Suspense, useState } from 'react';
+import { text } from '@/components/catalogue.ts';
 import { historyText } from '@/components/catalogue/history.ts';
+import type { Edit } from '@/components/change/edit.ts';
 import { planRestore } from '@/components/history/plan.ts';
 import { lazyPart } from '@/components/ui/lazy-part.ts';
-import { toast } from '@/components/ui/toast.ts';
 import type { Revision } from '@/lib/contract/model.ts';
-import { useRestore } from './use-restore.ts';
 
-const RestoreDialog = lazyPart(async () => (await import('@/components/history/restore-dialog.tsx')).RestoreDialog);
+const Review = lazyPart(async () => (await import('@/app/_client/change/review.tsx')).Review);
 
 export interface RestoreProps {
   /** The newest revision of the key, which may be a deletion. */
@@ -23,27 +22,31 @@ export interface RestoreProps {
 
 /** Dialog that restores a revision. It first explains the effect. */
 export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): ReactElement | null {
-  const { nonce, session } = useConsole();
-  const { outcome, restore } = useRestore(newest.namespace, newest.key);
+  // The restore is bound to the revision that was current when the dialog opened.
+  const [{ namespace, key, value, type, version }] = useState(newest);
   const plan = planRestore(newest, chosen);
   if (plan === null) return null;
-  const submit = async (message: string): Promise<void> => {
-    const restored = await restore({ revision: plan.revision, message, base: newest.deleted ? null : newest.version });
-    if (restored === null) return;
-    onClose();
-    toast({ title: historyText.done(restored), look: 'ok' });
-    onRestored();
+  const words = historyText.restoring;
+  const edit: Edit = {
+    namespace,
+    key,
+    before: value === null ? null : { value, type, version },
+    after: { value: chosen.value ?? '', type: plan.type },
+    restores: plan.revision,
   };
   return (
     <Suspense>
-      <RestoreDialog
-        plan={plan}
-        newest={newest}
-        chosen={chosen}
-        outcome={outcome}
-        role={session.role}
-        nonce={nonce}
-        onRestore={(message) => void submit(message)}
+      <Review
+        edits={[edit]}
+        title={words.title(plan.revision, key)}
+        lead={
+          plan.same
+            ? words.same
+            : (plan.bringsBack ? words.sentenceBack : words.sentence)(plan.revision, plan.becomes, text.types[plan.type])
+        }
+        submit={words.submit}
+        done={historyText.restoredFrom(plan.revision)}
+        onDone={onRestored}
         onClose={onClose}
       />
     </Suspense>

@@ -2,29 +2,33 @@
 
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
+import { Review } from '@/app/_client/change/review.tsx';
+import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
+import { useDeleteNamespace, useEditNamespace, useExport } from '@/app/_client/use-entry-work.ts';
+import { importEdits, useImport } from '@/app/_client/use-import.ts';
+import { usePolicy } from '@/app/_client/use-policy.ts';
 import { workText } from '@/components/catalogue/config-work.ts';
-import { BulkDeleteDialog } from '@/components/config/dialogs/bulk-delete-dialog.tsx';
-import { CopyDialog } from '@/components/config/dialogs/copy-dialog.tsx';
+import type { Edit } from '@/components/change/edit.ts';
+import { storedOf } from '@/components/change/edit.ts';
 import { DeleteNamespaceDialog } from '@/components/config/dialogs/delete-namespace-dialog.tsx';
 import { EditNamespaceDialog } from '@/components/config/dialogs/edit-namespace-dialog.tsx';
 import { ExportDialog } from '@/components/config/dialogs/export-dialog.tsx';
+import { ImportPreview } from '@/components/config/dialogs/import-preview.tsx';
+import { ImportSourceFields } from '@/components/config/dialogs/import-source.tsx';
 import { PolicyDialog } from '@/components/config/dialogs/policy-dialog.tsx';
-import { ImportDialog } from '@/components/config/dialogs/import-dialog.tsx';
-import type { RunState } from '@/components/config/transfer/run-state.ts';
-import { importOperations } from '@/lib/values/import/plan-import.ts';
 import { paths } from '@/components/paths.ts';
+import { CheckField } from '@/components/ui/form-fields.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import type { Entry, Namespace } from '@/lib/contract/model.ts';
-import { useBatchRun } from '@/app/_client/use-batch-run.ts';
-import { useCopyEntry, useDeleteNamespace, useEditNamespace, useExport } from '@/app/_client/use-entry-work.ts';
-import { usePolicy } from '@/app/_client/use-policy.ts';
-import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
-import { useImport } from '@/app/_client/use-import.ts';
+import { currentEntries } from '@/lib/queries/change.ts';
+import type { ListedEntry } from '@/lib/queries/entries.ts';
+import { CopyEntry } from './copy-entry.tsx';
+import { CopyNamespace } from './copy-namespace.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type Work =
-  | { readonly kind: 'import' | 'policy' }
+  | { readonly kind: 'import' | 'policy' | 'duplicate-namespace' | 'rename-namespace' }
   /** `only` contains the keys to export; null for all entries. */
   | { readonly kind: 'export'; readonly only: ReadonlySet<string> | null; readonly count: number }
   | { readonly kind: 'delete'; readonly entries: readonly Entry[] }
@@ -52,7 +56,10 @@ export function WorkDialog({ work, ...props }: WorkDialogProps): ReactElement {
       return <BulkDelete {...props} entries={work.entries} />;
     case 'copy':
     case 'rename':
-      return <Copy {...props} kind={work.kind} entryKey={work.key} />;
+      return <CopyEntry {...props} rename={work.kind === 'rename'} entryKey={work.key} />;
+    case 'duplicate-namespace':
+    case 'rename-namespace':
+      return <CopyNamespace {...props} rename={work.kind === 'rename-namespace'} />;
     case 'edit-namespace':
       return <EditNamespace {...props} about={work.about} />;
     case 'delete-namespace':
@@ -63,35 +70,21 @@ export function WorkDialog({ work, ...props }: WorkDialogProps): ReactElement {
 type Props = Omit<WorkDialogProps, 'work'>;
 
 function Import({ namespace, onClose }: Props): ReactElement {
-  const { source, setSource, plan, fault, comparing } = useImport(namespace);
-  const { state, start, resume, skip, cancel } = useBatchRun(namespace);
+  const { source, setSource, ...preview } = useImport(namespace);
   const [overwrite, setOverwrite] = useState(true);
-  const [message, setMessage] = useState('');
-  const finish = async (going: Promise<RunState>): Promise<void> => {
-    const { kind, ...progress } = await going;
-    if (kind !== 'done') return;
-    onClose();
-    toast({ title: workText.import.done('total' in progress ? progress.total : 0) });
-  };
+  const edits = useMemo(() => importEdits(namespace, preview.plan, overwrite), [namespace, preview.plan, overwrite]);
+  const changed = preview.plan?.filter(({ kind }) => kind === 'changed').length ?? 0;
+  const words = workText.import;
   return (
-    <ImportDialog
-      namespace={namespace}
-      source={source}
-      onSource={setSource}
-      plan={plan}
-      fault={fault}
-      comparing={comparing}
-      overwrite={overwrite}
-      onOverwrite={setOverwrite}
-      message={message}
-      onMessage={setMessage}
-      state={state}
-      onStart={() => void finish(start(importOperations(plan ?? [], overwrite), message.trim()))}
-      onResume={() => void finish(resume())}
-      onSkip={() => void finish(skip())}
-      onStop={cancel}
-      onClose={onClose}
-    />
+    <Review edits={edits} title={words.title} lead={words.lead(namespace)} submit={words.submit(edits.length)} onClose={onClose}>
+      <ImportSourceFields source={source} onSource={setSource} />
+      <ImportPreview {...preview} />
+      {changed === 0 ? null : (
+        <CheckField checked={overwrite} onChange={setOverwrite}>
+          {words.overwrite(changed)}
+        </CheckField>
+      )}
+    </Review>
   );
 }
 
@@ -108,61 +101,30 @@ function Export({
   return <ExportDialog namespace={namespace} count={count} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
 }
 
-function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readonly entries: readonly Entry[] }): ReactElement {
-  const { state, start, resume, skip, cancel } = useBatchRun(namespace);
-  const finish = async (going: Promise<RunState>): Promise<void> => {
-    if ((await going).kind !== 'done') return;
-    onClose();
-    onChanged();
-    toast({ title: workText.bulkDelete.done(entries.length) });
-  };
-  return (
-    <BulkDeleteDialog
-      namespace={namespace}
-      entries={entries}
-      state={state}
-      onStart={(message) =>
-        void finish(
-          start(
-            entries.map(({ key, version }) => ({ op: 'delete', key, ifMatch: version })),
-            message,
-          ),
-        )
-      }
-      onResume={() => void finish(resume())}
-      onSkip={() => void finish(skip())}
-      onStop={cancel}
-      onClose={onClose}
-    />
-  );
-}
-
-function Copy({
-  namespace,
-  onClose,
-  onChanged,
-  kind,
-  entryKey,
-}: Props & { readonly kind: 'copy' | 'rename'; readonly entryKey: string }): ReactElement {
-  const router = useRouter();
-  const namespaces = useNamespaceNames();
-  const { pending, error, run } = useCopyEntry(kind, namespace, entryKey, (target) => {
-    onClose();
-    if (kind === 'rename') onChanged();
-    toast({ title: kind === 'copy' ? workText.copyEntry.copied(target.key) : workText.copyEntry.renamed(target.key) });
-    router.push(paths.entry(target.namespace, target.key));
+function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readonly entries: readonly ListedEntry[] }): ReactElement {
+  // Undo needs whole values, and a list has only the start of long ones.
+  const { data: edits = [], notice } = useSnapshot(async (reader) => {
+    const long = await currentEntries(
+      reader,
+      entries.filter(({ truncated }) => truncated),
+    );
+    return [...entries.filter(({ truncated }) => !truncated), ...long].flatMap((entry): readonly Edit[] =>
+      entry === null ? [] : [{ namespace, key: entry.key, before: storedOf(entry), after: null }],
+    );
   });
+  const { title, lead, submit, done } = workText.bulkDelete;
   return (
-    <CopyDialog
-      kind={kind}
-      namespace={namespace}
-      entryKey={entryKey}
-      namespaces={namespaces}
-      pending={pending}
-      error={error}
-      onSubmit={run}
+    <Review
+      edits={edits}
+      title={title(entries.map(({ key }) => key))}
+      lead={lead}
+      submit={submit(entries.length)}
+      done={done(edits.length)}
+      onDone={onChanged}
       onClose={onClose}
-    />
+    >
+      {notice ?? undefined}
+    </Review>
   );
 }
 

@@ -1,22 +1,28 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useDeferredValue, useMemo, useState } from 'react';
+import { Suspense, useDeferredValue, useMemo, useState } from 'react';
+import { openReview } from '@/app/_client/change/proposal.ts';
+import { useConsole } from '@/app/_client/console.tsx';
 import { useRestingAddress } from '@/app/_client/use-address.ts';
 import { useMay } from '@/app/_client/use-may.ts';
-import { compareText } from '@/components/catalogue/compare.ts';
 import { text } from '@/components/catalogue.ts';
+import { compareText } from '@/components/catalogue/compare.ts';
 import { CompareTable } from '@/components/compare/compare-table.tsx';
 import type { ComparedRow } from '@/components/compare/plan.ts';
 import { countStates, isDifference } from '@/components/compare/plan.ts';
 import type { Sides } from '@/components/compare/sides.ts';
+import { promotionOf } from '@/components/compare/sides.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
 import { Button } from '@/components/ui/button.tsx';
 import { NativeSelect, TextInput } from '@/components/ui/field.tsx';
+import { lazyPart } from '@/components/ui/lazy-part.ts';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
-import { CompareDialogs } from './dialogs.tsx';
-import { useBring } from './use-bring.ts';
+import { MissingKey } from '../_parts/missing-key.tsx';
+import { VersionLine } from '../_parts/version-line.tsx';
 import { useComparison } from './use-comparison.tsx';
+
+const DetailDialog = lazyPart(async () => (await import('@/components/compare/detail-dialog.tsx')).DetailDialog);
 
 /** Filters of a comparison, and its open key. */
 export interface ComparisonView {
@@ -38,12 +44,12 @@ export interface ComparisonProps {
 /** Compares two sides, and can make the second one equal to the first. */
 export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactElement {
   const { to } = sides;
-  const { rows, notices, failed, latest } = useComparison(sides, at);
+  const { rows, notices, failed, read } = useComparison(sides, at);
   const writes = useMay('editor', to);
   const [filter, setFilter] = useState(view.filter);
   const wanted = useDeferredValue(filter.trim().toLowerCase());
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
-  const bringing = useBring(to, latest);
+  const promote = (some: readonly ComparedRow[]): void => openReview({ ...promotionOf(sides, some), onDone: () => setChosen(new Set()) });
   useRestingAddress(filter.trim(), view.filter, (typed) => onView({ filter: typed }));
 
   const shown = useMemo(
@@ -87,10 +93,10 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
             </option>
           ))}
         </NativeSelect>
-        {rows === null ? null : <Summary rows={rows} />}
+        {rows === null ? null : <Summary rows={rows} chosen={times ? null : chosen} />}
         {writes ? (
-          <Button look="primary" className="ml-auto max-sm:w-full" disabled={picked.length === 0} onClick={() => bringing.open(picked)}>
-            {times ? compareText.times.restore(picked.length, whole) : compareText.bring(picked.length, sides.names.to)}
+          <Button look="primary" className="ml-auto max-sm:w-full" disabled={picked.length === 0} onClick={() => promote(picked)}>
+            {times ? compareText.times.restore(picked.length, whole) : compareText.promote(picked.length, sides.names.to)}
           </Button>
         ) : (
           <p className="ml-auto text-sm text-ink-soft">{times ? compareText.times.readOnly : compareText.readOnly(to)}</p>
@@ -111,25 +117,56 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
           {view.all ? null : <Button onClick={() => onView({ all: true })}>{compareText.showAll}</Button>}
         </EmptyState>
       )}
-      <CompareDialogs
+      <OpenKey
         sides={sides}
-        open={rows?.find(({ key }) => key === view.key) ?? null}
-        writes={writes}
-        bringing={bringing}
-        onLeave={() => onView({ key: null })}
-        onDone={() => setChosen(new Set())}
+        row={rows?.find(({ key }) => key === view.key)}
+        onPromote={writes ? promote : null}
+        onClose={() => onView({ key: null })}
       />
+      {times ? null : <VersionLine read={read} namespaces={[to]} />}
     </>
   );
 }
 
-function Summary({ rows }: { readonly rows: readonly ComparedRow[] }): ReactElement {
+interface OpenKeyProps {
+  readonly sides: Sides;
+  readonly row: ComparedRow | undefined;
+  readonly onPromote: ((rows: readonly ComparedRow[]) => void) | null;
+  readonly onClose: () => void;
+}
+
+function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement | null {
+  const { nonce } = useConsole();
+  if (row === undefined) return null;
+  const promote = (): void => {
+    onClose();
+    onPromote?.([row]);
+  };
+  return (
+    <Suspense>
+      <DetailDialog
+        sides={sides}
+        row={row}
+        nonce={nonce}
+        renderMissing={(namespace) => <MissingKey namespace={namespace} entryKey={row.key} />}
+        onBring={onPromote === null || row.state === 'same' ? null : promote}
+        onClose={onClose}
+      />
+    </Suspense>
+  );
+}
+
+function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; readonly chosen: ReadonlySet<string> | null }): ReactElement {
+  const secrets = rows.filter((row) => row.secret && isDifference(row) && chosen?.has(row.key) === false).length;
   const { own } = countStates(rows);
   return (
     <output className="tnum text-xs text-ink-faint">
       {compareText.summary(rows.filter(isDifference).length)}
       {own === 0 ? null : ` · ${compareText.own(own)}`}
       {` · ${text.entries(rows.length)}`}
+      {secrets === 0 ? null : (
+        <span className="font-medium text-warn" title={compareText.secretsHint}>{` · ${compareText.secretsLeft(secrets)}`}</span>
+      )}
     </output>
   );
 }

@@ -1,6 +1,6 @@
 'use client';
 
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useMemo } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
@@ -11,6 +11,7 @@ import { rowsOf } from '@/components/compare/plan.ts';
 import type { Sides } from '@/components/compare/sides.ts';
 import { useEnvironment } from '@/components/config/environment.tsx';
 import { isConfmanError } from '@/lib/client/errors.ts';
+import type { AnswerMeta } from '@/lib/client/types.ts';
 import { compareEntries } from '@/lib/contract/compare.ts';
 import type { Entry } from '@/lib/contract/model.ts';
 import { wholeQuery } from '@/lib/queries/compare.ts';
@@ -23,14 +24,14 @@ export interface Comparing {
   /** Notices about a side that is still loading, or could not be read. */
   readonly notices: ReactElement | null;
   readonly failed: boolean;
-  /** Reads both sides again for keys that somebody else has changed. */
-  readonly latest: (keys: readonly string[]) => Promise<readonly ComparedRow[]>;
+  /** Response from which the second side was read. */
+  readonly read: AnswerMeta | undefined;
 }
 
 /** Compares both sides key by key, and updates the result when one of them changes. */
 export function useComparison({ kind, from, to }: Sides, at: string | null): Comparing {
   const { reader } = useConsole();
-  const queries = useQueryClient();
+
   const options = [wholeQuery(reader, from, at), wholeQuery(reader, to)] as const;
   const left = useQuery(options[0]);
   const right = useQuery(options[1]);
@@ -67,19 +68,6 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
         </div>
       ),
     failed: states.some(({ state }) => state.failure !== null),
-    latest: async (keys) => {
-      const [then, now] = await Promise.all(
-        options.map(async (option, side) => {
-          try {
-            return (await queries.query({ ...option, staleTime: side === 0 && at !== null ? Number.POSITIVE_INFINITY : 0 })).data;
-          } catch (error) {
-            if (isEmpty(error)) return NONE;
-            throw error;
-          }
-        }),
-      );
-      const wanted = new Set(keys);
-      return compare(then ?? NONE, now ?? NONE).filter(({ key }) => wanted.has(key));
-    },
+    read: right.data?.meta,
   };
 }

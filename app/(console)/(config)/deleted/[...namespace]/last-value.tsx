@@ -19,7 +19,7 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
   const place = useRef<HTMLSpanElement>(null);
   const isSeen = useSeen(place);
   const { data, error } = useLast(deletion, isSeen);
-  const isSecret = isSecretKey(useEnvironment(namespace), key);
+  const isSecret = isSecretKey(useEnvironment(namespace), key, data?.data.value);
   const last = data?.data;
   const value = last === undefined ? null : <PlainValue value={last.value ?? ''} type={last.type} />;
   return (

@@ -1,10 +1,19 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import { Link } from '@/components/ui/link.tsx';
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
+import { Crumbs } from '@/app/(console)/(config)/_parts/crumbs.tsx';
+import { EntryReaders } from '@/app/(console)/(config)/_parts/entry-readers.tsx';
+import { EntryTabs } from '@/app/(console)/(config)/_parts/entry-tabs.tsx';
+import { EntryWorkbench } from '@/app/(console)/(config)/_parts/entry-workbench.tsx';
+import type { Work } from '@/app/(console)/(config)/_parts/work-dialogs.tsx';
+import { useConsole } from '@/app/_client/console.tsx';
+import { ReadNotices } from '@/app/_client/read-notices.tsx';
+import type { FirstFailure } from '@/app/_client/read-state.ts';
+import { readState } from '@/app/_client/read-state.ts';
+import { useMay } from '@/app/_client/use-may.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
 import { EntryMenu } from '@/components/entry/entry-menu.tsx';
@@ -12,19 +21,11 @@ import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
 import { paths } from '@/components/paths.ts';
 import { Ago } from '@/components/time.tsx';
 import { buttonStyle } from '@/components/ui/button.tsx';
+import { lazyPart } from '@/components/ui/lazy-part.ts';
+import { Link } from '@/components/ui/link.tsx';
 import type { Entry } from '@/lib/contract/model.ts';
 import { entryQuery } from '@/lib/queries/entries.ts';
-import { useMay } from '@/app/_client/use-may.ts';
-import { useConsole } from '@/app/_client/console.tsx';
-import { ReadNotices } from '@/app/_client/read-notices.tsx';
-import type { FirstFailure } from '@/app/_client/read-state.ts';
-import { readState } from '@/app/_client/read-state.ts';
-import { Crumbs } from '@/app/(console)/(config)/_parts/crumbs.tsx';
-import { EntryWorkbench } from '@/app/(console)/(config)/_parts/entry-workbench.tsx';
-import { EntryReaders } from '@/app/(console)/(config)/_parts/entry-readers.tsx';
-import { EntryTabs } from '@/app/(console)/(config)/_parts/entry-tabs.tsx';
-import type { Work } from '@/app/(console)/(config)/_parts/work-dialogs.tsx';
-import { lazyPart } from '@/components/ui/lazy-part.ts';
+import { MissingKey } from '../../_parts/missing-key.tsx';
 
 const WorkDialog = lazyPart(async () => (await import('@/app/(console)/(config)/_parts/work-dialogs.tsx')).WorkDialog);
 
@@ -81,7 +82,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           }
         />
       ) : missing ? (
-        <EmptyState title={entryText.entry.notFound} lead={entryText.entry.notFoundBody(entryKey, namespace)}>
+        <EmptyState title={entryText.entry.notFound} lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
           <div className="flex flex-wrap justify-center gap-2">
             {!writes ? null : (
               <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ look: 'primary' })}>

@@ -2,40 +2,40 @@
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Columns3, GitCompareArrows, Plus } from 'lucide-react';
-import { Link } from '@/components/ui/link.tsx';
 import { useRouter } from 'next/navigation';
 import type { ReactElement, RefObject } from 'react';
 import { Suspense, useCallback, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
-import { text } from '@/components/catalogue.ts';
-import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
-import { partnersOf } from '@/components/compare/plan.ts';
-import { EmptyState } from '@/components/config/empty-state.tsx';
-import type { Selection } from '@/components/config/entries-table.tsx';
-import { EntriesTable, EntriesTableSkeleton } from '@/components/config/entries-table.tsx';
-import { NamespaceMenu } from '@/components/config/namespace-menu.tsx';
-import { paths } from '@/components/paths.ts';
-import { Button, buttonStyle } from '@/components/ui/button.tsx';
-import { cx } from '@/components/ui/cx.ts';
-import { TextInput } from '@/components/ui/field.tsx';
-import { entriesQuery } from '@/lib/queries/entries.ts';
-import { namespaceQuery } from '@/lib/queries/namespaces.ts';
-import type { Entry, Namespace } from '@/lib/contract/model.ts';
-import { useMay } from '@/app/_client/use-may.ts';
+import type { Work } from '@/app/(console)/(config)/_parts/work-dialogs.tsx';
 import { useConsole } from '@/app/_client/console.tsx';
 import type { ReadNoticesProps } from '@/app/_client/read-notices.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
 import type { FirstFailure } from '@/app/_client/read-state.ts';
 import { readState } from '@/app/_client/read-state.ts';
+import { useMay } from '@/app/_client/use-may.ts';
+import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
+import { text } from '@/components/catalogue.ts';
+import { EmptyState } from '@/components/config/empty-state.tsx';
+import type { Selection } from '@/components/config/entries-table.tsx';
+import { EntriesTable, EntriesTableSkeleton } from '@/components/config/entries-table.tsx';
+import { NamespaceMenu } from '@/components/config/namespace-menu.tsx';
+import { partnersOf } from '@/components/config/stages.ts';
 import type { TableView } from '@/components/config/table-view.ts';
 import { OPTIONAL_COLUMNS } from '@/components/config/table-view.ts';
+import { paths } from '@/components/paths.ts';
+import { Button, buttonStyle } from '@/components/ui/button.tsx';
+import { cx } from '@/components/ui/cx.ts';
+import { TextInput } from '@/components/ui/field.tsx';
+import { lazyPart } from '@/components/ui/lazy-part.ts';
+import { Link } from '@/components/ui/link.tsx';
 import { Menu } from '@/components/ui/menu.tsx';
+import { isForPage, usePageKeys } from '@/components/ui/page-keys.ts';
+import type { Entry, Namespace } from '@/lib/contract/model.ts';
+import { entriesQuery } from '@/lib/queries/entries.ts';
+import { namespaceQuery } from '@/lib/queries/namespaces.ts';
 import { ChosenEntries } from './chosen-entries.tsx';
-import { useTableView } from './use-table-view.ts';
 import { NamespaceHeader } from './namespace-header.tsx';
 import { useSelection } from './use-selection.ts';
-import type { Work } from '@/app/(console)/(config)/_parts/work-dialogs.tsx';
-import { lazyPart } from '@/components/ui/lazy-part.ts';
-import { isForPage, usePageKeys } from '@/components/ui/page-keys.ts';
+import { useTableView } from './use-table-view.ts';
 
 const QuickEdit = lazyPart(async () => (await import('../../_parts/quick-edit.tsx')).QuickEdit);
 const WorkDialog = lazyPart(async () => (await import('@/app/(console)/(config)/_parts/work-dialogs.tsx')).WorkDialog);
@@ -245,6 +245,8 @@ function NamespaceActions({ namespace, writes, about, total, onWork }: Namespace
         onImport={() => onWork({ kind: 'import' })}
         onExport={() => onWork({ kind: 'export', only: null, count: total })}
         onEdit={() => about === undefined || onWork({ kind: 'edit-namespace', about })}
+        onDuplicate={() => onWork({ kind: 'duplicate-namespace' })}
+        onRename={() => onWork({ kind: 'rename-namespace' })}
         onPolicy={() => onWork({ kind: 'policy' })}
         onDelete={() => about === undefined || onWork({ kind: 'delete-namespace', about })}
       />

@@ -1,0 +1,115 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useMemo, useState } from 'react';
+import { Review } from '@/app/_client/change/review.tsx';
+import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
+import { useConsole } from '@/app/_client/console.tsx';
+import { updatePolicy } from '@/app/_client/policy-writes.ts';
+import { useMayIn } from '@/app/_client/use-may.ts';
+import { workText } from '@/components/catalogue/config-work.ts';
+import type { Edit } from '@/components/change/edit.ts';
+import { storedOf } from '@/components/change/edit.ts';
+import { usePolicyOf } from '@/components/config/environment.tsx';
+import { paths } from '@/components/paths.ts';
+import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
+import { toast } from '@/components/ui/toast.ts';
+import { namespaceFault } from '@/lib/contract/names.ts';
+import { isSecretKey } from '@/lib/contract/policy.ts';
+import { LATEST, unlessMissing } from '@/lib/queries/change.ts';
+import { keys } from '@/lib/queries/keys.ts';
+
+const words = workText.copyNamespace;
+
+export interface CopyNamespaceProps {
+  readonly rename: boolean;
+  readonly namespace: string;
+  readonly onClose: () => void;
+}
+
+/** Duplicates a namespace. A rename also takes the policy along, and deletes the source once every entry is copied. */
+export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps): ReactElement {
+  const { reader } = useConsole();
+  const { namespaces, policies } = reader.client;
+  const router = useRouter();
+  const queries = useQueryClient();
+  const policyOf = usePolicyOf();
+  const start = namespace.slice(0, namespace.lastIndexOf('/') + 1);
+  const [target, setTarget] = useState(start);
+  const [withSecrets, setWithSecrets] = useState(true);
+  const may = useMayIn();
+  const administers = may('admin', target);
+  const { data, notice } = useSnapshot(async ({ client }) => ({
+    about: (await namespaces.get(namespace, LATEST)).data,
+    policy: (await policies.get(namespace, LATEST)).data.own?.policy,
+    taken: (await namespaces.list({ limit: 1000 }).all()).map((each) => each.namespace),
+    entries: await client.config.list(namespace, { limit: 1000 }).all(),
+  }));
+  const fault =
+    namespaceFault(target) ??
+    (data?.taken.includes(target) === true
+      ? workText.newNamespace.exists
+      : may(rename ? 'admin' : 'editor', target)
+        ? null
+        : words.forbidden(target));
+  const edits = useMemo((): readonly Edit[] => {
+    if (data === undefined || fault !== null) return [];
+    const [source, destination] = [policyOf(namespace), policyOf(target)];
+    return data.entries.flatMap((entry) => {
+      const { key, value } = entry;
+      const secret = isSecretKey(source, key, value);
+      const warning = secret && !administers && !isSecretKey(destination, key, value) ? workText.copyEntry.unmasked : undefined;
+      const copy: Edit = { namespace: target, key, before: null, after: storedOf(entry), secret, warning };
+      if (rename) return [copy, { namespace, key, before: storedOf(entry), after: null }];
+      return secret && !withSecrets ? [] : [copy];
+    });
+  }, [data, fault, policyOf, namespace, target, administers, rename, withSecrets]);
+
+  const prepare = async (): Promise<void> => {
+    if (!administers || data === undefined) return;
+    await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
+    // Patterns that the target does not inherit become part of its own policy.
+    const [source, destination] = [policyOf(namespace), policyOf(target)];
+    const lost = (list: 'own' | 'secret'): string[] =>
+      source[list].filter(({ from }) => !destination[list].some((kept) => kept.from === from)).map(({ value }) => value);
+    const carried = rename ? data.policy : null;
+    if (!carried && lost('own').length + lost('secret').length === 0) return;
+    await updatePolicy(reader, target, (policy) => ({
+      ...policy,
+      ...carried,
+      except: policy.except,
+      own: [...new Set([...(policy.own ?? []), ...lost('own')])],
+      secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
+    }));
+    await queries.invalidateQueries({ queryKey: keys.policies() });
+  };
+  const deleteSource = async (): Promise<void> => {
+    const left = await unlessMissing(namespaces.get(namespace, LATEST));
+    if (left === null) return;
+    if (left.entries === 0) await namespaces.delete(namespace, { confirm: namespace });
+    else toast({ look: 'bad', title: words.kept(namespace) });
+  };
+  return (
+    <Review
+      {...words[rename ? 'rename' : 'duplicate'](namespace, target)}
+      {...(rename ? { deletes: namespace, finish: deleteSource } : {})}
+      edits={edits}
+      ready={data !== undefined && fault === null && (administers || edits.length > 0)}
+      indivisible
+      undoable={false}
+      prepare={prepare}
+      onDone={() => router.push(paths.namespace(target))}
+      onClose={onClose}
+    >
+      <NameField first label={words.path} value={target} error={target === start ? null : fault} onChange={setTarget} />
+      {rename ? null : (
+        <CheckField checked={withSecrets} onChange={setWithSecrets}>
+          {words.withSecrets}
+        </CheckField>
+      )}
+      {notice}
+    </Review>
+  );
+}

@@ -1,0 +1,29 @@
+'use client';
+
+import type { ReactElement, ReactNode } from 'react';
+import { lastSaves } from '@/app/_client/change/last-saves.ts';
+import { useConsole } from '@/app/_client/console.tsx';
+import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
+import { ownChange } from '@/components/entry/own-change.ts';
+import { useHydrated } from '@/components/ui/use-hydrated.ts';
+import type { AnswerMeta } from '@/lib/client/types.ts';
+
+export interface VersionLineProps {
+  /** Response that the page shows. */
+  readonly read: AnswerMeta | undefined;
+  readonly namespaces: readonly string[];
+  /** Content at the right; by default the clients of the namespace. */
+  readonly children?: ReactNode;
+}
+
+/** Status bar at the bottom of a page. It says whether the page includes the user's last change. */
+export function VersionLine({ read, namespaces, children }: VersionLineProps): ReactElement {
+  const { clusterId } = useConsole();
+  const saves = useHydrated() ? lastSaves(clusterId, namespaces) : [];
+  return (
+    <div className="order-last mt-auto flex min-h-8 shrink-0 flex-wrap items-center justify-between gap-x-4 border-t bg-surface pr-4 pl-2.5">
+      {read === undefined ? <span /> : <FreshnessBadge read={read} own={ownChange(read.token, saves)} />}
+      {children}
+    </div>
+  );
+}

@@ -1,0 +1,128 @@
+'use client';
+
+import type { ReactElement, ReactNode } from 'react';
+import { useState } from 'react';
+import { text } from '@/components/catalogue.ts';
+import { changeText } from '@/components/catalogue/change.ts';
+import type { Edit } from '@/components/change/edit.ts';
+import { byNamespace } from '@/components/change/edit.ts';
+import { ReviewDialog } from '@/components/change/review-dialog.tsx';
+import { SaveFailure } from '@/components/entry/save-failure.tsx';
+import { Button } from '@/components/ui/button.tsx';
+import { Notice } from '@/components/ui/notice.tsx';
+import { useConsole } from '../console.tsx';
+import { Environments } from '../environments.tsx';
+import type { Proposal } from './proposal.ts';
+import { toastSaved } from './saved-toast.ts';
+import type { ChangeRun } from './use-change-run.ts';
+import { useChangeRun } from './use-change-run.ts';
+
+export interface ReviewProps extends Proposal {
+  /** Fields that produce the edits. */
+  readonly children?: ReactNode;
+  readonly onClose: () => void;
+}
+
+/** Reviews and saves a proposal. */
+export function Review({ children, onClose, ...proposal }: ReviewProps): ReactElement {
+  const run = useChangeRun(proposal);
+  const { remaining, saved, outcome } = run;
+  const [typed, setTyped] = useState<string | null>(null);
+  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
+  const message = typed ?? proposal.message ?? '';
+  const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
+  const save = async (names: readonly string[]): Promise<void> => {
+    setConfirmed(names);
+    const all = await run.save(message.trim(), names);
+    if (all === null) return;
+    onClose();
+    toastSaved(all, proposal.done, proposal.undoable);
+    proposal.onDone?.();
+  };
+  const close = (): void => {
+    onClose();
+    if (saved.length > 0) toastSaved(saved, undefined, proposal.undoable);
+  };
+  return (
+    <ReviewDialog
+      title={proposal.title ?? changeText.title(remaining.length)}
+      lead={proposal.lead}
+      edits={remaining}
+      deletes={proposal.deletes}
+      notices={
+        <>
+          <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(confirmed)} />
+          <RunProgress run={run} />
+        </>
+      }
+      message={message}
+      submit={proposal.submit ?? changeText.submit(remaining.length)}
+      ready={proposal.ready ?? remaining.length + saved.length > 0}
+      saving={outcome.kind === 'saving'}
+      locked={inFlight || saved.length > 0}
+      onMessage={setTyped}
+      onSkip={inFlight || proposal.indivisible === true ? undefined : run.skip}
+      onStop={run.stop}
+      onSubmit={(names) => void save(names)}
+      onClose={close}
+    >
+      {children}
+    </ReviewDialog>
+  );
+}
+
+/** A review outside the configuration pages, which loads the policies itself. */
+export function StandaloneReview(props: ReviewProps): ReactElement {
+  return (
+    <Environments>
+      <Review {...props} />
+    </Environments>
+  );
+}
+
+function RunFailure({
+  run: { outcome, culprit, skip },
+  indivisible,
+  onRetry,
+}: {
+  readonly run: ChangeRun;
+  readonly indivisible: boolean;
+  readonly onRetry: () => void;
+}): ReactElement | null {
+  const { session } = useConsole();
+  if (outcome.kind === 'conflict') {
+    if (indivisible && culprit?.before === null) return <Notice look="bad" live="assertive" title={changeText.exists(culprit.key)} />;
+    return (
+      <Notice look="warn" live="assertive" title={changeText.conflict(culprit?.key ?? text.select.policy)}>
+        {indivisible ? changeText.conflictRestart : changeText.conflictBody}
+      </Notice>
+    );
+  }
+  if (outcome.kind !== 'refused' && outcome.kind !== 'unknown') return null;
+  return (
+    <>
+      <SaveFailure outcome={outcome} type={culprit?.after?.type ?? 'text'} role={session.role} onRetry={onRetry} />
+      {culprit === null || indivisible ? null : (
+        <Button size="sm" className="self-start" onClick={() => skip(culprit)}>
+          {changeText.skip}: {culprit.key}
+        </Button>
+      )}
+    </>
+  );
+}
+
+/** Says which namespaces are saved and which are not. */
+function RunProgress({ run: { saved, remaining, outcome } }: { readonly run: ChangeRun }): ReactElement | null {
+  if (saved.length === 0) return null;
+  const done = saved.flatMap(({ edits }) => edits);
+  const list = (all: readonly Edit[]): string =>
+    byNamespace(all)
+      .map(({ namespace, edits }) => `${namespace} (${changeText.changes(edits.length)})`)
+      .join(', ');
+  const rest = outcome.kind === 'unknown' ? changeText.unconfirmedIn : changeText.unsavedIn;
+  return (
+    <Notice look="info" live="polite" title={changeText.progress(done.length, done.length + remaining.length)}>
+      {outcome.kind === 'saving' ? null : `${changeText.savedIn(list(done))} ${remaining.length === 0 ? '' : rest(list(remaining))}`}
+    </Notice>
+  );
+}

@@ -1,0 +1,17 @@
+import { changeText } from '@/components/catalogue/change.ts';
+import type { SavedBatch } from '@/components/change/edit.ts';
+import { undoEdits } from '@/components/change/edit.ts';
+import { toast } from '@/components/ui/toast.ts';
+import { openReview } from './proposal.ts';
+
+/** Announces a save, and offers to undo it. */
+export function toastSaved(saved: readonly SavedBatch[], title?: string, undoable = true): void {
+  const edits = undoEdits(saved);
+  const versions = saved.map(({ version }) => version).join(', ');
+  const run = (): void => openReview({ edits, title: changeText.undoTitle(edits.length), message: changeText.revertMessage(versions) });
+  toast({
+    title: title ?? changeText.saved(edits.length),
+    detail: [...new Set(saved.map(({ namespace }) => namespace))].join(', '),
+    action: undoable && edits.length > 0 ? { label: changeText.undo, run } : undefined,
+  });
+}

@@ -1,0 +1,84 @@
+'use client';
+
+import type { QueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
+import { useRef } from 'react';
+import type { EditBatch, SavedBatch } from '@/components/change/edit.ts';
+import { operationOf } from '@/components/change/edit.ts';
+import type { ConfmanClient } from '@/lib/client/create-client.ts';
+import { systemEnvironment } from '@/lib/client/environment.ts';
+import type { Answer, WriteOptions } from '@/lib/client/types.ts';
+import type { BatchAnswer, WriteAnswer } from '@/lib/contract/schemas/entries.ts';
+import { keys } from '@/lib/queries/keys.ts';
+import { invalidateMatrices } from '@/lib/queries/matrix.ts';
+import { useConsole } from '../console.tsx';
+import { rememberSave } from './last-saves.ts';
+
+/** Time limit for one batch. It is longer than an election. */
+const TIMEOUT_MS = 15_000;
+
+export interface Submission extends EditBatch {
+  readonly message: string;
+  /** Whether the user has typed the name of the protected namespace. */
+  readonly confirmed: boolean;
+}
+
+/**
+ * Returns the function through which the console saves every reviewed change. Repeating a failed submission reuses its idempotency key, so
+ * it is applied at most once.
+ */
+export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
+  const {
+    reader: { client },
+    clusterId,
+  } = useConsole();
+  const queries = useQueryClient();
+  const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
+  return async (submission) => {
+    const { namespace, edits, message } = submission;
+    const body = JSON.stringify([namespace, edits.map(operationOf), message]);
+    if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
+    const { data, meta } = await write(client, submission, { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS });
+    sent.current = null;
+    rememberSave(clusterId, namespace, meta.token);
+    // The page shows the saved entry at once, even if its node has not applied it yet.
+    if ('key' in data) queries.setQueryData(keys.entry(namespace, data.key), { data: { ...data, value: edits[0]?.after?.value }, meta });
+    return {
+      namespace,
+      edits,
+      version: data.version,
+      revision: ('key' in data ? data : data.changes[0])?.revision ?? 0,
+      replayed: meta.replayed,
+    };
+  };
+}
+
+async function write(
+  { config }: ConfmanClient,
+  { namespace, edits, message, confirmed }: Submission,
+  options: WriteOptions,
+): Promise<Answer<WriteAnswer | BatchAnswer>> {
+  const reason = message === '' ? {} : { message };
+  const operations = edits.map(operationOf);
+  const [first] = operations;
+  if (operations.length > 1 || first?.op !== 'put')
+    return config.batch(namespace, { operations, ...reason }, { ...options, confirm: confirmed ? namespace : undefined });
+  const { op: _op, key, ifMatch, ifNoneMatch, ...content } = first;
+  const conditional = { ...options, ifMatch, ifNoneMatch };
+  const revision = edits[0]?.restores;
+  return revision === undefined
+    ? config.put(namespace, key, { ...content, ...reason }, conditional)
+    : config.restore(namespace, key, { revision, ...reason }, conditional);
+}
+
+/** Refetches everything that a write to these namespaces may have changed. */
+export function refreshAfterWrite(queries: QueryClient, namespaces: readonly string[]): void {
+  for (const namespace of new Set(namespaces)) {
+    for (const family of ['entry', 'history', 'namespace', 'deleted', 'changes', 'whole', 'readers'])
+      void queries.invalidateQueries({ queryKey: [family, namespace] });
+    // A list that is not on the screen is refetched too, because the user probably returns to it.
+    void queries.invalidateQueries({ queryKey: keys.entries(namespace), refetchType: 'all' });
+    invalidateMatrices(queries, namespace);
+  }
+  void queries.invalidateQueries({ queryKey: keys.namespaces() });
+}

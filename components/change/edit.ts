@@ -1,0 +1,102 @@
+/** The model behind every change in the console: a list of edits, each bound to the version that the user saw. */
+import type { Entry, EntryType } from '../../lib/contract/model.ts';
+import type { BatchOperation } from '../../lib/contract/schemas/entries.ts';
+import { inBatches } from '../../lib/values/import/batches.ts';
+import { byStage } from '../config/stages.ts';
+
+export interface Content {
+  readonly value: string;
+  readonly type: EntryType;
+}
+
+export interface StoredContent extends Content {
+  readonly version: string;
+}
+
+export interface Edit {
+  readonly namespace: string;
+  readonly key: string;
+  /** null if the key must not exist. */
+  readonly before: StoredContent | null;
+  /** null deletes the key. */
+  readonly after: Content | null;
+  /** Masks the values even if the policy of `namespace` would not, because their source does. */
+  readonly secret?: boolean | undefined;
+  /** Warning that the review shows beside the edit. */
+  readonly warning?: string | undefined;
+  /** Revision that `after` comes from. The audit log then records a restore. */
+  readonly restores?: number | undefined;
+}
+
+/** Edits of one namespace that are saved atomically. */
+export interface EditBatch {
+  readonly namespace: string;
+  readonly edits: readonly Edit[];
+}
+
+export interface SavedBatch extends EditBatch {
+  readonly version: string;
+  /** New revision of the first edit's key. */
+  readonly revision: number;
+  /** Whether an earlier attempt had already saved it. */
+  readonly replayed: boolean;
+}
+
+/** Identifies a key across namespaces, whose names have no spaces. */
+export function editId({ namespace, key }: Pick<Edit, 'namespace' | 'key'>): string {
+  return `${namespace} ${key}`;
+}
+
+export function storedOf({ value = '', type, version }: Pick<Entry, 'value' | 'type' | 'version'>): StoredContent {
+  return { value, type, version };
+}
+
+export function changesNothing({ before, after }: Pick<Edit, 'before' | 'after'>): boolean {
+  return before?.value === after?.value && before?.type === after?.type;
+}
+
+export function operationOf({ key, before, after }: Edit): BatchOperation {
+  if (after === null) return { op: 'delete', key, ifMatch: before?.version };
+  return {
+    op: 'put',
+    key,
+    value: after.value,
+    type: after.type,
+    ...(before === null ? { ifNoneMatch: '*' } : { ifMatch: before.version }),
+  };
+}
+
+/**
+ * Groups edits by namespace, production last, so that a failure stops before production changes.
+ *
+ * @param last namespace that comes after all others, such as the source of a rename
+ */
+export function byNamespace(edits: readonly Edit[], last?: string): readonly EditBatch[] {
+  return [...new Set(edits.map(({ namespace }) => namespace))]
+    .toSorted((a, b) => Number(a === last) - Number(b === last) || byStage(a, b))
+    .map((namespace) => ({ namespace, edits: edits.filter((edit) => edit.namespace === namespace) }));
+}
+
+/** Splits edits into one batch per namespace, or more where the API's limits require it. */
+export function batchesOf(all: readonly Edit[], last?: string): readonly EditBatch[] {
+  return byNamespace(all, last).flatMap(({ namespace, edits }) => {
+    let end = 0;
+    return inBatches(edits.map(operationOf)).map(({ length }) => {
+      end += length;
+      return { namespace, edits: edits.slice(end - length, end) };
+    });
+  });
+}
+
+/** Returns the edits that undo saved batches. They conflict with any later change of the same keys. */
+export function undoEdits(saved: readonly SavedBatch[]): readonly Edit[] {
+  return saved.flatMap(({ version, edits }) =>
+    edits.map(({ namespace, key, before, after, secret }) => ({
+      namespace,
+      key,
+      secret,
+      before: after && { ...after, version },
+      after: before,
+    })),
+  );
+}

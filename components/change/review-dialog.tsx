@@ -1,0 +1,126 @@
+'use client';
+
+import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
+import { useMemo, useRef, useState } from 'react';
+import { text } from '../catalogue.ts';
+import { changeText } from '../catalogue/change.ts';
+import { entryText } from '../catalogue/entry.ts';
+import { usePolicyOf } from '../config/environment.tsx';
+import { MessageField } from '../entry/message-field.tsx';
+import { Button } from '../ui/button.tsx';
+import { Dialog, DialogFooter } from '../ui/dialog.tsx';
+import { Kbd } from '../ui/kbd.tsx';
+import { TypedName } from '../ui/typed-name.tsx';
+import { EditList } from './edit-list.tsx';
+import type { Edit } from './edit.ts';
+import { batchesOf, byNamespace } from './edit.ts';
+
+export interface ReviewDialogProps {
+  readonly title: string;
+  readonly lead?: string | undefined;
+  /** Edits that are not saved yet. */
+  readonly edits: readonly Edit[];
+  /** Fields that produce the edits, such as the source of an import. The one with `data-autofocus` gets the focus. */
+  readonly children?: ReactNode;
+  readonly notices: ReactNode;
+  readonly message: string;
+  readonly submit: string;
+  readonly ready: boolean;
+  readonly saving: boolean;
+  /** Whether the change can no longer be altered, because some of it may be saved. */
+  readonly locked: boolean;
+  /** Namespace that the change deletes as a whole. */
+  readonly deletes?: string | undefined;
+  readonly onMessage: (message: string) => void;
+  readonly onSkip?: ((edit: Edit) => void) | undefined;
+  readonly onStop?: (() => void) | undefined;
+  /** @param confirmed protected namespaces whose names the user has typed */
+  readonly onSubmit: (confirmed: readonly string[]) => void;
+  readonly onClose: () => void;
+}
+
+/** The dialog in which every change of entries is reviewed before it is saved. */
+export function ReviewDialog(props: ReviewDialogProps): ReactElement {
+  const { edits, children, saving, locked, onStop, onClose } = props;
+  const form = useRef<HTMLFormElement>(null);
+  const message = useRef<HTMLInputElement>(null);
+  const policyOf = usePolicyOf();
+  const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
+  const groups = useMemo(() => byNamespace(edits, props.deletes), [edits, props.deletes]);
+  const batches = useMemo(() => batchesOf(edits).length, [edits]);
+  const deleting = new Set([props.deletes ?? [], edits.filter(({ after }) => after === null).map(({ namespace }) => namespace)].flat());
+  const guarded = [...deleting].filter((namespace) => policyOf(namespace).protectedBy.length > 0);
+  const ready = props.ready && !saving && guarded.every((namespace) => typed[namespace] === namespace);
+  const submit = (event: SyntheticEvent): void => {
+    event.preventDefault();
+    if (ready) props.onSubmit(guarded);
+  };
+  return (
+    <Dialog
+      open
+      onOpenChange={(open) => (open || saving ? undefined : onClose())}
+      initialFocus={() => form.current?.querySelector<HTMLElement>('[data-autofocus]') ?? message.current}
+      size="medium"
+      title={props.title}
+      description={props.lead}
+    >
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the fields inside */}
+      <form
+        ref={form}
+        className="flex min-h-0 flex-1 flex-col"
+        onSubmit={submit}
+        onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
+      >
+        <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">{props.notices}</div>
+        {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long diff must scroll by keyboard too */}
+        <div tabIndex={0} className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto p-4 -outline-offset-2">
+          {children === undefined ? null : (
+            <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
+              {children}
+            </fieldset>
+          )}
+          {groups.map((group) => (
+            <EditList key={group.namespace} {...group} onSkip={props.onSkip} />
+          ))}
+        </div>
+        {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
+        <div className="flex flex-col gap-3 border-t px-4 py-3">
+          <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
+          {guarded.map((namespace) => (
+            <TypedName
+              key={namespace}
+              label={changeText.confirm(namespace)}
+              value={Object.hasOwn(typed, namespace) ? (typed[namespace] ?? '') : ''}
+              onChange={(name) => setTyped({ ...typed, [namespace]: name.trim() })}
+            />
+          ))}
+        </div>
+        <DialogFooter>
+          {edits.length < 2 ? null : (
+            <p className="mr-auto text-xs text-ink-soft max-sm:basis-full">
+              {batches > groups.length ? changeText.inBatches(batches) : batches > 1 ? changeText.perNamespace : changeText.atomic}
+            </p>
+          )}
+          {saving && batches > 1 ? (
+            <Button onClick={onStop}>{changeText.stop}</Button>
+          ) : (
+            <Button disabled={saving} onClick={onClose}>
+              {text.cancel}
+            </Button>
+          )}
+          <Button
+            type="submit"
+            look={edits.length > 0 && edits.every(({ after }) => after === null) ? 'danger' : 'primary'}
+            aria-disabled={!ready}
+            aria-keyshortcuts="Control+Enter"
+          >
+            {saving ? entryText.review.saving : props.submit}
+            <span aria-hidden className="contents">
+              <Kbd>{entryText.review.saveShortcut}</Kbd>
+            </span>
+          </Button>
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}

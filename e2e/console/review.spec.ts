@@ -1,0 +1,56 @@
+import { paths } from '../../components/paths.ts';
+import { ConfigPages } from '../pages/config-pages.ts';
+import { expect, test } from '../support/fixtures.ts';
+
+test('a promotion shows what differs, skips detected secrets, and can be undone', async ({ as, api, namespace }) => {
+  const [staging, prod] = [`${namespace}/staging`, `${namespace}/prod`];
+  const url = `https://example.com/${'path/'.repeat(40)}`;
+  await api.fill(staging, {
+    url: `${url}blue`,
+    region: 'eu-west-1 ',
+    port: 80,
+    dsn: 'postgres://app:hunter2@db',
+    STRIPE_API_KEY: 'hunter2',
+    gone: 'x',
+  });
+  await api.fill(prod, { url: `${url}green`, region: 'eu-west-1', port: '80', gone: 'x' });
+  await api.client.config.delete(prod, 'gone');
+  const page = await as('editor', { at: paths.compare(staging, prod) });
+  const { dialog } = new ConfigPages(page);
+  await page.getByRole('button', { name: 'gone: Missing in prod' }).click();
+  await expect(dialog).toContainText('Deleted by admin');
+  await expect(dialog.getByRole('insertion').first()).toHaveText('x');
+  await page.keyboard.press('Escape');
+
+  await page.getByRole('checkbox', { name: 'Select all differences shown' }).click();
+  await expect(page.getByRole('main')).toContainText('2 secrets not selected');
+  await expect(page.getByRole('main')).not.toContainText('hunter2');
+  await page.getByRole('button', { name: 'Promote 4 changes to prod' }).click();
+  await expect(dialog.getByRole('insertion')).toHaveText(['x', '1␣', 'blue']);
+  await expect(dialog).toContainText('Type: Text → Number');
+  await dialog.getByRole('textbox').press('ControlOrMeta+Enter');
+
+  await page.getByRole('button', { name: 'Undo' }).click();
+  expect(await api.values(prod)).toMatchObject({ url: `${url}blue`, gone: 'x' });
+  await dialog.getByRole('button', { name: 'Save 4 changes' }).click();
+  await expect(dialog).toHaveCount(0);
+  expect(await api.values(prod)).toEqual({ url: `${url}green`, region: 'eu-west-1', port: '80' });
+});
+
+test('renaming a secret in a protected namespace needs confirmation and keeps it masked', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { stripe: 'hunter2' });
+  await api.client.policies.put(namespace, { protected: true, secret: ['stripe'] });
+  const page = await as('admin', { at: paths.namespace(namespace) });
+  const config = new ConfigPages(page);
+  await config.select('stripe');
+  await page.getByRole('button', { name: 'Rename' }).click();
+  await config.dialog.getByLabel('New key').fill('billing');
+  const rename = config.dialog.getByRole('button', { name: 'Rename' });
+  await expect(rename).toBeDisabled();
+  await expect(config.dialog).not.toContainText('hunter2');
+  await config.dialog.getByLabel('Type its name to confirm').fill(namespace);
+  await rename.click();
+  await expect(page).toHaveURL(paths.entry(namespace, 'billing'));
+  await expect(page.getByRole('button', { name: 'Show the value of billing' })).toBeVisible();
+  expect(await api.entry(namespace, 'billing')).toMatchObject({ value: 'hunter2', message: 'Renamed stripe to billing' });
+});
