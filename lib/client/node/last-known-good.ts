@@ -19,6 +19,8 @@ export interface LastKnownGoodOptions {
   readonly bytesMax?: number | undefined;
   /** Time between a change and writing the file. */
   readonly delayMs?: number | undefined;
+  /** Converts a file of an older format. @returns null if the text is not in that format */
+  readonly migrate?: ((text: string) => readonly KeptAnswer[] | null) | undefined;
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
@@ -107,6 +109,8 @@ export class LastKnownGood implements AnswerCache {
     try {
       const text = readFileIfAny(this.#options.file);
       if (text === null) return [];
+      const migrated = this.#options.migrate?.(text) ?? null;
+      if (migrated !== null) return migrated;
       const end = text.indexOf('\n');
       const answers = text.slice(end + 1, -1);
       const header: unknown = JSON.parse(text.slice(0, end));

@@ -60,7 +60,7 @@ export class SnapshotSource {
 
   /** Reads the first snapshot. The last known good state stands in for an unavailable cluster, unless `options` demand freshness. */
   async first(options: ReadOptions): Promise<Loaded> {
-    const snapshot = acceptsCached(options) ? await this.#load() : null;
+    const snapshot = acceptsCached(options) && this.#options.maxAgeMs !== 0 ? await this.#load() : null;
     if (snapshot === null) return this.list(options);
     const { timeouts, environment } = this.#exchange;
     const timeoutMs = Math.min(timeouts.beforeCacheMs + (options.maxWaitMs ?? 0), options.timeoutMs ?? timeouts.totalMs);

@@ -1,68 +1,73 @@
-import { constants } from 'node:os';
 import { flagOption, textOption } from '../arguments.ts';
 import { EXIT, UsageError } from '../exit.ts';
 import { durationOption, openSettings } from '../follow/open-settings.ts';
 import { unifiedDiff } from '../line-diff.ts';
 import { currentText, modeOption } from '../render/place-file.ts';
 import { Renderer } from '../render/renderer.ts';
-import { runCommand } from '../render/run-command.ts';
-import { changedFiles, parseTargets, renderTargets } from '../render/target.ts';
+import { commandRunner } from '../render/run-command.ts';
+import { changedFiles, parseTargets, renderTargets, STDOUT } from '../render/target.ts';
+import { validatorOf } from '../render/validate.ts';
 import type { OpenSettings } from '../follow/open-settings.ts';
 import type { Run } from '../program.ts';
 import type { RendererOptions } from '../render/renderer.ts';
 import type { Target } from '../render/target.ts';
 
-/** Writes files from templates, now and whenever their settings change. */
+/** Writes files from templates, now and whenever their entries change. */
 export async function render(run: Run, texts: readonly string[]): Promise<number> {
   const { io } = run;
-  const notice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
   const targets = parseTargets(texts, io.cwd);
-  const options = rendererOptions(run, targets, notice);
-  const [once, check] = [flagOption(run, 'once'), flagOption(run, 'check')];
-  if (once && check) throw new UsageError('--check reads once by itself, and writes nothing');
-  const source = await openSettings(run, notice);
+  const prints = targets.some(({ file }) => file === STDOUT);
+  const check = flagOption(run, 'check');
+  if (check && flagOption(run, 'once')) throw new UsageError('--check reads once by itself, and writes nothing');
+  if (check && prints) throw new UsageError('--check compares files, so it cannot be used with TEMPLATE:-');
+  const once = check || prints || flagOption(run, 'once');
+  const stopping = new AbortController();
+  const options = rendererOptions(run, targets, once ? io.interrupted : stopping.signal, prints);
+  const source = await openSettings(run, { consumer: targets.map(({ file }) => file), once, live: check, onNotice: options.onNotice });
   try {
-    if (check) return await printChanges(run, targets, source);
-    const renderer = new Renderer(source.first.settings, source.first.pending, { ...options, keep: source.keep, onUse: source.reportUse });
+    if (check) return await printChanges(source, options);
+    const renderer = new Renderer(source, options);
     if (once) return (await renderer.once()) ? EXIT.ok : EXIT.other;
-    renderer.start();
-    source.follow((settings) => {
-      renderer.change(settings);
-    });
-    await interruption(io.interrupted);
-    renderer.stop();
-    const reason: unknown = io.interrupted.reason;
-    return reason === 'SIGINT' || reason === 'SIGTERM' ? EXIT.ok : 128 + constants.signals.SIGHUP;
+    await untilStopped(renderer, io.interrupted, stopping);
+    return EXIT.ok;
   } finally {
     await source.close();
   }
 }
 
-function rendererOptions(run: Run, targets: readonly Target[], onNotice: (text: string) => void): Omit<RendererOptions, 'keep' | 'onUse'> {
+function rendererOptions(run: Run, targets: readonly Target[], signal: AbortSignal, prints: boolean): RendererOptions {
   const { io } = run;
-  const timeoutMs = durationOption(run, 'commandTimeout', 30_000);
+  const runCommand = commandRunner(run, signal, prints ? 'stderr' : 'stdout');
   return {
     targets,
     settleMs: durationOption(run, 'settle', 250),
     splayMs: durationOption(run, 'splay', 0),
     place: { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') },
-    runCommand: async (command) => runCommand(command, { cwd: io.cwd, env: io.env, timeoutMs, signal: io.interrupted }),
-    onNotice,
+    runCommand,
+    validate: validatorOf(run, targets, runCommand),
+    print: async (text) => io.stdout.write(text),
+    onNotice: (text) => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined),
+    signal,
   };
 }
 
-async function printChanges(run: Run, targets: readonly Target[], { first }: OpenSettings): Promise<number> {
-  const changed = changedFiles(renderTargets(targets, first.settings));
-  for (const { file, text } of changed)
-    await run.io.stdout.write(`--- ${file}\n+++ ${file}\n${unifiedDiff(currentText(file) ?? '', text)}`);
+async function printChanges({ first }: OpenSettings, { targets, print, validate }: RendererOptions): Promise<number> {
+  const changed = changedFiles(renderTargets(targets, first).files);
+  for (const { file, text } of changed) await print(`--- ${file}\n+++ ${file}\n${unifiedDiff(currentText(file) ?? '', text)}`);
+  await validate(changed);
   return changed.length === 0 ? EXIT.ok : EXIT.other;
 }
 
-async function interruption(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  await new Promise<void>((resolve) => {
-    signal.addEventListener('abort', () => {
-      resolve();
-    });
-  });
+/** SIGHUP renders again. It also aborts `interrupted`, which fires only once, so the other signals need listeners of their own. */
+async function untilStopped(renderer: Renderer, interrupted: AbortSignal, stopping: AbortController): Promise<void> {
+  const signals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
+  const handle = (signal: unknown): void => (signal === 'SIGHUP' ? renderer.reload() : stopping.abort());
+  for (const signal of signals) process.on(signal, handle);
+  interrupted.addEventListener('abort', () => handle(interrupted.reason));
+  if (interrupted.aborted) handle(interrupted.reason);
+  try {
+    await renderer.follow();
+  } finally {
+    for (const signal of signals) process.off(signal, handle);
+  }
 }

@@ -3,12 +3,14 @@ import { flagOption, listOption, textOption } from '../arguments.ts';
 import { CommandError, explain, NOT_STARTED, UsageError } from '../exit.ts';
 import { durationOption, openSettings } from '../follow/open-settings.ts';
 import { modeOption } from '../render/place-file.ts';
-import { parseTargets, renderTargets } from '../render/target.ts';
+import { childEnvironment, commandRunner } from '../render/run-command.ts';
+import { changedFiles, parseTargets, renderTargets, STDOUT } from '../render/target.ts';
+import { validatorOf } from '../render/validate.ts';
 import { Driver } from '../run/driver.ts';
 import { variablesOf } from '../run/environment.ts';
+import { checkSize } from '../run/program.ts';
 import { handleSignals } from '../run/signals.ts';
 import type { OpenSettings } from '../follow/open-settings.ts';
-import type { Settings } from '../follow/settings.ts';
 import type { Target } from '../render/target.ts';
 import type { Desired } from '../run/driver.ts';
 import type { EnvironmentOptions } from '../run/environment.ts';
@@ -19,19 +21,23 @@ export async function runProgram(run: Run, command: readonly string[]): Promise<
   const { io } = run;
   const notice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
   let source: OpenSettings | null = null;
+  const ended = new AbortController();
   try {
-    const plan = planOf(run, notice);
+    const plan = planOf(run, command, ended.signal, notice);
     const supervision = supervisionOf(run, plan.targets);
-    source = await openSettings(run, notice);
-    const desired = plan.desire(source.first.settings);
+    // The program and its script identify it. Further arguments often differ from run to run.
+    const consumer = command.filter((word) => !word.startsWith('-')).slice(0, 2);
+    source = await openSettings(run, { consumer, once: flagOption(run, 'once'), live: false, onNotice: notice });
+    const desired = await plan.desire(source.first);
     if (process.pid === 1)
-      notice('this is process 1, and nothing clears away processes that have ended: start the container with --init, or with tini');
+      notice('this is process 1, and it does not reap zombie processes: start the container with --init, or with tini');
     return await supervise(run, command, { source, desired, plan, supervision, notice });
   } catch (error) {
     const reason: unknown = io.interrupted.reason;
     if (io.interrupted.aborted && typeof reason === 'string') return 128 + constants.signals[reason as NodeJS.Signals];
     throw new CommandError(explain(error), NOT_STARTED, { cause: error });
   } finally {
+    ended.abort();
     await source?.close();
   }
 }
@@ -40,25 +46,29 @@ interface Plan {
   readonly targets: readonly Target[];
   readonly base: Readonly<Record<string, string | undefined>>;
   /** Returns what the program should have. @throws Error if these settings cannot be given to a program */
-  readonly desire: (settings: Settings) => Desired;
+  readonly desire: (settings: Desired['settings']) => Promise<Desired>;
 }
 
-function planOf(run: Run, notice: (text: string) => void): Plan {
-  const { CONFMAN_KEY: key, ...others } = run.io.env;
-  const base = flagOption(run, 'handOnKey') ? { ...others, ...(key === undefined ? {} : { CONFMAN_KEY: key }) } : others;
+function planOf(run: Run, command: readonly string[], ended: AbortSignal, notice: (text: string) => void): Plan {
+  const base = childEnvironment(run);
   const options = environmentOptions(run);
   const targets = parseTargets(listOption(run, 'template'), run.io.cwd);
-  let said = '';
-  const desire = (settings: Settings): Desired => {
-    const { variables, leftOut, faults } = variablesOf(settings, options, base);
+  const validate = validatorOf(run, targets, commandRunner(run, ended, 'stderr'));
+  let warned: readonly string[] = [];
+  const desire: Plan['desire'] = async (settings) => {
+    const { variables, sources, leftOut, unmatched, faults } = variablesOf(settings, options, base);
     if (faults.length > 0) throw new Error(faults.join('\n'));
-    const names = leftOut.join(', ');
-    if (names !== said && names !== '')
-      notice(`left out, because they change how programs are loaded (--map NAME=KEY sets one all the same): ${names}`);
-    said = names;
+    checkSize({ command, env: { ...base, ...variables } });
+    const warnings = unmatched.map((pattern) => `--only '${pattern}' matches no key; it selects keys such as db/url, not variable names`);
+    if (leftOut.length > 0)
+      warnings.push(`left out, because they change how programs are loaded (override with --allow NAME): ${leftOut.join(', ')}`);
+    for (const warning of warnings) if (!warned.includes(warning)) notice(warning);
+    warned = warnings;
     const rendered = renderTargets(targets, settings);
-    const files = JSON.stringify(rendered.map(({ file, text }) => [file, text]));
-    return { environment: JSON.stringify(variables), files, variables, rendered, settings };
+    await validate(changedFiles(rendered.files));
+    const files = JSON.stringify(rendered.files.map(({ file, text }) => [file, text]));
+    const keys = options.only.length === 0 ? ['*'] : [...options.only, ...options.map.values(), ...rendered.keys];
+    return { environment: JSON.stringify(variables), files, variables, sources, rendered, settings, keys };
   };
   return { targets, base, desire };
 }
@@ -72,20 +82,28 @@ function environmentOptions(run: Run): EnvironmentOptions {
     if (match === null) throw new UsageError('--map is given as NAME=KEY');
     return [match[1] ?? '', match[2] ?? ''] as const;
   });
-  return { prefix, only: listOption(run, 'only'), map: new Map(map), keep: flagOption(run, 'keep') };
+  return {
+    prefix,
+    only: listOption(run, 'only'),
+    map: new Map(map),
+    keep: flagOption(run, 'keep'),
+    keepCase: flagOption(run, 'keepCase'),
+    allow: listOption(run, 'allow'),
+  };
 }
 
 interface Supervision {
   readonly settleMs: number;
   readonly splayMs: number;
   readonly graceMs: number;
+  readonly minUptimeMs: number;
   readonly signals: boolean;
   readonly signal: NodeJS.Signals;
   readonly place: { readonly mode: number; readonly inPlace: boolean };
 }
 
 function supervisionOf(run: Run, targets: readonly Target[]): Supervision {
-  if (targets.some(({ command }) => command !== null))
+  if (targets.some(({ file, command }) => command !== null || file === STDOUT))
     throw new UsageError('--template is given as TEMPLATE:FILE: the program itself is restarted, or notified by --signal');
   const name = textOption(run, 'signal');
   const signal = name === undefined ? undefined : (`SIG${name.toUpperCase().replace(/^SIG/, '')}` as NodeJS.Signals);
@@ -97,6 +115,7 @@ function supervisionOf(run: Run, targets: readonly Target[]): Supervision {
     settleMs: durationOption(run, 'settle', 250),
     splayMs: durationOption(run, 'splay', 0),
     graceMs: durationOption(run, 'grace', 10_000),
+    minUptimeMs: durationOption(run, 'minUptime', 10_000),
     signals: signal !== undefined,
     signal: signal ?? 'SIGHUP',
     place: { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') },
@@ -118,10 +137,7 @@ async function supervise(run: Run, command: readonly string[], { source, desired
     ...supervision,
     program: { command, env: plan.base, cwd: io.cwd, terminal },
     onNotice: notice,
-    onUse: ({ settings }) => {
-      source.keep(settings);
-      source.reportUse(settings);
-    },
+    onAccept: source.accept,
   });
   const release = handleSignals(terminal, {
     forward: (signal) => {
@@ -136,12 +152,20 @@ async function supervise(run: Run, command: readonly string[], { source, desired
     driver.dispatch({ type: 'told-to-end' });
     driver.signal(io.interrupted.reason as NodeJS.Signals);
   }
-  source.follow((settings) => {
+  // Validation takes time, so states are prepared one after the other, and superseded ones are skipped.
+  let latest = desired.settings;
+  let preparing = Promise.resolve();
+  const prepare = async (settings: Desired['settings'], previous: Promise<void>): Promise<void> => {
+    await previous;
     try {
-      driver.dispatch({ type: 'wanted', wanted: plan.desire(settings), random: Math.random() });
+      if (settings === latest) driver.dispatch({ type: 'wanted', wanted: await plan.desire(settings), random: Math.random() });
     } catch (error) {
-      notice(`the program keeps the settings that it has: ${error instanceof Error ? error.message : String(error)}`);
+      notice(`the program keeps its current values: ${explain(error)}`);
     }
+  };
+  source.follow(desired.keys, (settings) => {
+    latest = settings;
+    preparing = prepare(settings, preparing);
   });
   try {
     return await driver.exited;

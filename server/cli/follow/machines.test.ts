@@ -6,7 +6,7 @@ import { begin, dueAtMs, step } from '../run/supervisor.ts';
 import { gather, settledAtMs } from './settling.ts';
 import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from '../run/supervisor.ts';
 
-const options: SupervisorOptions = { settleMs: 250, splayMs: 0, graceMs: 10_000, signals: false };
+const options: SupervisorOptions = { settleMs: 250, splayMs: 0, graceMs: 10_000, minUptimeMs: 1_000_000, signals: false };
 const wanted = (number: number): Wanted => ({ environment: String(number), files: '' });
 
 describe('settling', () => {
@@ -28,7 +28,7 @@ class World {
 
   constructor(first: Wanted, settings: SupervisorOptions = options) {
     this.#options = settings;
-    [this.state] = begin(first);
+    [this.state] = begin(first, 0, settings);
   }
 
   event(event: SupervisorEvent<Wanted>): void {
@@ -113,6 +113,30 @@ describe('the supervisor', () => {
     world.want({ environment: '2', files: 'b' });
     world.passTo(2000);
     expect(world.log).toEqual(['1250 tell 2b']);
+  });
+
+  test('accepts values after the minimum uptime or a successful exit, and unused changes at once', () => {
+    const world = new World(wanted(1), { ...options, minUptimeMs: 1000 });
+    world.passTo(2000);
+    world.want(wanted(1));
+    world.want(wanted(2));
+    world.passTo(2250);
+    world.gone();
+    world.passTo(3000);
+    world.event({ type: 'ended', status: 1 });
+    expect(world.log).toEqual(['1000 accept 1', '2000 accept 1', '2250 stop', '2250 start 2', '3000 exit 1']);
+    const job = new World(wanted(1));
+    job.event({ type: 'ended', status: 0 });
+    expect(job.log).toEqual(['0 accept 1', '0 exit 0']);
+  });
+
+  test('waits for the whole process tree at shutdown, up to the grace period', () => {
+    const world = new World(wanted(1));
+    world.event({ type: 'told-to-end' });
+    world.event({ type: 'ended', status: 143 });
+    world.passTo(11_000);
+    world.gone();
+    expect(world.log).toEqual(['0 drain', '10000 kill', '11000 exit 143']);
   });
 
   test('never runs two programs, and ends up with the last settings, whatever happens when', () => {

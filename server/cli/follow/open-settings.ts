@@ -1,29 +1,39 @@
-/** Shared by `run` and `render`: reads the first settings, and follows their changes. */
+/** Shared by `run` and `render`: subscribes to their namespaces. */
 import { hostname } from 'node:os';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { acceptsCached } from '../../../lib/client/request.ts';
+import { READER_NAME } from '../../../lib/contract/schemas/readers.ts';
+import { onAbort } from '../../../lib/kernel/on-abort.ts';
 import { parseDurationMs } from '../../config/units.ts';
-import { flagOption, listOption, namespaceArgument, textOption } from '../arguments.ts';
+import { listOption, namespaceArgument, textOption } from '../arguments.ts';
 import { connect } from '../connect.ts';
 import { UsageError } from '../exit.ts';
-import { firstSettings } from './first-settings.ts';
-import { Follower } from './follower.ts';
-import { KeptSettings } from './kept-settings.ts';
-import type { Connection } from '../connect.ts';
+import { stateDirectory } from '../state-file.ts';
+import { SavedState } from './saved-state.ts';
+import { logStatus, subscribe } from './subscribe.ts';
+import { inUse, reportedKeys } from './usage.ts';
+import type { Snapshot } from '../../../lib/client/view/state.ts';
+import type { View } from '../../../lib/client/view/view.ts';
 import type { Run } from '../program.ts';
-import type { FirstSettings } from './first-settings.ts';
-import type { Settings } from './settings.ts';
+import type { Usage } from './usage.ts';
+
+export interface OpenOptions {
+  /** See `SavedStateOptions`. */
+  readonly consumer: readonly string[];
+  /** Whether changes are not followed. */
+  readonly once: boolean;
+  /** Whether the first state must come from the cluster. */
+  readonly live: boolean;
+  readonly onNotice: (text: string) => void;
+}
 
 export interface OpenSettings {
-  readonly first: FirstSettings;
-  /** Calls `onSettings` with every later state, or at once if there is one already. Does nothing with `--once`. */
-  readonly follow: (onSettings: (settings: Settings) => void) => void;
-  /**
-   * Keeps the settings for a start without a cluster, together with the commands that have not succeeded yet. The first failure is
-   * reported.
-   */
-  readonly keep: (settings: Settings, pending?: readonly string[]) => void;
-  /** Tells the cluster that these settings are in use. */
-  readonly reportUse: (settings: Settings) => void;
+  readonly first: readonly Snapshot[];
+  readonly saved: SavedState;
+  /** Registers as a reader of `keys`, and calls back with every later state, at once if there is one already. */
+  readonly follow: (keys: readonly string[], onSettings: (settings: readonly Snapshot[]) => void) => void;
+  /** Saves a state that has worked as last known good, and reports it to the cluster. */
+  readonly accept: (usage: Usage) => void;
   readonly close: () => Promise<void>;
 }
 
@@ -34,87 +44,83 @@ export function durationOption(run: Run, name: string, fallback: number | null):
   try {
     return text === undefined ? fallback : parseDurationMs(text);
   } catch (cause) {
-    throw new UsageError(`--${name}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new UsageError(`--${name.replaceAll(/[A-Z]/g, '-$&').toLowerCase()}: ${cause instanceof Error ? cause.message : String(cause)}`, {
+      cause,
+    });
   }
 }
 
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
-export async function openSettings(run: Run, notice: (text: string) => void): Promise<OpenSettings> {
+export async function openSettings(run: Run, { consumer, once, live, onNotice }: OpenOptions): Promise<OpenSettings> {
   const { io } = run;
   const namespaces = listOption(run, 'namespace').map(namespaceArgument);
   if (namespaces.length === 0) throw new UsageError('name the namespaces to read: -n shop/prod');
   const waitMs = durationOption(run, 'wait', null);
   const name = textOption(run, 'name') ?? `${hostname()}/${process.pid}`;
+  if (run.explicit('name') && !READER_NAME.test(name)) onNotice('--name is ignored: it may have up to 128 letters, digits and _.:@/+-');
+  const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
   const connection = await connect(run.flags, io, { name });
+  const { client, read } = connection;
   const stateFile = textOption(run, 'state');
-  const scope = { endpoints: connection.endpoints, key: connection.key, namespaces };
-  const kept = new KeptSettings(stateFile === undefined ? null : resolve(io.cwd, stateFile), io.env, scope);
-  const controller = new AbortController();
-
-  let latest: Settings | null = null;
-  let onSettings = (settings: Settings): void => void (latest = settings);
-  const fromCluster = new Promise<Settings>((settle, reject) => {
-    const told = (settings: Settings): void => {
-      settle(settings);
-      onSettings(settings);
-    };
-    new Follower({
-      client: connection.client,
-      namespaces,
-      signal: controller.signal,
-      onSettings: told,
-      onNotice: notice,
-      onRefused: reject,
-    }).start();
+  const saved = new SavedState({
+    file: stateFile === undefined ? null : resolve(io.cwd, stateFile),
+    directory: join(stateDirectory(io.env), 'settings'),
+    enabled: run.options['state'] !== false && !live,
+    scope: JSON.stringify([connection.endpoints.toSorted(), connection.key, namespaces]),
+    consumer,
+    onNotice,
   });
+  // A read that demands freshness fails as `get` does. Any other waits for the cluster.
+  const isStrict = live || !acceptsCached(read) || read.consistency === 'read-your-writes';
+  const patience = { waitMs: waitMs ?? (isStrict ? null : Infinity), onNotice };
+  const closing = new AbortController();
+  const views = new Map<string, View>();
+  const latest = new Map<string, Snapshot>();
+  const current = (): readonly Snapshot[] => namespaces.flatMap((namespace) => latest.get(namespace) ?? []);
+  let onSettings: ((settings: readonly Snapshot[]) => void) | null = null;
+  const apply = (snapshot: Snapshot): void => {
+    if (snapshot.deleted) {
+      onNotice(`${snapshot.namespace} does not exist any more; the current values stay in use until it has entries again`);
+      return;
+    }
+    latest.set(snapshot.namespace, snapshot);
+    onSettings?.(current());
+  };
+  const open = async (namespace: string): Promise<void> => {
+    const options = { ...read, signal: closing.signal, cache: saved, maxAgeMs: isStrict ? 0 : maxAgeMs, apply, autoAccept: false };
+    const view = await subscribe(client, namespace, options, patience);
+    views.set(namespace, view);
+    logStatus(view, closing.signal, onNotice);
+    if (once) view.close();
+  };
   const close = async (): Promise<void> => {
-    controller.abort();
+    closing.abort();
+    saved.flush();
     await connection.close();
   };
+  // Only the start is interrupted. Later, SIGHUP must not end the views.
+  const release = onAbort(io.interrupted, () => closing.abort());
   try {
-    const first = await firstSettings({ fromCluster, kept: () => kept.load(), waitMs, signal: io.interrupted, onNotice: notice });
-    if (first.savedAt !== null) notice(`no node answers: these are the settings of ${first.savedAt}, kept in ${kept.path}`);
-    if (flagOption(run, 'once')) controller.abort();
-    return {
-      first,
-      follow: (callback) => {
-        onSettings = callback;
-        if (latest !== null && latest !== first.settings) callback(latest);
-      },
-      keep: keeper(kept, notice),
-      reportUse: reporter(connection, controller.signal),
-      close,
-    };
+    await Promise.all([...new Set(namespaces)].map(open));
   } catch (error) {
     await close();
     throw error;
+  } finally {
+    release();
   }
-}
-
-function keeper(kept: KeptSettings, notice: (text: string) => void): OpenSettings['keep'] {
-  let failed = false;
-  return (settings, pending = []) => {
-    try {
-      kept.save(settings, pending, new Date());
-      failed = false;
-    } catch (error) {
-      if (!failed)
-        notice(`the settings cannot be kept for a start without a cluster: ${error instanceof Error ? error.message : String(error)}`);
-      failed = true;
-    }
-  };
-}
-
-/** Returns a function that reports the settings in use. The reports are only for the console's list of readers, so failures are ignored. */
-function reporter({ client }: Connection, signal: AbortSignal): OpenSettings['reportUse'] {
-  const report = async (namespace: string, token: string): Promise<void> => {
-    try {
-      await client.readers.report(namespace, token, { signal });
-    } catch {
-      // The cluster may be down, or have an earlier version without this list.
-    }
-  };
-  return (settings) => {
-    for (const { namespace, token } of settings) if (token !== null) void report(namespace, token);
+  const first = current();
+  return {
+    first,
+    saved,
+    follow: (keys, callback) => {
+      for (const view of views.values()) view.report({ version: '0:0', keys: reportedKeys(keys) });
+      onSettings = callback;
+      if (current().some((snapshot, at) => snapshot !== first[at])) callback(current());
+    },
+    accept: (usage) => {
+      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.accept(...inUse(snapshot, usage));
+      saved.flush();
+    },
+    close,
   };
 }

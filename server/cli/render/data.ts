@@ -24,6 +24,10 @@ export class WrittenNumber extends Drop implements Comparable {
     return this.text;
   }
 
+  override toString(): string {
+    return this.text;
+  }
+
   equals(other: unknown): boolean {
     return Number(this.text) === Number(other instanceof WrittenNumber ? other.text : other);
   }

@@ -1,146 +1,146 @@
-/** Keeps files up to date with their templates and settings, and runs the commands that follow a change. */
+/** Keeps files up to date, and runs the commands that follow a change. One step runs at a time, so no file changes under a command. */
+import { explain } from '../exit.ts';
 import { gather, settledAtMs } from '../follow/settling.ts';
 import { emptyQueue, ended, enqueue, next, nextDueMs, pendingCommands } from './command-queue.ts';
-import { changedFiles, placeFiles, renderTargets } from './target.ts';
-import type { Settings } from '../follow/settings.ts';
+import { changedFiles, placeFiles, renderTargets, STDOUT } from './target.ts';
+import type { OpenSettings } from '../follow/open-settings.ts';
 import type { SettleOptions, Settling } from '../follow/settling.ts';
+import type { Usage } from '../follow/usage.ts';
 import type { CommandQueue } from './command-queue.ts';
 import type { PlaceOptions } from './place-file.ts';
-import type { RenderedFile, Target } from './target.ts';
+import type { RunCommand } from './run-command.ts';
+import type { Target } from './target.ts';
+import type { Validate } from './validate.ts';
 
 export interface RendererOptions extends SettleOptions {
   readonly targets: readonly Target[];
   readonly place: PlaceOptions;
-  /** Runs a command. @returns the reason why it has failed; null if it has succeeded */
-  readonly runCommand: (command: string) => Promise<string | null>;
+  readonly runCommand: RunCommand;
+  readonly validate: Validate;
+  readonly print: (text: string) => Promise<void>;
   readonly onNotice: (text: string) => void;
-  /**
-   * Keeps settings and pending commands. It is called before any file is changed, so that an interrupted command runs at the next start.
-   */
-  readonly keep: (settings: Settings, pending: readonly string[]) => void;
-  /** Called when all files are written and all commands have succeeded for these settings. */
-  readonly onUse: (settings: Settings) => void;
+  readonly signal: AbortSignal;
 }
 
-const writeAgainMs = 5000;
+/** Pauses before files that could not be validated or written are retried. */
+const retryMsMin = 5000;
+const retryMsMax = 60_000;
 
 export class Renderer {
+  readonly #source: OpenSettings;
   readonly #options: RendererOptions;
-  #settings: Settings;
+  #settings: Usage['settings'];
+  /** What the files contain, until it is accepted. */
+  #written: Usage | null = null;
   #settling: Settling | null = null;
   #queue: CommandQueue = emptyQueue;
-  /** Commands for files that are being written. */
-  #owed: readonly string[] = [];
-  /** Time at which files that could not be written are tried again; null if there are none. */
-  #writeAgainAtMs: number | null = null;
-  #timer: NodeJS.Timeout | undefined;
-  #stopped = false;
+  /** Commands that wait for all files to be in place. */
+  #owed: readonly string[];
+  /** Time of the next rendering that no change has asked for. */
+  #renderAtMs = 0;
+  #failures = 0;
+  #wake: (() => void) | null = null;
 
-  /** @param pending commands that had not succeeded when the last `render` ended */
-  constructor(settings: Settings, pending: readonly string[], options: RendererOptions) {
+  constructor(source: OpenSettings, options: RendererOptions) {
+    this.#source = source;
     this.#options = options;
-    this.#settings = settings;
-    const known = new Set(options.targets.map(({ command }) => command));
-    this.#queue = enqueue(
-      emptyQueue,
-      pending.filter((command) => known.has(command)),
-      performance.now(),
-    );
+    this.#settings = source.first;
+    this.#owed = options.targets.flatMap(({ file, command }) => (command !== null && source.saved.isOwed(file, command) ? [command] : []));
   }
 
   /** Renders the files now, and runs each command once. @returns whether everything has succeeded */
   async once(): Promise<boolean> {
-    if (!this.#render()) return false;
-    let succeeded = true;
-    for (let found = next(this.#queue, performance.now()); found !== null; found = next(this.#queue, performance.now())) {
-      if (!(await this.#run(found))) succeeded = false;
+    if (!(await this.#render())) return false;
+    const nowMs = performance.now();
+    for (let found = next(this.#queue, nowMs); found !== null; found = next(this.#queue, nowMs)) await this.#run(found);
+    return pendingCommands(this.#queue).length === 0;
+  }
+
+  /** Renders the files now and after every change, until the signal aborts. */
+  async follow(): Promise<void> {
+    const { signal } = this.#options;
+    signal.addEventListener('abort', () => this.#wake?.());
+    this.#source.follow(['*'], (settings) => {
+      this.#settings = settings;
+      this.#settling = gather(this.#settling, performance.now(), this.#options, Math.random());
+      this.#wake?.();
+    });
+    while (!signal.aborted) {
+      const nowMs = performance.now();
+      const renderAtMs = Math.min(this.#renderAtMs, this.#settling === null ? Infinity : settledAtMs(this.#settling, this.#options));
+      if (renderAtMs <= nowMs) await this.#render();
+      const found = next(this.#queue, performance.now());
+      if (found !== null) await this.#run(found);
+      else if (renderAtMs > nowMs) await this.#sleep(Math.min(renderAtMs, nextDueMs(this.#queue) ?? Infinity) - nowMs);
     }
-    return succeeded;
   }
 
-  /** Starts to render the files again whenever `change` brings new settings. */
-  start(): void {
-    this.#render();
-    this.#goOn();
+  /** Rereads the templates and renders at once. */
+  reload(): void {
+    this.#renderAtMs = 0;
+    this.#wake?.();
   }
 
-  change(settings: Settings): void {
-    this.#settings = settings;
-    this.#settling = gather(this.#settling, performance.now(), this.#options, Math.random());
-    this.#goOn();
+  async #sleep(ms: number): Promise<void> {
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve;
+      timer = setTimeout(resolve, Math.max(1, Math.min(ms, retryMsMax)));
+    });
+    clearTimeout(timer);
   }
 
-  stop(): void {
-    this.#stopped = true;
-    clearTimeout(this.#timer);
-  }
-
-  #goOn(): void {
-    if (this.#stopped) return;
-    clearTimeout(this.#timer);
-    const now = performance.now();
-    const renderAtMs = (): number | null => (this.#settling === null ? this.#writeAgainAtMs : settledAtMs(this.#settling, this.#options));
-    if ((renderAtMs() ?? Number.POSITIVE_INFINITY) <= now) {
-      this.#settling = null;
-      this.#render();
-    }
-    const found = next(this.#queue, now);
-    if (found !== null) void this.#runAndGoOn(found);
-    const due = [renderAtMs(), nextDueMs(this.#queue)].filter((at) => at !== null);
-    const look = (): void => {
-      this.#goOn();
-    };
-    if (due.length > 0) this.#timer = setTimeout(look, Math.max(1, Math.min(...due) - now));
-  }
-
-  async #runAndGoOn(found: readonly [CommandQueue, string]): Promise<void> {
-    await this.#run(found);
-    this.#goOn();
-  }
-
-  /** Renders the files. @returns whether all of them are up to date */
-  #render(): boolean {
-    const { targets, place, keep, onNotice } = this.#options;
-    this.#writeAgainAtMs = null;
+  /** @returns whether all files are up to date */
+  async #render(): Promise<boolean> {
+    const { targets, place, validate, print, onNotice } = this.#options;
+    const settings = this.#settings;
+    [this.#settling, this.#renderAtMs] = [null, Infinity];
+    let stage: 'render' | 'validate' | 'write' = 'render';
     try {
-      const changed = changedFiles(renderTargets(targets, this.#settings));
-      this.#owed = [...this.#owed, ...changed.flatMap(({ command }) => (command === null ? [] : [command]))];
-      keep(this.#settings, [...new Set([...pendingCommands(this.#queue), ...this.#owed])]);
-      if (!this.#place(changed, place)) return false;
-      for (const { file } of changed) onNotice(`wrote ${file}`);
+      const { files, keys } = renderTargets(targets, settings);
+      stage = 'validate';
+      const changed = changedFiles(files);
+      await validate(changed);
+      stage = 'write';
+      this.#written = null;
+      for (const target of changed) {
+        const { file, command, text } = target;
+        if (file === STDOUT) {
+          await print(text);
+          continue;
+        }
+        // The debt is recorded first, so that the command runs at the next start if this process dies.
+        if (command !== null) this.#source.saved.setOwed(file, command, true);
+        if (command !== null) this.#owed = [...new Set([...this.#owed, command])];
+        placeFiles([target], place);
+        onNotice(`wrote ${file}`);
+      }
+      this.#written = { settings, keys };
     } catch (error) {
-      onNotice(`nothing was written: ${error instanceof Error ? error.message : String(error)}`);
+      onNotice(`${stage === 'write' ? '' : 'nothing was written: '}${explain(error)}`);
+      const pauseMs = stage === 'render' ? Infinity : Math.min(retryMsMax, retryMsMin * 2 ** this.#failures++);
+      this.#renderAtMs = Math.min(this.#renderAtMs, performance.now() + pauseMs);
       return false;
     }
     this.#queue = enqueue(this.#queue, this.#owed, performance.now());
-    this.#owed = [];
-    this.#reportWhenDone();
+    [this.#owed, this.#failures] = [[], 0];
+    this.#acceptWhenDone();
     return true;
   }
 
-  #place(changed: readonly RenderedFile[], options: PlaceOptions): boolean {
-    try {
-      placeFiles(changed, options);
-      return true;
-    } catch (error) {
-      this.#options.onNotice(error instanceof Error ? error.message : String(error));
-      this.#writeAgainAtMs = performance.now() + writeAgainMs;
-      return false;
-    }
+  async #run([queue, command]: readonly [CommandQueue, string]): Promise<void> {
+    const { runCommand, targets, onNotice } = this.#options;
+    const fault = await runCommand(command);
+    this.#queue = ended(queue, fault === null, performance.now());
+    if (fault !== null) onNotice(`${command}: ${fault}`);
+    else if (!this.#owed.includes(command))
+      for (const target of targets) if (target.command === command) this.#source.saved.setOwed(target.file, command, false);
+    this.#acceptWhenDone();
   }
 
-  async #run([queue, command]: readonly [CommandQueue, string]): Promise<boolean> {
-    this.#queue = queue;
-    const fault = await this.#options.runCommand(command);
-    if (this.#stopped) return false;
-    this.#queue = ended(this.#queue, fault === null, performance.now());
-    if (fault !== null) this.#options.onNotice(`${command}: ${fault}`);
-    this.#options.keep(this.#settings, pendingCommands(this.#queue));
-    this.#reportWhenDone();
-    return fault === null;
-  }
-
-  #reportWhenDone(): void {
-    if (pendingCommands(this.#queue).length === 0) this.#options.onUse(this.#settings);
+  #acceptWhenDone(): void {
+    if (this.#written === null || pendingCommands(this.#queue).length > 0) return;
+    this.#source.accept(this.#written);
+    this.#written = null;
   }
 }

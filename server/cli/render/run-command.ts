@@ -1,21 +1,39 @@
 /** Runs a command after files have changed. */
 import { spawn } from 'node:child_process';
+import { flagOption } from '../arguments.ts';
+import { durationOption } from '../follow/open-settings.ts';
 import { ProcessTree } from '../run/process-tree.ts';
+import type { Run } from '../program.ts';
 
-export interface CommandOptions {
+/** Runs a command. @returns the reason why it has failed; null if it has succeeded */
+export type RunCommand = (command: string) => Promise<string | null>;
+
+interface CommandOptions {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly timeoutMs: number;
+  /** Where the command's standard output goes. */
+  readonly output: 'stdout' | 'stderr';
   /** Stops the command when aborted. */
   readonly signal: AbortSignal;
 }
 
-/** Runs the command. @returns the reason why it has failed; null if it has succeeded */
-export async function runCommand(command: string, { cwd, env, timeoutMs, signal }: CommandOptions): Promise<string | null> {
+/** Returns the environment for programs and commands, which has the API key only with `--hand-on-key`. */
+export function childEnvironment(run: Run): Run['io']['env'] {
+  const { CONFMAN_KEY: _key, ...others } = run.io.env;
+  return flagOption(run, 'handOnKey') ? run.io.env : others;
+}
+
+export function commandRunner(run: Run, signal: AbortSignal, output: CommandOptions['output']): RunCommand {
+  const timeoutMs = durationOption(run, 'commandTimeout', 30_000);
+  return async (command) => runCommand(command, { cwd: run.io.cwd, env: childEnvironment(run), timeoutMs, signal, output });
+}
+
+async function runCommand(command: string, { cwd, env, timeoutMs, signal, output }: CommandOptions): Promise<string | null> {
   const child = spawn('/bin/sh', ['-c', command], {
     cwd,
     env: env as NodeJS.ProcessEnv,
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['ignore', output === 'stdout' ? 1 : 2, 'inherit'],
     detached: true,
   });
   const tree = child.pid === undefined ? null : new ProcessTree(child.pid, true);
@@ -28,7 +46,7 @@ export async function runCommand(command: string, { cwd, env, timeoutMs, signal 
     cutOff(`it took longer than ${timeoutMs / 1000} s`);
   }, timeoutMs);
   const interrupt = (): void => {
-    cutOff('it was cut off');
+    cutOff('interrupted');
   };
   if (signal.aborted) interrupt();
   signal.addEventListener('abort', interrupt, { once: true });

@@ -2,9 +2,12 @@
 import { resolve } from 'node:path';
 import { UsageError } from '../exit.ts';
 import { currentText, placeFile } from './place-file.ts';
-import { renderTemplate, templateData } from './templates.ts';
+import { checkTemplate, renderTemplate, templateData } from './templates.ts';
 import type { Settings } from '../follow/settings.ts';
 import type { PlaceOptions } from './place-file.ts';
+
+/** The `file` of a target that goes to standard output. */
+export const STDOUT = '-';
 
 export interface Target {
   readonly template: string;
@@ -21,26 +24,36 @@ export function parseTarget(text: string, cwd: string): Target {
   const match = /^([^:]+):([^:]+)(?::([^]+))?$/.exec(text);
   if (match === null) throw new UsageError('a template is given as TEMPLATE:FILE or TEMPLATE:FILE:COMMAND');
   const [, template = '', file = '', command = null] = match;
-  return { template: resolve(cwd, template), file: resolve(cwd, file), command };
+  if (file === STDOUT && command !== null) throw new UsageError('TEMPLATE:- prints to standard output and takes no command');
+  return { template: resolve(cwd, template), file: file === STDOUT ? file : resolve(cwd, file), command };
 }
 
 export function parseTargets(texts: readonly string[], cwd: string): readonly Target[] {
   const targets = texts.map((text) => parseTarget(text, cwd));
   const twice = targets.find(({ file }, at) => targets.findIndex((other) => other.file === file) !== at);
   if (twice !== undefined) throw new UsageError(`${twice.file} is made by two templates`);
+  for (const { template } of targets) checkTemplate(template);
   return targets;
 }
 
+export interface Rendered {
+  readonly files: readonly RenderedFile[];
+  /** Keys that the templates have read; `*` stands for all. */
+  readonly keys: readonly string[];
+}
+
 /** Renders all targets. @throws Error for the first template that cannot be rendered */
-export function renderTargets(targets: readonly Target[], settings: Settings): readonly RenderedFile[] {
-  if (targets.length === 0) return [];
-  const data = templateData(settings);
-  return targets.map((target) => ({ ...target, text: renderTemplate(target.template, data) }));
+export function renderTargets(targets: readonly Target[], settings: Settings): Rendered {
+  if (targets.length === 0) return { files: [], keys: [] };
+  const keys = new Set<string>();
+  const data = templateData(settings, keys);
+  const files = targets.map((target) => ({ ...target, text: renderTemplate(target.template, data) }));
+  return { files, keys: [...keys] };
 }
 
 /** Returns the files whose present content differs. */
 export function changedFiles(files: readonly RenderedFile[]): readonly RenderedFile[] {
-  return files.filter(({ file, text }) => currentText(file) !== text);
+  return files.filter(({ file, text }) => file === STDOUT || currentText(file) !== text);
 }
 
 /** Writes the files in order. @throws Error for the first one that cannot be written; the files before it have been replaced */

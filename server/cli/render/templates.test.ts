@@ -51,6 +51,27 @@ describe('templates', () => {
     expect(render(template)).toBe(expected);
   });
 
+  test('treats a missing key as an error in assign and case, and when it is named size', () => {
+    render('{{ pool.size }}', 'size.liquid');
+    for (const text of [
+      '{% assign p = config.nope %}',
+      '{% case config.nope %}{% else %}x{% endcase %}',
+      '{{ config.logging.size }}',
+      '{{ config.size }}',
+      "{% render 'size.liquid', pool: config.logging %}",
+    ])
+      expect(() => render(text), text).toThrow('undefined variable');
+    expect(
+      render("{% assign p = config.logging.size | default: 20 %}{{ p }} {{ config['db/pool'].hosts.size }} {{ config.logging | size }}"),
+    ).toBe('20 2 5');
+  });
+
+  test('prints numbers and objects in filters as they were written', () => {
+    const entries = new Map<string, Setting>([['list', { key: 'list', type: 'json', value: '[0.5,1.0,{"a":1}]' }]]);
+    writeFileSync(join(folder, 't'), "{{ config.list | join: ',' }} {{ 'x' | append: config.list[2] }}");
+    expect(renderTemplate(join(folder, 't'), templateData([{ namespace: 'app', token: null, entries }]))).toBe('0.5,1.0,{"a":1} x{"a":1}');
+  });
+
   test('quotes for a shell what is text', () => {
     expect(execFileSync('/bin/sh', ['-c', render('printf %s {{ config.name | sh }}')], { encoding: 'utf8' })).toBe(settings[2]?.value);
   });

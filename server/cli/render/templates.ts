@@ -8,8 +8,9 @@ import { Liquid, LiquidError } from 'liquidjs';
 import { readTextFile } from '../../config/text-file.ts';
 import { merged } from '../follow/settings.ts';
 import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
+import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
 import type { Settings } from '../follow/settings.ts';
-import type { FS } from 'liquidjs';
+import type { FS, Template } from 'liquidjs';
 
 /** Most characters of a template, together with everything that it includes. */
 const templateCharsMax = 10_000_000;
@@ -23,16 +24,42 @@ export interface TemplateData {
   readonly entries: readonly unknown[];
 }
 
-export function templateData(settings: Settings): TemplateData {
+/** @param read receives the keys that templates look up, and `*` if they enumerate them */
+export function templateData(settings: Settings, read: Set<string> = new Set()): TemplateData {
   const all = [...merged(settings).values()].toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const config: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
   const entries = all.map((setting) => {
     const data = dataOf(setting);
+    printAsJson(data);
     config[setting.key] = data;
     const { key, namespace, type, value } = setting;
     return { key, namespace, type, value, data };
   });
-  return { config, entries };
+  const noting = <T>(key: string | symbol, result: T): T => {
+    if (typeof key === 'string') read.add(key);
+    return result;
+  };
+  return {
+    // Liquid tests whether a property is an own one before it reads it.
+    config: new Proxy(config, {
+      getOwnPropertyDescriptor: (target, key) => noting(key, Reflect.getOwnPropertyDescriptor(target, key)),
+      ownKeys: (target) => noting('*', Reflect.ownKeys(target)),
+    }),
+    entries: new Proxy(entries, { get: (target, key): unknown => noting<unknown>('*', Reflect.get(target, key)) }),
+  };
+}
+
+/** Makes filters such as `join` and `append` print the objects in a value as JSON, and not as `[object Object]`. */
+function printAsJson(value: unknown): void {
+  if (Array.isArray(value)) for (const item of value) printAsJson(item);
+  if (!isPlainObject(value) || Symbol.toPrimitive in value) return;
+  Object.defineProperty(value, Symbol.toPrimitive, { value: () => toJson(value) });
+  printAsJson(Object.values(value));
+}
+
+/** @throws Error if a template cannot be read or parsed */
+export function checkTemplate(file: string): void {
+  withTemplate(file, () => null);
 }
 
 /**
@@ -41,6 +68,12 @@ export function templateData(settings: Settings): TemplateData {
  * @throws Error that names the file and the line, and the key if one is missing
  */
 export function renderTemplate(file: string, data: TemplateData): string {
+  return withTemplate(file, (liquid, parsed) =>
+    String(liquid.renderSync(parsed, new StrictContext({ ...data }, liquid.options, { sync: true }, { liquid }))),
+  );
+}
+
+function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]) => T): T {
   const folder = dirname(resolve(file));
   const text = readTemplate(file);
   /** Files by their text: the template and what it includes. */
@@ -65,12 +98,13 @@ export function renderTemplate(file: string, data: TemplateData): string {
     memoryLimit: countedMax,
     outputEscape: plainText,
   });
+  registerStrictTags(liquid);
   liquid.registerFilter('default', (value: unknown, fallback: unknown) => (isAbsent(value) ? fallback : value));
   liquid.registerFilter('json', (value: unknown, indent?: unknown) => toJson(value, spaces(indent)));
   liquid.registerFilter('yaml', (value: unknown, indent?: unknown) => toYaml(value, spaces(indent)));
   liquid.registerFilter('sh', (value: unknown) => shellWord(plainText(value)));
   try {
-    return String(liquid.renderSync(liquid.parse(text, resolve(file)), { ...data }));
+    return work(liquid, liquid.parse(text, resolve(file)));
   } catch (error) {
     throw withFile(error, files);
   }
@@ -110,7 +144,7 @@ function spaces(indent: unknown): number {
 }
 
 /** Quotes a text, so that `sh` reads it as a single word. */
-function shellWord(text: string): string {
+export function shellWord(text: string): string {
   if (text.includes('\0')) throw new Error('a word of a shell may not contain the character NUL');
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -3,16 +3,15 @@ import { changedFiles, placeFiles } from '../render/target.ts';
 import { Program } from './program.ts';
 import { begin, dueAtMs, step } from './supervisor.ts';
 import type { PlaceOptions } from '../render/place-file.ts';
-import type { RenderedFile } from '../render/target.ts';
-import type { Settings } from '../follow/settings.ts';
+import type { Rendered } from '../render/target.ts';
+import type { Usage } from '../follow/usage.ts';
+import type { Variables } from './environment.ts';
 import type { ProgramOptions } from './program.ts';
 import type { Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './supervisor.ts';
 
 /** Settings that the program should have. */
-export interface Desired extends Wanted {
-  readonly variables: Readonly<Record<string, string>>;
-  readonly rendered: readonly RenderedFile[];
-  readonly settings: Settings;
+export interface Desired extends Wanted, Usage, Pick<Variables, 'variables' | 'sources'> {
+  readonly rendered: Rendered;
 }
 
 export interface DriverOptions extends SupervisorOptions {
@@ -21,12 +20,19 @@ export interface DriverOptions extends SupervisorOptions {
   /** Signal that tells the program that its files have changed, if the supervisor has `signals` set. */
   readonly signal: NodeJS.Signals;
   readonly onNotice: (text: string) => void;
-  /** Called when the program runs with these settings. */
-  readonly onUse: (desired: Desired) => void;
+  /** Called when the program has proven to work with these values. */
+  readonly onAccept: (usage: Usage) => void;
 }
 
 /** Time before a failed write, for example on a full disk, is tried again. */
 const writeAgainMs = 5000;
+
+/** Returns the keys that have changed since the start and reach a signalled program only through its environment. */
+function outdatedKeys(started: Desired, { sources, variables, rendered }: Desired): readonly string[] {
+  const inFiles = new Set(rendered.keys);
+  const changed = [...started.sources, ...sources].filter(([name]) => started.variables[name] !== variables[name]);
+  return [...new Set(changed.map(([, key]) => key))].filter((key) => !inFiles.has('*') && !inFiles.has(key));
+}
 
 export class Driver {
   readonly #options: DriverOptions;
@@ -34,6 +40,8 @@ export class Driver {
   /** Resolves with the program's last exit code. */
   readonly exited: Promise<number>;
   #state: Supervisor<Desired>;
+  /** What the running program was started with. */
+  #started: Desired;
   #program: Program | null = null;
   #timer: NodeJS.Timeout | undefined;
   #writeTimer: NodeJS.Timeout | undefined;
@@ -46,15 +54,20 @@ export class Driver {
       resolve = settle;
     });
     this.#exited = resolve;
-    placeFiles(changedFiles(desired.rendered), options.place);
-    const [state, effects] = begin(desired);
+    placeFiles(changedFiles(desired.rendered.files), options.place);
+    const [state, effects] = begin(desired, performance.now(), options);
     this.#state = state;
-    for (const effect of effects) this.#do(effect);
+    this.#started = desired;
+    this.#carryOut(effects);
   }
 
   dispatch(event: SupervisorEvent<Desired>): void {
     const [state, effects] = step(this.#state, event, performance.now(), this.#options);
     this.#state = state;
+    this.#carryOut(effects);
+  }
+
+  #carryOut(effects: readonly SupervisorEffect<Desired>[]): void {
     for (const effect of effects) this.#do(effect);
     clearTimeout(this.#timer);
     const due = dueAtMs(this.#state, this.#options);
@@ -76,12 +89,19 @@ export class Driver {
         this.#start(effect.wanted);
         return;
       case 'tell':
-        if (!this.#write(effect.wanted)) return;
-        this.#program?.signal(this.#options.signal);
-        this.#options.onUse(effect.wanted);
+        if (this.#write(effect.wanted)) this.#program?.notify(this.#options.signal);
+        return;
+      case 'accept':
+        this.#options.onAccept({
+          ...effect.wanted,
+          pinned: { settings: this.#started.settings, keys: outdatedKeys(this.#started, effect.wanted) },
+        });
+        return;
+      case 'drain':
+        void this.#waitUntilGone();
         return;
       case 'stop':
-        this.#options.onNotice('the settings have changed: restarting the program');
+        this.#options.onNotice('values have changed: restarting the program');
         this.#program?.signal('SIGTERM');
         void this.#waitUntilGone();
         return;
@@ -101,7 +121,8 @@ export class Driver {
   }
 
   #start(desired: Desired): void {
-    const { program, onNotice, onUse } = this.#options;
+    const { program, onNotice } = this.#options;
+    this.#started = desired;
     this.#program = new Program({
       ...program,
       env: { ...program.env, ...desired.variables },
@@ -110,7 +131,6 @@ export class Driver {
         this.dispatch({ type: 'ended', status });
       },
     });
-    onUse(desired);
   }
 
   /**
@@ -119,7 +139,7 @@ export class Driver {
    */
   #write(desired: Desired): boolean {
     try {
-      placeFiles(changedFiles(desired.rendered), this.#options.place);
+      placeFiles(changedFiles(desired.rendered.files), this.#options.place);
       return true;
     } catch (error) {
       this.#options.onNotice(error instanceof Error ? error.message : String(error));

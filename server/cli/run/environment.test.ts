@@ -48,6 +48,12 @@ describe('entries as variables', () => {
     expect(variablesOf(all, plain, {}).leftOut).toEqual(['LD_PRELOAD', 'PS4']);
   });
 
+  test('keeps the case on request, and still omits loader variables unless they are allowed', () => {
+    const all = settings({ TF_VAR_region: 'eu', GIT_SHA: 'abc', npm_config_script_shell: 'x', PYTHONUNBUFFERED: '1' });
+    const { variables, unmatched } = variablesOf(all, { ...plain, keepCase: true, allow: ['PYTHONUN*'], only: ['*', 'DB_*'] }, {});
+    expect([variables, unmatched]).toEqual([{ TF_VAR_region: 'eu', GIT_SHA: 'abc', PYTHONUNBUFFERED: '1' }, ['DB_*']]);
+  });
+
   test('the manual lists every name that is left out', () => {
     const manual = readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', 'guides', 'run.md'), 'utf8');
     expect(LOADING_NAMES.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);

@@ -9,11 +9,19 @@ export interface EnvironmentOptions {
   readonly map: ReadonlyMap<string, string>;
   /** Whether variables that exist already are kept. */
   readonly keep: boolean;
+  /** Whether names keep the case of their keys. */
+  readonly keepCase?: boolean;
+  /** Patterns of names that are set although they are in `LOADING_NAMES`. */
+  readonly allow?: readonly string[];
 }
 
 export interface Variables {
   /** Variables, sorted by name. */
   readonly variables: Readonly<Record<string, string>>;
+  /** Key of each variable. */
+  readonly sources: ReadonlyMap<string, string>;
+  /** Patterns of `only` that match no key. */
+  readonly unmatched: readonly string[];
   /** Names that are left out because they change how programs are loaded. */
   readonly leftOut: readonly string[];
   /** Reasons why the entries cannot become environment variables; empty if they can. */
@@ -36,9 +44,13 @@ export const LOADING_NAMES: readonly string[] = `
   .trim()
   .split(/\s+/);
 
+/** Common names of build metadata. They match a pattern above, but neither Git nor Bundler reads them. */
+const harmlessNames = ['GIT_SHA', 'GIT_COMMIT', 'GIT_BRANCH', 'GIT_TAG', 'GIT_REF', 'GIT_REVISION', 'BUNDLE_ID'];
+
 /** Returns the variable name for a key: `DB_POOL` for `db/pool`. */
-export function variableOf(key: string, prefix: string): string {
-  const name = `${prefix}${key.replaceAll(/[^A-Za-z0-9_]/gu, '_').toUpperCase()}`;
+export function variableOf(key: string, prefix: string, keepCase = false): string {
+  const word = key.replaceAll(/[^A-Za-z0-9_]/gu, '_');
+  const name = `${prefix}${keepCase ? word : word.toUpperCase()}`;
   return /^\d/.test(name) ? `_${name}` : name;
 }
 
@@ -53,17 +65,19 @@ export function variablesOf(
   const faults: string[] = [];
   const mapped = new Set(options.map.values());
   const only = options.only.map(patternOf);
+  const allowed = (options.allow ?? []).map(patternOf);
   const values = new Map<string, string>();
   for (const { namespace, entries } of settings) {
     const own = new Map<string, string>();
     for (const { key, value } of entries.values()) {
       values.set(key, value);
       if (mapped.has(key) || (only.length > 0 && !only.some((pattern) => pattern.test(key)))) continue;
-      const name = variableOf(key, options.prefix);
+      const name = variableOf(key, options.prefix, options.keepCase);
       const other = own.get(name);
       if (other !== undefined) faults.push(`${namespace}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
       own.set(name, key);
-      if (changesLoading(name)) leftOut.add(name);
+      if (changesLoading(options.keepCase === true ? name.toUpperCase() : name) && !allowed.some((pattern) => pattern.test(name)))
+        leftOut.add(name);
       else found.set(name, { key, value });
     }
   }
@@ -72,15 +86,18 @@ export function variablesOf(
     if (value === undefined) faults.push(`--map ${name}: there is no key ${key}`);
     else found.set(name, { key, value });
   }
-  const variables: Record<string, string> = {};
+  const variables = new Map<string, string>();
   for (const name of [...found.keys()].toSorted()) {
     const { key, value } = found.get(name) ?? { key: '', value: '' };
-    if (options.keep && base[name] !== undefined) continue;
+    if (options.keep && typeof base[name] === 'string') continue;
     const fault = faultOf(name, value);
-    if (fault === null) variables[name] = value;
+    if (fault === null) variables.set(name, value);
     else faults.push(`${key}: ${fault}; a file made by --template can hold it`);
   }
-  return { variables, leftOut: [...leftOut].toSorted(), faults };
+  const keys = [...values.keys()];
+  const unmatched = options.only.filter((_, at) => !keys.some((key) => only[at]?.test(key) === true));
+  const sources = new Map([...found].map(([name, { key }]) => [name, key]));
+  return { variables: Object.fromEntries(variables), sources, unmatched, leftOut: [...leftOut].toSorted(), faults };
 }
 
 function faultOf(name: string, value: string): string | null {
@@ -92,7 +109,7 @@ function faultOf(name: string, value: string): string | null {
 const loading = LOADING_NAMES.map(patternOf);
 
 function changesLoading(name: string): boolean {
-  return loading.some((pattern) => pattern.test(name));
+  return !harmlessNames.includes(name) && loading.some((pattern) => pattern.test(name));
 }
 
 function patternOf(pattern: string): RegExp {

@@ -1,18 +1,20 @@
 /** A program and all processes that it has started. They are signalled together, and the tree ends when none of them runs any more. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 interface Found {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
-  readonly session: number;
+  /** Null where the system does not report it. */
+  readonly session: number | null;
 }
 
 export class ProcessTree {
   readonly #root: number;
   readonly #ownSession: boolean;
   /**
-   * Processes that were found below the program. They are remembered if it has no session of its own, because an orphan gets another
+   * Processes that were found below the program. They are remembered if no session identifies them, because an orphan gets another
    * parent.
    */
   readonly #seen = new Set<number>();
@@ -42,18 +44,44 @@ export class ProcessTree {
 
   #members(): readonly Found[] {
     const all = runningProcesses();
-    if (this.#ownSession) return all.filter(({ session }) => session === this.#root);
+    if (all === null) return this.#rootIfRunning();
+    if (this.#ownSession && all[0]?.session !== null) return all.filter(({ session }) => session === this.#root);
     this.#seen.add(this.#root);
+    for (const { pid, group } of all) if (group === this.#root) this.#seen.add(pid);
     for (let before = -1; before !== this.#seen.size;) {
       before = this.#seen.size;
       for (const { pid, parent } of all) if (this.#seen.has(parent)) this.#seen.add(pid);
     }
     return all.filter(({ pid }) => this.#seen.has(pid));
   }
+
+  /** Without a list of processes, only the program or its process group can be found. */
+  #rootIfRunning(): readonly Found[] {
+    try {
+      process.kill(this.#ownSession ? -this.#root : this.#root, 0);
+      return [{ pid: this.#root, parent: process.pid, group: this.#root, session: null }];
+    } catch {
+      return [];
+    }
+  }
 }
 
-/** Returns all processes except those that have ended and only wait for their parent to read their status. */
-function runningProcesses(): readonly Found[] {
+/** Returns all processes except zombies; null if the system has neither the `/proc` of Linux nor a working `ps`. */
+function runningProcesses(): readonly Found[] | null {
+  return existsSync('/proc/self/stat') ? listFromProc() : listFromPs();
+}
+
+function listFromPs(): readonly Found[] | null {
+  const columns = ['pid=', 'ppid=', 'pgid=', 'stat='].flatMap((column) => ['-o', column]);
+  const { status, stdout } = spawnSync('ps', ['-A', ...columns], { encoding: 'latin1', maxBuffer: 64 * 1024 * 1024 });
+  if (status !== 0) return null;
+  const rows = [...stdout.matchAll(/^ *(\d+) +(\d+) +(\d+) +[^ZX\s]/gm)];
+  return rows.length === 0
+    ? null
+    : rows.map(([, pid, parent, group]) => ({ pid: Number(pid), parent: Number(parent), group: Number(group), session: null }));
+}
+
+function listFromProc(): readonly Found[] {
   return readdirSync('/proc').flatMap((name) => {
     if (!/^\d+$/.test(name)) return [];
     try {

@@ -8,6 +8,8 @@ import type { SettleOptions, Settling } from '../follow/settling.ts';
 export interface SupervisorOptions extends SettleOptions {
   /** Time that the old program has to end after SIGTERM. */
   readonly graceMs: number;
+  /** Time for which the program has to run with new values before they count as working. */
+  readonly minUptimeMs: number;
   /** Whether the program gets a signal when its files have changed, instead of being restarted. */
   readonly signals: boolean;
 }
@@ -26,6 +28,8 @@ export interface Supervisor<W extends Wanted> {
   readonly settling: Settling | null;
   /** Time at which the remaining processes of the old program are killed. */
   readonly killAtMs: number | null;
+  /** Time at which `has` will count as working; `accepted` once it does, and `never` if its files could not be written. */
+  readonly acceptAtMs: number | 'accepted' | 'never';
   /** Whether somebody has told the program to end. It is not restarted then. */
   readonly leaving: boolean;
   /** Exit code of the program. */
@@ -41,7 +45,7 @@ export type SupervisorEvent<W extends Wanted> =
   | { readonly type: 'ended'; readonly status: number }
   /** The files of `has` could not be written. */
   | { readonly type: 'not-written' }
-  /** No process of the program runs any more. This comes only after `stop` and `ended`. */
+  /** No process of the program runs any more. This comes only after `stop` or `drain`, and after `ended`. */
   | { readonly type: 'gone' };
 
 export type SupervisorEffect<W extends Wanted> =
@@ -50,14 +54,18 @@ export type SupervisorEffect<W extends Wanted> =
   | { readonly type: 'tell'; readonly wanted: W }
   /** Send SIGTERM to all processes of the program, and report `gone` once none of them runs. */
   | { readonly type: 'stop' }
+  /** Report `gone` once no process of the program runs. */
+  | { readonly type: 'drain' }
+  /** The program works with these values. */
+  | { readonly type: 'accept'; readonly wanted: W }
   | { readonly type: 'kill' }
   | { readonly type: 'exit'; readonly status: number };
 
 export type Step<W extends Wanted> = readonly [Supervisor<W>, readonly SupervisorEffect<W>[]];
 
-export function begin<W extends Wanted>(wanted: W): Step<W> {
+export function begin<W extends Wanted>(wanted: W, nowMs: number, { minUptimeMs }: SupervisorOptions): Step<W> {
   const state = { phase: 'running', has: wanted, wants: wanted, settling: null, killAtMs: null, leaving: false, status: 0 } as const;
-  return [state, [{ type: 'start', wanted }]];
+  return [{ ...state, acceptAtMs: nowMs + minUptimeMs }, [{ type: 'start', wanted }]];
 }
 
 export function step<W extends Wanted>(
@@ -69,20 +77,23 @@ export function step<W extends Wanted>(
   if (state.phase === 'ended') return [state, []];
   switch (event.type) {
     case 'wanted': {
-      const settling = differs(state.has, event.wanted, options) ? gather(state.settling, nowMs, options, event.random) : null;
-      return [{ ...state, wants: event.wanted, settling }, []];
+      const { wanted } = event;
+      if (differs(state.has, wanted, options))
+        return [{ ...state, wants: wanted, settling: gather(state.settling, nowMs, options, event.random) }, []];
+      // The program would get what it has, so it is up to date without a restart.
+      const isProven = state.phase === 'running' && state.acceptAtMs === 'accepted';
+      return [{ ...state, has: wanted, wants: wanted, settling: null }, isProven ? [{ type: 'accept', wanted }] : []];
     }
     case 'told-to-end':
       return [{ ...state, leaving: true }, []];
     case 'not-written':
-      return [{ ...state, has: { ...state.has, files: '' } }, []];
+      return [{ ...state, has: { ...state.has, files: '' }, acceptAtMs: 'never' }, []];
     case 'ended':
-      return state.phase === 'running' ? end(state, event.status) : [{ ...state, status: event.status }, []];
+      return state.phase === 'running' ? onEnded(state, event.status, nowMs, options) : [{ ...state, status: event.status }, []];
     case 'gone': {
       if (state.phase !== 'stopping') return [state, []];
       if (state.leaving) return end(state, state.status);
-      const { wants } = state;
-      return [{ ...state, phase: 'running', has: wants, settling: null, killAtMs: null }, [{ type: 'start', wanted: wants }]];
+      return begin(state.wants, nowMs, options);
     }
     case 'time':
       return onTime(state, nowMs, options);
@@ -91,19 +102,31 @@ export function step<W extends Wanted>(
 
 /** Time at which the next `time` event is due; null if nothing waits for it. */
 export function dueAtMs<W extends Wanted>(
-  { phase, settling, killAtMs, leaving }: Supervisor<W>,
+  { phase, settling, killAtMs, leaving, acceptAtMs }: Supervisor<W>,
   options: SupervisorOptions,
 ): number | null {
   if (phase === 'stopping') return killAtMs;
-  return phase === 'running' && settling !== null && !leaving ? settledAtMs(settling, options) : null;
+  if (phase === 'ended' || leaving) return null;
+  const times = [settling === null ? null : settledAtMs(settling, options), acceptAtMs].filter((at) => typeof at === 'number');
+  return times.length === 0 ? null : Math.min(...times);
+}
+
+/** The program has ended without a restart. After a shutdown signal, the processes that it has started get the grace period. */
+function onEnded<W extends Wanted>(state: Supervisor<W>, status: number, nowMs: number, { graceMs }: SupervisorOptions): Step<W> {
+  const [after, effects]: Step<W> = state.leaving
+    ? [{ ...state, phase: 'stopping', status, killAtMs: nowMs + graceMs }, [{ type: 'drain' }]]
+    : end(state, status);
+  return [after, status === 0 && typeof state.acceptAtMs === 'number' ? [{ type: 'accept', wanted: state.has }, ...effects] : effects];
 }
 
 function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
   const due = dueAtMs(state, options);
   if (due === null || nowMs < due) return [state, []];
   if (state.phase === 'stopping') return [{ ...state, killAtMs: null }, [{ type: 'kill' }]];
+  if (due === state.acceptAtMs) return [{ ...state, acceptAtMs: 'accepted' }, [{ type: 'accept', wanted: state.has }]];
   const { wants } = state;
-  if (options.signals) return [{ ...state, has: wants, settling: null }, [{ type: 'tell', wanted: wants }]];
+  if (options.signals)
+    return [{ ...state, has: wants, settling: null, acceptAtMs: nowMs + options.minUptimeMs }, [{ type: 'tell', wanted: wants }]];
   return [{ ...state, phase: 'stopping', settling: null, killAtMs: nowMs + options.graceMs }, [{ type: 'stop' }]];
 }
 

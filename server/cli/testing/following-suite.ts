@@ -121,20 +121,30 @@ export function runFollowingSuite(target: FollowingTarget): void {
 
     test('starts with the last settings while the cluster is down, and goes on with the new ones', async () => {
       await settings({ mode: 'one' });
-      const argv = ['run', '-n', namespace, '--', '/bin/sh', '-c', 'echo "$MODE" >> "$FOLDER/lkg.out"; exec sleep 600'];
+      const argv = [
+        'run',
+        '-n',
+        namespace,
+        '--min-uptime',
+        '0s',
+        '--',
+        '/bin/sh',
+        '-c',
+        'trap "exit 0" TERM; echo "$MODE" >> "$FOLDER/lkg.out"; while :; do sleep 0.1; done',
+      ];
       const first = start(argv);
       await eventually(() => {
         expect(read('lkg.out')).toBe('one\n');
       });
       first.child.kill('SIGTERM');
-      expect(await first.status).toBe(143);
+      expect(await first.status).toBe(0);
       await ask('PUT', 'mode', 'two');
       line.open = false;
       const second = start(argv);
       await eventually(() => {
         expect(read('lkg.out'), second.said()).toBe('one\none\n');
       });
-      expect(second.said()).toContain('no node answers: these are the settings of ');
+      expect(second.said()).toContain('using the last known good values of ');
       line.open = true;
       await eventually(() => {
         expect(read('lkg.out'), second.said()).toBe('one\none\ntwo\n');
@@ -178,9 +188,7 @@ export function runFollowingSuite(target: FollowingTarget): void {
       expect(await status).toBe(0);
       expect(said()).toContain('DATABASE_URL=postgres://\n');
       expect(said()).toContain('USER=me\n');
-      expect(said()).toContain(
-        'left out, because they change how programs are loaded (--map NAME=KEY sets one all the same): LD_PRELOAD, PATH',
-      );
+      expect(said()).toContain('left out, because they change how programs are loaded (override with --allow NAME): LD_PRELOAD, PATH');
       expect(said()).not.toMatch(/evil|CONFMAN_KEY|DB_URL/);
     });
 
@@ -225,6 +233,13 @@ export function runFollowingSuite(target: FollowingTarget): void {
       await eventually(() => {
         expect(read('rendered.out'), run.said()).toBe('1122');
       });
+      for (const expected of ['112222', '11222222']) {
+        rmSync(path('etc/new.conf'));
+        run.child.kill('SIGHUP');
+        await eventually(() => expect(read('rendered.out'), run.said()).toBe(expected));
+      }
+      await ask('PUT', 'port', '3');
+      await eventually(() => expect(read('etc/new.conf'), run.said()).toBe('3'));
       run.child.kill('SIGTERM');
       expect(await run.status).toBe(0);
     });
