@@ -130,6 +130,10 @@ describe('a view', () => {
     expect([view.get('v'), view.get('w')]).toEqual([2, 3]);
     await eventually(() => expect(states).toEqual([true, false]));
     await view.atLeast(await put('k', '1', 'other'));
+    await open({ name: 'late' }).client.readers.report('a', token);
+    await eventually(async () =>
+      expect((await writer.readers.list('a', { key: 'unchanged' })).data.counts).toEqual({ has: 2, told: 0, behind: 0 }),
+    );
   });
 
   test('is stale on a partitioned node, and fails over if it can', async () => {

@@ -224,7 +224,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     joinKey: joinKey(options.sessionSecret),
     joinLimit: new SignInLimit(),
     statuses: new StatusFeed(engine, sources.tickMs),
-    readers: new Readers(sources.tickMs, Buffer.from(sources.randomBytes(6)).toString('hex')),
+    readers: new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex')),
     metrics,
     headers,
     logger: options.logger,

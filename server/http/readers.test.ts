@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createClient } from '../../lib/client/create-client.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
@@ -11,10 +12,15 @@ const PATIENCE = { timeout: 20_000 };
 let apis: TestApis;
 let urls: readonly string[];
 let ending: AbortController;
+let aheadMs = 0;
 
 beforeEach(async () => {
   ending = new AbortController();
-  apis = startTestApis({ nodes: ['n1', 'n2', 'n3'] });
+  aheadMs = 0;
+  apis = startTestApis({
+    nodes: ['n1', 'n2', 'n3'],
+    sources: { nowMs: () => Date.now() + aheadMs, tickMs: () => performance.now(), randomBytes },
+  });
   urls = await apis.listen();
 });
 afterEach(async () => {
@@ -60,6 +66,41 @@ test('every node says who has an entry as it is now, who was told, and who is be
     expect({ counts, missing, version }).toEqual({ counts: { has: 1, told: 2, behind: 1 }, missing: [], version: data.version });
     expect(readers[0]).toMatchObject({ name: 'shop/gone', state: 'behind', has: first.data.version });
   }, PATIENCE);
+});
+
+test('lists who runs which revision since when, flags who stopped confirming, and omits unaffected readers', async () => {
+  const put = async (key: string): Promise<string> => (await client(0).config.put('shop', key, { value: 'x' })).data.version;
+  const list = async (): Promise<ReaderList> => (await client(2).readers.list('shop', { key: 'k' })).data;
+  const [first, second] = [await put('k'), await put('k')];
+  await client(0, 'frozen').readers.report('shop', first);
+  await client(1, 'current').readers.report('shop', second, { keys: ['k*'] });
+  await client(1, 'signalled').readers.report('shop', second, { pinned: { version: first, keys: ['k'] } });
+  await client(0, 'unaffected').subscribe('shop', { signal: ending.signal, autoAccept: false });
+  await client(1, 'unaffected').readers.report('shop', first, { keys: ['w'] });
+  await client(0, 'prefixed').subscribe('shop', { signal: ending.signal, prefix: 'w' });
+  const before = await list();
+  expect(before).toMatchObject({ entryRevision: 2, stalled: 0 });
+  expect(before.readers[2]?.since).toMatch(/^\d{4}-/);
+  aheadMs = 31_000;
+  await client(1, 'current').readers.report('shop', await put('w'));
+  await client(1, 'starting').readers.report('shop', '0:0');
+  expect((await list()).readers).toMatchObject([
+    { name: 'frozen', revision: 1, stalled: true },
+    { name: 'signalled', revision: 1, stalled: true },
+    { name: 'starting', revision: null, stalled: false },
+    { name: 'current', revision: 2, stalled: false, since: before.readers[2]?.since },
+  ]);
+  const { readers } = (await client(2).readers.list('shop')).data;
+  expect(Object.fromEntries(readers.map(({ name, state }) => [name, state]))).toMatchObject({ current: 'has', frozen: 'behind' });
+});
+
+test('a lagging node does not count readers for a revision older than the requested one', async () => {
+  await client(0).config.put('shop', 'k', { value: '1' });
+  apis.cluster.engine('n3').holdApply(true);
+  const minVersion = (await client(0).config.put('shop', 'k', { value: '2' })).data.version;
+  await expect(client(2).readers.list('shop', { key: 'k', minVersion, maxWaitMs: 20 })).rejects.toMatchObject({
+    code: 'version-not-reached',
+  });
 });
 
 test('the stream of the console tells when anything about readers has changed, and nobody reports what he may not read', async () => {

@@ -15,10 +15,20 @@ export const ReaderRow = z
     name: z.string().meta({ description: 'As the reader calls itself, or else the name of its API key' }),
     state: z.enum(READER_STATES).nullable().meta({
       description:
-        '`has`: it has said that it uses the value; `told`: the change went into its stream; `behind`: neither. Null when no key was asked for',
+        '`has`: it has said that it uses the value; `told`: the change went into its stream; `behind`: neither. Without a key, this refers to the latest change in the namespace',
     }),
     told: z.string().nullable().meta({ description: 'Version up to which changes went into its stream' }),
     has: z.string().nullable().meta({ description: 'Version that it has said it uses' }),
+    revision: z.int().nullable().meta({ description: 'Revision of the entry that it runs; null if unknown' }),
+    since: z.string().nullable().meta({ description: 'When it first confirmed that revision or, without a key, its version' }),
+    reportedAt: z.string().nullable().meta({ description: 'Time of its last report; null for a watcher that never confirms' }),
+    connected: z.boolean().meta({ description: 'Whether it has an open stream or blocking query' }),
+    stalled: z.boolean().meta({ description: 'Whether it sends reports, but has not confirmed the current revision within 30 s' }),
+    unaffected: z.boolean().optional().meta({ description: 'Only between nodes' }),
+    reports: z
+      .array(z.object({ version: z.string(), at: z.string() }))
+      .optional()
+      .meta({ description: 'Only between nodes' }),
   })
   .meta({ id: 'Reader' });
 export type ReaderRow = z.infer<typeof ReaderRow>;
@@ -28,8 +38,10 @@ export const ReaderList = z
     namespace: NamespaceName.nullable(),
     key: KeyName.nullable(),
     version: Version.nullable().meta({ description: 'Of the entry' }),
+    entryRevision: z.int().nullable().meta({ description: 'Revision of the entry to which the counts refer' }),
+    stalled: z.int().meta({ description: 'Number of stalled readers; they are also counted as told or behind' }),
     counts: z.object({ has: z.int(), told: z.int(), behind: z.int() }),
-    readers: z.array(ReaderRow).meta({ description: 'Those that are behind first, at most 1000' }),
+    readers: z.array(ReaderRow).meta({ description: 'Stalled ones first, then those that are behind, at most 1000' }),
     missing: z.array(z.string()).meta({ description: 'Nodes that did not answer: their readers are not counted' }),
     revision: z.string().meta({ description: 'Differs whenever anything here may have changed' }),
   })

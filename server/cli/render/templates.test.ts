@@ -52,7 +52,7 @@ describe('templates', () => {
   });
 
   test('treats a missing key as an error in assign and case, and when it is named size', () => {
-    render('{{ pool.size }}', 'size.liquid');
+    writeFileSync(join(folder, 'size.liquid'), '{{ pool.size }}');
     for (const text of [
       '{% assign p = config.nope %}',
       '{% case config.nope %}{% else %}x{% endcase %}',

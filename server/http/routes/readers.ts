@@ -23,7 +23,7 @@ export const readerRoutes = [
     path: '/api/v1/readers',
     right: 'read',
     kind: 'node',
-    summary: 'Who follows a namespace, and who of them has an entry as it is now',
+    summary: 'List watchers and whether they are up to date',
     query: schemas.ReadersQuery,
     answers: { 200: { description: 'The readers on all nodes that answer', schema: schemas.ReaderList } },
     handle: async ({ api, call, query }) => {
@@ -42,7 +42,7 @@ export const readerRoutes = [
     path: '/api/v1/readers',
     right: 'read',
     kind: 'node',
-    summary: 'Says that a reader uses a namespace as it was at a version',
+    summary: 'Report the version of a namespace that a reader uses',
     body: schemas.ReportReaderRequest,
     headers: { 'X-Confman-Client': 'Name of the reader; by default that of its API key' },
     answers: { 200: { description: 'Noted, in memory only', schema: schemas.ReportReaderAnswer } },
@@ -50,7 +50,7 @@ export const readerRoutes = [
       requireNamespace(call.principal, 'read', body.namespace);
       const name = readerName(request, call);
       try {
-        api.readers.report(name, body.namespace, body.version);
+        api.readers.report(name, body.namespace, body.version, body);
       } catch (error) {
         if (!(error instanceof TokenError)) throw error;
         throw new ServiceError('invalid-version-token', `version: ${error.message}`, {}, { cause: error });

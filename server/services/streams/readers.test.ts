@@ -9,7 +9,7 @@ async function* events(...ids: readonly string[]): AsyncGenerator<StreamEvent> {
 
 test('a reader is counted once, by what its furthest stream was told, and forgotten some time after it has gone', async () => {
   let now = 0;
-  const readers = new Readers(() => now, 'n');
+  const readers = new Readers({ tickMs: () => now, nowMs: () => now }, 'n');
   const first = readers.follow('shop/1', { namespace: 'shop', subtree: false }, events('1:4', '1:7'));
   const second = readers.follow('shop/1', { namespace: null, subtree: true }, events('1:5'));
   await first.next();

@@ -1,25 +1,40 @@
 /** Readers that follow namespaces on this node: by their open streams and their own reports. Kept in memory, never in the log. */
 import { isWithin } from '../../../lib/contract/names.ts';
 import { candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
+import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { formatToken, mergeTokens, parseToken, TokenError } from '../../../lib/contract/token.ts';
 import type { Token } from '../../../lib/contract/token.ts';
+import type { ReportReaderRequest } from '../../../lib/contract/schemas/readers.ts';
+import type { Sources } from '../settings.ts';
 import type { StreamEvent } from './stream-event.ts';
 
 /** How long a reader stays in the list after its stream has ended, so that a rolling update does not look like a fault. */
 const GONE_MS = 30_000;
 /** Most readers in the list. Beyond that, those that have been gone longest are dropped early. */
 const ROWS_MAX = 20_000;
+/** Most confirmations kept per reader: its first ones and its latest. They date the revision that it runs. */
+const REPORTS_MAX = 16;
+/** Most characters of key patterns kept per list. A longer list counts as all keys. */
+const PATTERN_CHARS_MAX = 4096;
 
 /** A namespace, alone or with those below it; null for all that the reader may read. */
 interface Scope {
   readonly namespace: string | null;
   readonly subtree: boolean;
+  /** Start of the keys that are followed. */
+  readonly prefix?: string | undefined;
 }
 
 /** One path of Consul's protocol, or all that begin with it. */
 export interface PathSubject {
   readonly path: string;
   readonly isPrefix: boolean;
+}
+
+/** A version that a reader has confirmed, and the wall time at which it first did. */
+export interface Confirmation {
+  readonly state: Token;
+  readonly atMs: number;
 }
 
 /** One reader and what it follows. */
@@ -29,6 +44,12 @@ interface Row {
   open: number;
   told: Token;
   has: Token;
+  reports: Confirmation[];
+  reportedAtMs: number | null;
+  /** Patterns of the keys that the reader uses; null for all. */
+  keys: readonly string[] | null;
+  /** Keys that the reader still uses at an older version. */
+  pinned: { readonly state: Token; readonly keys: readonly string[] | null } | null;
   /** Last answer to a blocking query: its index, and the state that it was read from; null if there was none. */
   answered: { readonly index: number; readonly state: Token } | null;
   seenAtMs: number;
@@ -47,16 +68,24 @@ export interface KnownReader {
   readonly name: string;
   readonly told: Token;
   readonly has: Token;
+  /** Oldest first. */
+  readonly reports: readonly Confirmation[];
+  readonly reportedAtMs: number | null;
+  readonly connected: boolean;
+  /** Whether it has reported that it does not use the key. */
+  readonly unaffected: boolean;
 }
 
 export class Readers {
   readonly #tickMs: () => number;
+  readonly #nowMs: () => number;
   readonly #start: string;
   readonly #rows = new Map<string, Row>();
   #changes = 0;
 
   /** @param start random text that distinguishes this process from earlier ones */
-  constructor(tickMs: () => number, start: string) {
+  constructor({ tickMs, nowMs }: Pick<Sources, 'tickMs' | 'nowMs'>, start: string) {
+    this.#nowMs = nowMs;
     this.#tickMs = tickMs;
     this.#start = start;
   }
@@ -68,9 +97,10 @@ export class Readers {
   }
 
   /** Passes the events of a stream on, and records how far its reader has been told. */
-  async *follow(name: string, { namespace, subtree }: Scope, events: AsyncIterable<StreamEvent>): AsyncGenerator<StreamEvent> {
-    const row = this.#row(name, { namespace, subtree });
+  async *follow(name: string, { namespace, subtree, prefix = '' }: Scope, events: AsyncIterable<StreamEvent>): AsyncGenerator<StreamEvent> {
+    const row = this.#row(name, { namespace, subtree, prefix });
     row.open++;
+    this.#changes++;
     try {
       for await (const event of events) {
         // The position is recorded before the event is sent, because the consumer asks for the next event only when something happens.
@@ -79,18 +109,26 @@ export class Readers {
       }
     } finally {
       row.open--;
+      this.#changes++;
       row.seenAtMs = this.#tickMs();
     }
   }
 
   /**
-   * Records that a reader uses a namespace as it was at a version.
+   * Records that a reader uses a namespace as it was at a version. With `0:0`, it has started and confirms nothing yet.
    *
    * @throws TokenError if the text is no version
    */
-  report(name: string, namespace: string, version: string): void {
-    const state = parseToken(version);
-    this.#advance(this.#row(name, { namespace, subtree: false }), 'has', state);
+  report(name: string, namespace: string, version: string, { keys, pinned }: Pick<ReportReaderRequest, 'keys' | 'pinned'> = {}): void {
+    const state = parseToken(version).filter(({ index }) => index > 0n);
+    const older = pinned === undefined ? null : { state: parseToken(pinned.version), keys: bounded(pinned.keys) };
+    const row = this.#row(name, { namespace, subtree: false, prefix: '' });
+    [row.keys, row.pinned] = [bounded(keys), older];
+    if (state.length === 0 && (row.has.length > 0 || row.reports.length === 0)) {
+      [row.has, row.reports] = [[], [{ state, atMs: this.#nowMs() }]];
+      this.#changes++;
+    }
+    this.#advance(row, 'has', state);
   }
 
   /**
@@ -118,14 +156,28 @@ export class Readers {
   /** Readers that follow a namespace, or one entry of it, each once. */
   of(namespace: string, key: string | null = null): readonly KnownReader[] {
     this.#forget();
-    return mergeReaders([...this.#rows.values()].filter(({ follows }) => concerns(follows, namespace, key)));
+    return mergeReaders(
+      [...this.#rows.values()].filter(({ follows }) => concerns(follows, namespace, key)).map((row) => readerOf(row, key)),
+    );
   }
 
   #row(name: string, follows: Row['follows']): Row {
     const id = JSON.stringify([name, follows]);
     let row = this.#rows.get(id);
     if (row === undefined) {
-      row = { name, follows, open: 0, told: [], has: [], answered: null, seenAtMs: 0 };
+      row = {
+        name,
+        follows,
+        open: 0,
+        told: [],
+        has: [],
+        reports: [],
+        reportedAtMs: null,
+        keys: null,
+        pinned: null,
+        answered: null,
+        seenAtMs: 0,
+      };
       this.#rows.set(id, row);
       this.#changes++;
     }
@@ -134,10 +186,12 @@ export class Readers {
   }
 
   #advance(row: Row, which: 'told' | 'has', state: Token): void {
+    if (which === 'has') row.reportedAtMs = this.#nowMs();
     const before = row[which];
     const after = merge(before, state);
     if (formatToken(after) === formatToken(before)) return;
     row[which] = after;
+    if (which === 'has' && row.reports.push({ state: after, atMs: this.#nowMs() }) > REPORTS_MAX) row.reports.splice(2, 1);
     this.#changes++;
   }
 
@@ -151,6 +205,20 @@ export class Readers {
   }
 }
 
+/** In reports, `*` also matches slashes. */
+function bounded(patterns: readonly string[] | undefined): readonly string[] | null {
+  return patterns === undefined || patterns.join().length > PATTERN_CHARS_MAX
+    ? null
+    : patterns.map((pattern) => pattern.replaceAll(/\*+/g, '**'));
+}
+
+function readerOf({ name, told, has, reports, reportedAtMs, open, keys, pinned }: Row, key: string | null): KnownReader {
+  const matches = (patterns: readonly string[] | null): boolean =>
+    key === null || patterns === null || patterns.some((pattern) => matchesPattern(pattern, key));
+  const used = pinned !== null && matches(pinned.keys) ? pinned.state : has;
+  return { name, told, has: used, reports, reportedAtMs, connected: open > 0, unaffected: !matches(keys) };
+}
+
 /** Whether a reader follows an entry or, if `key` is null, anything in a namespace. */
 function concerns(follows: Row['follows'], namespace: string, key: string | null): boolean {
   if ('path' in follows) {
@@ -160,6 +228,7 @@ function concerns(follows: Row['follows'], namespace: string, key: string | null
     const asked = pathOf({ namespace, key });
     return isPrefix ? asked.startsWith(path) : asked === path;
   }
+  if (key !== null && !key.startsWith(follows.prefix ?? '')) return false;
   return follows.namespace === null || follows.namespace === namespace || (follows.subtree && isWithin(namespace, follows.namespace));
 }
 
@@ -173,12 +242,20 @@ function merge(before: Token, after: Token): Token {
   }
 }
 
+function mergeReader(a: KnownReader, b: KnownReader): KnownReader {
+  const { name, reportedAtMs, unaffected } = (a.reportedAtMs ?? -1) >= (b.reportedAtMs ?? -1) ? a : b;
+  const reports = [...a.reports, ...b.reports].toSorted((x, y) => x.atMs - y.atMs);
+  reports.splice(2, reports.length - REPORTS_MAX);
+  const connected = a.connected || b.connected;
+  return { name, told: merge(a.told, b.told), has: merge(a.has, b.has), reports, reportedAtMs, connected, unaffected };
+}
+
 /** Merges readers of the same name, on whatever nodes and streams they are. */
 export function mergeReaders(readers: readonly KnownReader[]): readonly KnownReader[] {
   const byName = new Map<string, KnownReader>();
-  for (const { name, told, has } of readers) {
-    const known = byName.get(name);
-    byName.set(name, known === undefined ? { name, told, has } : { name, told: merge(known.told, told), has: merge(known.has, has) });
+  for (const reader of readers) {
+    const known = byName.get(reader.name);
+    byName.set(reader.name, known === undefined ? reader : mergeReader(known, reader));
   }
   return [...byName.values()];
 }
