@@ -1,12 +1,19 @@
 import { Command } from 'commander';
-import type { ErrorOptions } from 'commander';
+import type { ErrorOptions, ParseOptions } from 'commander';
 import { withoutValues } from './hidden-values.ts';
 import { optionHint } from './option-hint.ts';
+import { separateProgram } from './run/arguments.ts';
 
 /** A command whose messages repeat no value, and tell where an option belongs that it does not have. */
 export class CliCommand extends Command {
   override createCommand(name?: string): CliCommand {
     return new CliCommand(name);
+  }
+
+  override async parseAsync(given: readonly string[], options?: ParseOptions): Promise<this> {
+    const { argv, notice } = separateProgram(this, given);
+    if (notice !== null) this.configureOutput().writeErr?.(`confman: ${notice}\n`);
+    return super.parseAsync(argv, options);
   }
 
   override error(message: string, options?: ErrorOptions): never {

@@ -62,9 +62,7 @@ class World {
     );
   }
 
-  async status({
-    node,
-  }: LogSimNode): Promise<{
+  async status({ node }: LogSimNode): Promise<{
     readonly verdict: ClusterStatus['cluster']['verdict'];
     readonly reasons: readonly string[];
     readonly nodes: readonly string[];
