@@ -14,6 +14,15 @@ export interface SchemaRule {
   readonly schema: Record<string, unknown> | boolean;
 }
 
+/** Requires that changes are published through approved change requests. */
+export interface ReviewRule {
+  readonly approvals: number;
+  /** Access rules whose users may approve. By default editors and administrators may. */
+  readonly approvers?: string[] | undefined;
+  /** API keys, and access rules of workloads, whose requests need no extra approval. */
+  readonly trustedProposers?: string[] | undefined;
+}
+
 /** Settings of one policy. */
 export interface PolicyContent {
   readonly label?: string | undefined;
@@ -27,6 +36,9 @@ export interface PolicyContent {
   /** Patterns of keys whose values are masked until somebody asks to see them. A pattern with `!` in front exempts keys. */
   readonly secret?: readonly string[] | undefined;
   readonly schemas?: SchemaRule[] | undefined;
+  readonly review?: ReviewRule | undefined;
+  /** Whether administrators may publish without approvals; true by default. */
+  readonly emergency?: boolean | undefined;
 }
 
 /** A setting in force, and the path whose policy sets it. An empty path is the policy of the whole cluster. */
@@ -77,6 +89,25 @@ export function schemasInForce(namespace: string, policyOf: (path: string) => Po
     const { schemas = [], except = [] } = policyOf(from) ?? {};
     return except.some((path) => isWithin(namespace, path)) ? [] : schemas.map((value) => ({ value, from }));
   });
+}
+
+export interface ReviewInForce {
+  /** Rules that all have to be satisfied, the nearest first. Empty if the namespace can be written directly. */
+  readonly review: InForce<ReviewRule>[];
+  /** Whether every policy allows emergency publications. */
+  readonly emergency: boolean;
+}
+
+export function reviewInForce(namespace: string, policyOf: (path: string) => PolicyContent | undefined): ReviewInForce {
+  const review: InForce<ReviewRule>[] = [];
+  let emergency = true;
+  for (const from of policyPaths(namespace)) {
+    const policy = policyOf(from);
+    if (policy === undefined || policy.except?.some((path) => isWithin(namespace, path)) === true) continue;
+    if (policy.review !== undefined) review.push({ value: policy.review, from });
+    if (policy.emergency === false) emergency = false;
+  }
+  return { review, emergency };
 }
 
 export function isOwnKey({ own }: Pick<PolicyInForce, 'own'>, key: string): boolean {

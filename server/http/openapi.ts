@@ -137,6 +137,7 @@ export function openapiDocument(routes: readonly AnyRoute[], version: string): J
     const operation: Json = {
       operationId: route.id,
       summary: route.summary,
+      description: route.description,
       tags: [route.path.split('/')[3] ?? 'node'],
       'x-confman-right': route.right,
       parameters: parametersFor(route, components),

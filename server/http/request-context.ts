@@ -113,6 +113,7 @@ const PARAMETER_FAULT: Readonly<Record<ParameterName, (value: string) => string 
   prefix: namespaceFault,
   group: (value) => (isGroupId(value) ? null : 'a group is a lower-case letter, then at most 31 of a-z, 0-9 and "-"'),
   name: (value) => RuleName.safeParse(value).error?.issues[0]?.message ?? null,
+  number: (value) => (/^[1-9]\d{0,14}$/.test(value) ? null : 'the number of a change request is a whole number from 1'),
   id: (value) => (/^[\x21-\x7e]{1,128}$/.test(value) ? null : 'an id has 1 to 128 visible ASCII characters'),
 };
 

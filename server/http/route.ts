@@ -6,7 +6,7 @@ import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { Answer } from './answer.ts';
 import type { ApiRuntime, ApiSettings } from './runtime.ts';
 
-export type ParameterName = 'namespace' | 'key' | 'group' | 'id' | 'prefix' | 'name';
+export type ParameterName = 'namespace' | 'key' | 'group' | 'id' | 'prefix' | 'name' | 'number';
 export type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
 
 /** Arguments for the handler of a route, all validated. */
@@ -46,6 +46,7 @@ export interface Route<Q = unknown, B = unknown> {
   readonly right: Right;
   readonly kind: RouteKind;
   readonly summary: string;
+  readonly description?: string | undefined;
   readonly query?: z.ZodType<Q> | undefined;
   /** Parameters that may occur more than once. The schema gets a list for each. */
   readonly queryLists?: readonly string[] | undefined;

@@ -14,7 +14,8 @@ let lastMs = 0;
 let lastText = new Date(0).toISOString();
 
 export function toEntry(group: string, row: EntryRow): Entry {
-  const entry = stateToEntry(group, row.namespace, row);
+  const state = stateToEntry(group, row.namespace, row);
+  const entry = row.description === undefined ? state : { ...state, description: row.description };
   return row.value === undefined ? entry : { ...entry, value: row.value };
 }
 

@@ -136,7 +136,7 @@ export function outcomeText({ result, replayed, resultPosition }: Outcome): stri
   }
   if (result.kind !== 'written') return `${at} ${result.kind}`;
   const changes = result.changes.map((change) =>
-    change.op === 'put'
+    change.op !== 'delete'
       ? `${change.entry.key}#${change.entry.revision}${change.created ? '+' : ''}@${change.entry.position.index}`
       : `-${change.key}#${change.revision}`,
   );

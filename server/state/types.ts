@@ -3,6 +3,7 @@
  * cloning and JSON, because it travels between threads and nodes.
  */
 import type { ApiKey, AuditEvent, EntryType, LogPosition, Role } from '../../lib/contract/model.ts';
+import type { PublishBody, RequestQueries, RequestResult, StepBody } from './change-requests/types.ts';
 import type { IndexProgress } from './find/find-index.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { PathQueries } from './path-types.ts';
@@ -14,6 +15,7 @@ import type { WatchCommand } from './watch-types.ts';
 import type { Registry } from '../shards/registry.ts';
 import type { ConfState, Entry as LogEntry } from '../raft/types.ts';
 
+export type * from './change-requests/types.ts';
 export type * from './path-types.ts';
 export type * from './compare-types.ts';
 export type * from './people-types.ts';
@@ -93,7 +95,8 @@ export type CommandBody =
       readonly message: string;
     } & Precondition)
   | { readonly type: 'put-namespace'; readonly namespace: string; readonly description: string | null; readonly owner: string | null }
-  | { readonly type: 'delete-namespace'; readonly namespace: string }
+  /** `ifEmpty`: the namespace is under review, so the command must not delete entries. */
+  | { readonly type: 'delete-namespace'; readonly namespace: string; readonly ifEmpty?: boolean | undefined }
   | {
       readonly type: 'create-key';
       readonly id: string;
@@ -122,6 +125,8 @@ export type CommandBody =
   | { readonly type: 'raise-level'; readonly level: number }
   /** Continues the deletion of namespaces, by at most `rowsMax` entries. */
   | { readonly type: 'sweep-deletions'; readonly rowsMax: number }
+  | StepBody
+  | PublishBody
   | PeopleCommandBody
   | RegistryCommandBody
   | RangeCommandBody
@@ -202,6 +207,7 @@ export type CommandResult =
       readonly kind: 'refused';
       readonly code:
         | 'namespace-not-found'
+        | 'namespace-not-empty'
         | 'entry-not-found'
         | 'revision-not-found'
         | 'key-not-found'
@@ -211,6 +217,7 @@ export type CommandResult =
         | 'too-many-people';
       readonly operation?: number | undefined;
     }
+  | RequestResult
   | PeopleResult
   | ShardResult;
 
@@ -318,7 +325,7 @@ export type Scope = readonly string[] | null;
  * Queries as data, with the types of their answers. `rowsMax` limits every list, and `after` is the position of the last row on the
  * previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are answered from revisions.
  */
-export interface Queries extends CompareQueries, ShardQueries, PeopleQueries, PathQueries {
+export interface Queries extends CompareQueries, RequestQueries, ShardQueries, PeopleQueries, PathQueries {
   entry: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryRow | null };
   /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if there are more than `rowsMax`, or the state does not have them all. */
   touched: {

@@ -4,6 +4,7 @@ import type * as model from '../model.ts';
 import {
   BATCH_OPERATIONS_MAX,
   Description,
+  EntryDescription,
   EntryType,
   KeyName,
   Message,
@@ -55,7 +56,11 @@ const entryFields = {
 };
 
 export const Entry = z
-  .object({ ...entryFields, value: z.string().optional().meta({ description: 'Left out when the list was requested with values=false' }) })
+  .object({
+    ...entryFields,
+    description: z.string().optional().meta({ description: 'Current description of the key; absent if it has none' }),
+    value: z.string().optional().meta({ description: 'Left out when the list was requested with values=false' }),
+  })
   .meta({ id: 'Entry' }) satisfies z.ZodType<model.Entry>;
 export type Entry = model.Entry;
 
@@ -63,7 +68,7 @@ export const EntryList = pageOf(Entry).meta({ id: 'EntryList' });
 export type EntryList = { readonly items: readonly Entry[]; readonly nextCursor: string | null };
 
 export const PutEntryRequest = z
-  .strictObject({ value: Value, type: EntryType.optional(), message: Message.optional() })
+  .strictObject({ value: Value, type: EntryType.optional(), description: EntryDescription.optional(), message: Message.optional() })
   .meta({ id: 'PutEntryRequest' });
 export type PutEntryRequest = z.infer<typeof PutEntryRequest>;
 
@@ -129,8 +134,17 @@ const ifNoneMatch = z.literal('*').optional().meta({ description: '"*": the key 
 
 export const BatchOperation = z
   .discriminatedUnion('op', [
-    z.strictObject({ op: z.literal('put'), key: KeyName, value: Value, type: EntryType.optional(), ifMatch, ifNoneMatch }),
+    z.strictObject({
+      op: z.literal('put'),
+      key: KeyName,
+      value: Value,
+      type: EntryType.optional(),
+      description: EntryDescription.optional(),
+      ifMatch,
+      ifNoneMatch,
+    }),
     z.strictObject({ op: z.literal('delete'), key: KeyName, ifMatch }),
+    z.strictObject({ op: z.literal('describe'), key: KeyName, description: EntryDescription, ifMatch }),
   ])
   .meta({ id: 'BatchOperation' });
 export type BatchOperation = z.infer<typeof BatchOperation>;
@@ -148,7 +162,7 @@ export type BatchRequest = z.infer<typeof BatchRequest>;
 
 export const BatchChange = z
   .object({
-    op: z.enum(['put', 'delete']),
+    op: z.enum(['put', 'delete', 'describe']).meta({ description: '`describe` also for a put that changed only the description' }),
     key: KeyName,
     type: EntryType.nullable(),
     created: z.boolean(),

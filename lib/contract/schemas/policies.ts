@@ -20,10 +20,16 @@ const Label = z
   .min(1)
   .refine((text) => labelFault(text, LABEL_CHARS_MAX) === null, { error: `it has 1 to ${LABEL_CHARS_MAX} printable characters` });
 
-/** Schema of a planned setting. It is refused by name, so that nobody relies on it. */
-function later(what: string) {
-  return z.never({ error: `this version of Confman knows no ${what} yet: leave the field out` }).optional();
-}
+const APPROVALS_MAX = 10;
+const Names = z.array(z.string().min(1).max(128)).max(PATHS_MAX);
+
+const ReviewRule = z.strictObject({
+  approvals: z.int().min(1).max(APPROVALS_MAX),
+  approvers: Names.min(1).optional().meta({ description: 'Access rules whose users may approve; by default editors and administrators' }),
+  trustedProposers: Names.optional().meta({
+    description: 'API keys (id or name) and access rules of workloads whose requests need no extra approval',
+  }),
+});
 
 const SchemaRule = z.strictObject({
   keys: Pattern.refine((text) => !text.startsWith('!'), { error: 'the pattern of a schema cannot begin with "!"' }),
@@ -42,14 +48,14 @@ const fields = {
     .max(PATTERNS_MAX)
     .optional()
     .meta({ description: 'JSON Schemas that the values of matching keys must satisfy' }),
+  review: ReviewRule.optional().meta({ description: 'Entries change only through approved change requests' }),
+  emergency: z.boolean().optional().meta({ description: '`false`: not even administrators can publish without approvals' }),
 };
 
 export const Policy = z.object(fields).meta({ id: 'Policy' });
 export type Policy = z.infer<typeof Policy>;
 
-export const PutPolicyRequest = z
-  .strictObject({ ...fields, message: Message.optional(), review: later('reviews') })
-  .meta({ id: 'PutPolicyRequest' });
+export const PutPolicyRequest = z.strictObject({ ...fields, message: Message.optional() }).meta({ id: 'PutPolicyRequest' });
 export type PutPolicyRequest = z.infer<typeof PutPolicyRequest>;
 
 const inForce = <T extends z.ZodType>(value: T) => z.object({ value, from: z.string().meta({ description: 'Path; empty: the cluster' }) });
@@ -62,6 +68,8 @@ export const PolicyInForce = z
     own: z.array(inForce(z.string())),
     secret: z.array(inForce(z.string())),
     schemas: z.array(inForce(SchemaRule)).optional(),
+    review: z.array(inForce(ReviewRule)).optional(),
+    emergency: z.boolean().optional(),
   })
   .meta({ id: 'PolicyInForce' });
 
@@ -131,7 +139,8 @@ export const PolicyChange = z
     weaker: z.array(z.string()).meta({ description: 'What the change makes less strict, in words' }),
     pending: z.array(z.string()).meta({ description: 'Groups that do not know of the change yet; it will take effect there in a moment' }),
     version: Version.nullable(),
-    warnings: z.array(z.string()).optional().meta({ description: 'Keywords of schemas that have no effect' }),
+    warnings: z.array(z.string()).optional().meta({ description: 'Keywords of schemas that have no effect, and a shortage of approvers' }),
+    approvers: z.int().optional().meta({ description: 'With `review`: how many users could approve' }),
     mismatches: SchemaImpact.optional().meta({ description: 'With `dryRun`: stored entries that the schemas would not accept' }),
   })
   .meta({ id: 'PolicyChange' });

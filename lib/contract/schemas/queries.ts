@@ -1,5 +1,6 @@
 /** Schemas of the API's query strings. They convert texts to numbers and booleans, and add defaults for missing parameters. */
 import * as z from 'zod';
+import { REQUEST_STATES } from '../change-requests.ts';
 import { AUDIT_ACTIONS } from '../model.ts';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from './common.ts';
 
@@ -62,7 +63,7 @@ function timeHint(input: unknown): string {
   return /T[\d:.]+$/.test(input) ? '; this one has no time zone' : '';
 }
 
-export const TOPICS = ['cluster', 'changes', 'audit', 'moves', 'readers'] as const;
+export const TOPICS = ['cluster', 'changes', 'audit', 'moves', 'readers', 'requests'] as const;
 export type Topic = (typeof TOPICS)[number];
 /** Default topics of a stream. `readers` is not included, because nodes have to ask each other for them. */
 const TOPICS_DEFAULT = ['cluster', 'changes', 'audit', 'moves'] as const satisfies readonly Topic[];
@@ -117,6 +118,17 @@ export const ConfirmQuery = z.strictObject({
   confirm: NamespaceText.optional().meta({ description: 'The name of the namespace, where its policy asks for it' }),
 });
 export type ConfirmQuery = z.infer<typeof ConfirmQuery>;
+
+export const PolicyQuery = DryRunQuery.extend({ confirm: flag(false, 'Saves a review rule although too few users could approve') });
+export type PolicyQuery = z.infer<typeof PolicyQuery>;
+
+export const RequestsQuery = z.strictObject({
+  state: orNull(z.enum(REQUEST_STATES)),
+  waitingFor: orNull(z.literal('me').meta({ description: 'Only requests on which the caller has to act' })),
+  limit: Limit,
+  cursor: Cursor,
+});
+export type RequestsQuery = z.infer<typeof RequestsQuery>;
 
 export const BatchQuery = ConfirmQuery.extend(DryRunQuery.shape);
 export type BatchQuery = z.infer<typeof BatchQuery>;

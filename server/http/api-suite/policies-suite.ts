@@ -51,10 +51,10 @@ export function policiesSuite(api: SuiteApi): void {
       expect((await api.get(`${policyOf(path)}/history?cursor=2`)).json).toMatchObject({ items: [{ revision: 1 }], nextCursor: null });
     });
 
-    test('refuse what they do not know yet by its name, and paths that do not lie below', async () => {
+    test('refuse invalid fields by their name, and paths that do not lie below', async () => {
       const path = fresh('shop');
-      const review = await api.put(policyOf(path), { review: { approvals: 1 } });
-      expect([review.status, review.json['detail']]).toEqual([400, expect.stringContaining('knows no reviews yet')]);
+      const review = await api.put(policyOf(path), { review: { approvals: 0 } });
+      expect([review.status, review.json['detail']]).toEqual([400, expect.stringContaining('approvals')]);
       const except = await api.put(policyOf(path), { protected: true, except: [path] });
       expect([except.status, except.json['detail']]).toEqual([400, expect.stringContaining('is not below')]);
       expect((await api.put(policyOf(path), { colour: 'pink' })).status).toBe(400);

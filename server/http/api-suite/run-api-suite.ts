@@ -4,6 +4,7 @@
  */
 import { describe } from 'vitest';
 import { accessSuite } from './access-suite.ts';
+import { changeRequestsSuite } from './change-requests-suite.ts';
 import { clockSuite } from './clock-suite.ts';
 import { backupSuite } from './backup-suite.ts';
 import { compareSuite } from './compare-suite.ts';
@@ -35,6 +36,7 @@ const SUITES: readonly (readonly [suite: (api: SuiteApi, target: SuiteTarget) =>
   [sessionsSuite, 'door'],
   [nodeSuite],
   [policiesSuite],
+  [changeRequestsSuite, 'log'],
   [compareSuite],
   [openRoutesSuite, 'door'],
   [rolesSuite],

@@ -15,14 +15,14 @@ const HEADERS = {
   'If-None-Match': '`*`: only when there is no policy',
 };
 
-type Context<B> = RouteContext<queries.DryRunQuery, B>;
+type Context<B> = RouteContext<queries.PolicyQuery, B>;
 
 async function change(
   { api, write, query, request }: Context<never>,
   path: string,
   body: policies.PutPolicyRequest | null,
 ): Promise<Answer> {
-  const input = { path, body, expected: expectedRevision(request) };
+  const input = { path, body, expected: expectedRevision(request), confirmed: query.confirm };
   if (query.dryRun) return readAnswer(await dryRunPolicy(api.services, write(), input));
   const result = await putPolicy(api.services, write(), input);
   return wroteAnswer(result, 200, body === null ? null : { etag: `"${result.data.revision}"` });
@@ -49,28 +49,28 @@ function routesOf(
         return readAnswer(read, read.data.own === null ? null : { etag: `"${read.data.own.revision}"` });
       },
     }),
-    route<queries.DryRunQuery, policies.PutPolicyRequest>({
+    route<queries.PolicyQuery, policies.PutPolicyRequest>({
       id: `put${suffix}`,
       method: 'PUT',
       path: base,
       right: 'admin',
       kind: 'write',
       summary: `Sets the policy of ${of}`,
-      query: queries.DryRunQuery,
+      query: queries.PolicyQuery,
       body: policies.PutPolicyRequest,
       bodyBytesMax: () => POLICY_BYTES_MAX,
       headers: HEADERS,
       answers: { 200: { description: 'Changed; with `dryRun` only what that would do', schema: policies.PolicyChange } },
       handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), context.body),
     }),
-    route<queries.DryRunQuery>({
+    route<queries.PolicyQuery>({
       id: `delete${suffix}`,
       method: 'DELETE',
       path: base,
       right: 'admin',
       kind: 'write',
       summary: `Deletes the policy of ${of}; its history stays`,
-      query: queries.DryRunQuery,
+      query: queries.PolicyQuery,
       headers: HEADERS,
       answers: { 200: { description: 'Deleted; with `dryRun` only what that would do', schema: policies.PolicyChange } },
       handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), null),

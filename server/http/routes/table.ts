@@ -4,6 +4,7 @@ import { accessRuleRoutes } from './access-rules.ts';
 import { accessRoutes } from './access.ts';
 import { auditRoutes } from './audit.ts';
 import { backupRoutes } from './backup.ts';
+import { changeRequestRoutes } from './change-requests.ts';
 import { clusterRoutes, labRoutes, probeRoutes } from './cluster.ts';
 import { compareRoutes } from './compare.ts';
 import { entryRoutes } from './entries.ts';
@@ -22,6 +23,7 @@ export function routeTable(lab: boolean): readonly AnyRoute[] {
     ...entryRoutes,
     ...compareRoutes,
     ...policyRoutes,
+    ...changeRequestRoutes,
     ...auditRoutes,
     ...streamRoutes,
     ...readerRoutes,

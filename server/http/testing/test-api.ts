@@ -37,6 +37,8 @@ export const TEST_SETTINGS: ApiSettings = {
 export interface TestApiOptions extends TestClusterOptions {
   readonly settings?: Partial<ApiSettings> | undefined;
   readonly sources?: Sources | undefined;
+  /** Whether the leader drives moves and automatic publications by itself. */
+  readonly drivesMoves?: boolean | undefined;
   /** Called with every line that the nodes log. */
   readonly logged?: ((line: string) => void) | undefined;
 }
@@ -55,6 +57,7 @@ export function startTestApis(options: TestApiOptions = {}): TestApis {
           : pino({ level: 'info', redact: LOG_REDACTION }, { write: options.logged }),
       version: '0.0.0-test',
       sources: options.sources,
+      drivesMoves: options.drivesMoves,
     });
     engine.serveRelays(createRelayHandler(app));
     return app;

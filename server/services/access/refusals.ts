@@ -41,6 +41,11 @@ export async function refusalOf(
       return error('idempotency-key-reused', 'this Idempotency-Key was used with another body: use a new key for another request');
     case 'namespace-not-found':
       return error('namespace-not-found', `there is no namespace ${subject.namespace}`);
+    case 'namespace-not-empty':
+      return error(
+        'review-required',
+        `${subject.namespace} requires review, so it can be deleted only when it is empty: delete its entries with a change request first`,
+      );
     case 'entry-not-found':
       return error('entry-not-found', `there is no entry ${key} in ${subject.namespace}`);
     case 'revision-not-found':

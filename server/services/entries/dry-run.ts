@@ -49,7 +49,7 @@ export async function dryRunEntries(
   await readDocument(services, call, 'policy', namespace);
   const read = await services.reads.read(namespace, { type: 'namespace', namespace }, call);
   const body = writeBody(services, namespace, await judgedOperations(services, call, namespace, wanted, pointerTo, false), '');
-  await judgeWrite(services, call, { namespace, body, pointerTo, attempt: 1 });
+  await judgeWrite(services, call, { namespace, body, pointerTo, attempt: 1, isDryRun: true });
   if (read.data === null && !body.createNamespace)
     throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   const entries: (EntryState | null)[] = [];

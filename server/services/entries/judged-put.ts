@@ -12,6 +12,7 @@ export interface WantedPut extends Precondition {
   readonly key: string;
   readonly value: string;
   readonly type: EntryType | null;
+  readonly description?: string | undefined;
 }
 
 /** JSON Pointer to the value in the request body. */
@@ -36,8 +37,8 @@ export async function judgedPut(
   checkSize(services, wanted, pointer);
   const { key, type, value } = wanted;
   const put = (validFor: readonly EntryType[]): PutOperation => {
-    const { ifMatch, ifAbsent } = wanted;
-    if (ifMatch === undefined && ifAbsent === undefined) return { op: 'put', key, value, type, validFor };
+    const { ifMatch, ifAbsent, description } = wanted;
+    if (ifMatch === undefined && ifAbsent === undefined && description === undefined) return { op: 'put', key, value, type, validFor };
     return { op: 'put', ...wanted, validFor };
   };
   if (type !== null) {

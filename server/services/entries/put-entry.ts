@@ -23,7 +23,7 @@ const POINTER = '/value';
 export async function putEntry(services: Services, call: WriteCall, input: PutEntryInput): Promise<WriteResult<WriteAnswer>> {
   const { namespace, key, body, precondition } = input;
   requireNamespace(call.principal, 'write', namespace);
-  const plain = { op: 'put', key, value: body.value, type: body.type ?? null } as const;
+  const plain = { op: 'put', key, value: body.value, type: body.type ?? null, description: body.description } as const;
   const wanted = precondition.ifMatch === undefined && precondition.ifAbsent !== true ? plain : { ...plain, ...precondition };
   const written = await writeEntries(services, call, namespace, [wanted], { message: body.message ?? '', pointerTo: () => POINTER });
   const { group, position, replayed, clock, clockIgnored } = written;
@@ -34,7 +34,7 @@ export async function putEntry(services: Services, call: WriteCall, input: PutEn
 /** Answer to a write that leaves one entry behind. */
 export function writeAnswer(group: string, namespace: string, changes: readonly Change[], namespaceCreated: boolean): WriteAnswer {
   const [change] = changes;
-  if (change?.op !== 'put') throw new TypeError('a put was answered without its change');
+  if (change === undefined || change.op === 'delete') throw new TypeError('a put was answered without its change');
   return {
     ...stateToEntry(group, namespace, change.entry),
     created: change.created,

@@ -45,7 +45,7 @@ export async function writeBatch(services: Services, call: WriteCall, input: Bat
   return { ...written, data: { version, namespace, namespaceCreated, changes: changes.map(toBatchChange) } };
 }
 
-function checkKeys(operations: readonly BatchOperation[]): void {
+export function checkKeys(operations: readonly { readonly key: string }[]): void {
   const first = new Map<string, number>();
   const errors: ProblemDetailError[] = [];
   for (const [at, { key }] of operations.entries()) {
@@ -57,10 +57,9 @@ function checkKeys(operations: readonly BatchOperation[]): void {
     throw new ServiceError('duplicate-key', 'a key may occur only once in a batch, because all of it happens at once', { errors });
 }
 
-function checkBytes(operations: readonly BatchOperation[]): void {
+export function checkBytes(operations: readonly { readonly key: string; readonly value?: string }[]): void {
   let bytes = 0;
-  for (const operation of operations)
-    bytes += Buffer.byteLength(operation.key) + (operation.op === 'put' ? Buffer.byteLength(operation.value) : 0);
+  for (const { key, value = '' } of operations) bytes += Buffer.byteLength(key) + Buffer.byteLength(value);
   if (bytes > BATCH_BYTES_MAX)
     throw new ServiceError(
       'body-too-large',
@@ -73,13 +72,14 @@ async function toWanted(services: Services, call: WriteCall, operation: BatchOpe
   const condition: Precondition =
     ifMatch === undefined ? {} : { ifMatch: await versionPosition(services, call, ifMatch, { pointer: `/operations/${at}/ifMatch` }) };
   if (op === 'delete') return { op, key, ...condition };
-  const { value, type, ifNoneMatch } = operation;
+  if (op === 'describe') return { op, key, description: operation.description, ...condition };
+  const { value, type, description, ifNoneMatch } = operation;
   if (ifMatch !== undefined && ifNoneMatch !== undefined) {
     throw new ServiceError('invalid-body', `operation ${at} asks for a version and for no entry at the same time`, {
       errors: [{ pointer: `/operations/${at}/ifNoneMatch`, detail: 'ifMatch and ifNoneMatch cannot be used together' }],
     });
   }
-  return { op, key, value, type: type ?? null, ...condition, ...(ifNoneMatch === undefined ? {} : { ifAbsent: true }) };
+  return { op, key, value, type: type ?? null, description, ...condition, ...(ifNoneMatch === undefined ? {} : { ifAbsent: true }) };
 }
 
 function toBatchChange(change: Change): BatchChange {
@@ -93,5 +93,5 @@ function toBatchChange(change: Change): BatchChange {
       previousRevision: change.previousRevision,
     };
   const { entry, created, previousRevision } = change;
-  return { op: 'put', key: entry.key, type: entry.type, created, revision: entry.revision, previousRevision };
+  return { op: change.op, key: entry.key, type: entry.type, created, revision: entry.revision, previousRevision };
 }

@@ -1,17 +1,27 @@
 /** Writes entries of one namespace in one command. */
-import type { Change, CheckOperation, CommandBody, DeleteOperation, Operation, PutOperation } from '../../state/types.ts';
+import type {
+  Change,
+  CheckOperation,
+  CommandBody,
+  DeleteOperation,
+  DescribeOperation,
+  Operation,
+  PutOperation,
+} from '../../state/types.ts';
 import type { WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { judgedAgain, judgedPut } from './judged-put.ts';
 import type { WantedPut } from './judged-put.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
+import { requireLevelAt } from '../rules/documents.ts';
 
 export interface WantedDelete extends Omit<DeleteOperation, 'op'> {
   readonly op: 'delete';
 }
 
-export type Wanted = ({ readonly op: 'put' } & WantedPut) | WantedDelete | CheckOperation;
+export type Wanted = ({ readonly op: 'put' } & WantedPut) | WantedDelete | CheckOperation | DescribeOperation;
 
 export interface EntriesWritten {
   readonly changes: readonly Change[];
@@ -36,7 +46,7 @@ export async function writeEntries(
   const deadlineMs = writeDeadline(services, call);
   const { message, pointerTo } = options;
   const operations = await judgedOperations(services, call, namespace, wanted, pointerTo, true);
-  const frees = operations.every((operation) => operation.op !== 'put');
+  const frees = operations.every(({ op }) => op === 'delete' || op === 'check');
   const subject = { namespace, keys: operations.map((operation) => operation.key) };
   for (let attempt = 1; ; attempt += 1) {
     const body = writeBody(services, namespace, operations, message);
@@ -63,6 +73,8 @@ export async function judgedOperations(
   pointerTo: (operation: number) => string,
   mayGuess: boolean,
 ): Promise<Operation[]> {
+  if (wanted.some((one) => 'description' in one && one.description !== undefined))
+    await requireLevelAt(services, call, namespace, REVIEW_LEVEL);
   const operations: Operation[] = [];
   for (const [at, operation] of wanted.entries())
     operations.push(operation.op === 'put' ? await judgedPut(services, call, namespace, operation, pointerTo(at), mayGuess) : operation);

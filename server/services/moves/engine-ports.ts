@@ -21,6 +21,25 @@ function isUnreached(error: unknown): boolean {
   );
 }
 
+/** A call that the node makes by itself. */
+export function systemCall(stopping: AbortSignal): Call {
+  return {
+    principal: {
+      keyId: '',
+      name: 'confman',
+      grants: [{ role: 'admin', scope: null }],
+      role: 'admin',
+      scope: null,
+      via: 'bearer',
+      expiresAtMs: null,
+    },
+    requestId: '',
+    consistency: { token: EMPTY_TOKEN, mode: 'linearizable', maxWaitMs: WAIT_MS, onTimeout: 'fail', node: null },
+    gone: () => stopping,
+    relayed: false,
+  };
+}
+
 export interface EnginePortsOptions {
   readonly engine: Engine;
   readonly remote: RemoteGroups;
@@ -38,21 +57,7 @@ export class EnginePorts implements MovePorts {
     this.#engine = engine;
     this.#remote = remote;
     this.#tickMs = tickMs;
-    this.#call = {
-      principal: {
-        keyId: '',
-        name: 'confman',
-        grants: [{ role: 'admin', scope: null }],
-        role: 'admin',
-        scope: null,
-        via: 'bearer',
-        expiresAtMs: null,
-      },
-      requestId: '',
-      consistency: { token: EMPTY_TOKEN, mode: 'linearizable', maxWaitMs: WAIT_MS, onTimeout: 'fail', node: null },
-      gone: () => stopping,
-      relayed: false,
-    };
+    this.#call = systemCall(stopping);
   }
 
   leads(): boolean {

@@ -1,4 +1,5 @@
-/** Puts the driver of moves of one node together and starts it. */
+/** Starts what the leader of `default` drives: moves, and the automatic publication of change requests. */
+import { AutoPublisher } from '../change-requests/auto-publisher.ts';
 import type { Services } from '../context.ts';
 import type { MoveProgress } from './drive.ts';
 import { MoveDriver } from './driver.ts';
@@ -12,11 +13,8 @@ export interface MoveLog {
 }
 
 /** @param stopping aborts when the node stops; call the returned `stop` as well */
-export function startMoves(
-  { engine, remote, sources }: Pick<Services, 'engine' | 'remote' | 'sources'>,
-  log: MoveLog,
-  stopping: AbortSignal,
-): { stop(): void } {
+export function startMoves(services: Services, log: MoveLog, stopping: AbortSignal): { stop(): void } {
+  const { engine, remote, sources } = services;
   const steps = new Map<string, MoveProgress['step']>();
   const driver = new MoveDriver({
     ports: new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping }),
@@ -30,7 +28,10 @@ export function startMoves(
     onRetired: (group) => log.info({ group }, 'group-retired'),
     onFailure: (move, error) => log.warn({ move, error: String(error) }, 'move-failed'),
   });
-  const loop = new MoveLoop(engine, driver, (error) => log.warn({ error: String(error) }, 'moves-failed'));
-  loop.start();
-  return { stop: () => loop.stop() };
+  const loops = [
+    new MoveLoop(engine, driver, (error) => log.warn({ error: String(error) }, 'moves-failed')),
+    new MoveLoop(engine, new AutoPublisher(services, stopping), (error) => log.warn({ error: String(error) }, 'auto-publish-failed')),
+  ];
+  for (const loop of loops) loop.start();
+  return { stop: () => loops.forEach((loop) => loop.stop()) };
 }

@@ -15,6 +15,7 @@ import { mayAdminister } from '../../auth/principal.ts';
 import type { Principal } from '../../auth/principal.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
+import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../context.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { ServiceError } from '../errors.ts';
@@ -79,6 +80,7 @@ function judge(
     throw new ServiceError('version-conflict', revision === 0 ? `there is no access rule ${name}` : `${name} is at revision ${revision}`);
   if (current === undefined && rows.length >= RULES_MAX)
     throw new ServiceError('invalid-body', `a cluster has at most ${RULES_MAX} access rules`);
+  if (body === null) checkRuleUnused(services, name);
   const others = rows.filter((row) => row.name !== name).map(toKept);
   if (confirmed || mayStillChange(services, principal, body === null ? others : [...others, { name, rule: body }])) return;
   throw new ServiceError(

@@ -17,13 +17,25 @@ import { tellGroups } from './tell-groups.ts';
 const JUDGED_MAX = 8;
 
 /** @throws ServiceError `level-too-low` while a member runs a program without documents */
-export async function requireDocuments(services: Services, call: Call, needed: number = PEOPLE_LEVEL): Promise<void> {
-  if (await reachesLevel(services, call, CLUSTER_GROUP, needed)) return;
-  const { level } = services.engine.view(CLUSTER_GROUP);
+export async function requireDocuments(
+  services: Services,
+  call: Call,
+  needed: number = PEOPLE_LEVEL,
+  group: string = CLUSTER_GROUP,
+): Promise<void> {
+  if (await reachesLevel(services, call, group, needed)) return;
+  const { level } = services.engine.view(group);
   throw new ServiceError(
     'level-too-low',
     `this needs command level ${needed}, the cluster has ${level}: it rises by itself once every member runs this version and is connected`,
   );
+}
+
+/** Like `requireDocuments`, for a command on a namespace. Each group raises its own level. */
+export async function requireLevelAt(services: Services, call: Call, namespace: string, needed: number): Promise<void> {
+  await requireDocuments(services, call, needed);
+  const group = services.map.place(namespace);
+  if (services.remote.isHere(group)) await requireDocuments(services, call, needed, group);
 }
 
 /** The newest revision of a document, also if that deleted it; null if there never was one. */

@@ -1,10 +1,11 @@
 /**
- * Judges every change of a namespace, whatever route it comes by: permission, confirmation and schemas. Dry runs pass it too. The
- * verdict is valid for one epoch of the rules, which the command carries.
+ * Judges every change of a namespace, whatever route it comes by: permission, confirmation, review and schemas. Dry runs pass it too.
+ * The verdict is valid for one epoch of the rules, which the command carries.
  */
 import type { Principal, Right } from '../../auth/principal.ts';
 import type { CommandBody } from '../../state/types.ts';
 import type { WriteCall } from '../call.ts';
+import { checkDirectWrite, validateRequestCommand } from '../change-requests/validate.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
@@ -18,10 +19,12 @@ export interface Judged {
   readonly body: CommandBody;
   /** Number of this attempt, from 1. */
   readonly attempt: number;
-  /** Right that the caller needs, where it differs from the usual one of the command. */
+  /** Right that the caller needs, where it differs from the usual one of the command; `open` if the node itself acts. */
   readonly right?: Right | undefined;
   /** Returns the JSON Pointer to the value of an operation in the request body. */
   readonly pointerTo?: PointerTo | undefined;
+  /** A dry run reports schema errors before `review-required`, so that it also tells whether the change could be proposed. */
+  readonly isDryRun?: boolean | undefined;
 }
 
 /**
@@ -31,21 +34,27 @@ export interface Judged {
 export async function judgeWrite(
   services: Services,
   call: WriteCall,
-  { namespace, body, attempt, right, pointerTo }: Judged,
+  { namespace, body, attempt, right, pointerTo, isDryRun = false }: Judged,
 ): Promise<{ readonly epoch: number; readonly body: CommandBody }> {
   const { rules, refresh } = services;
   const epoch = rules.epoch();
   const { principal, relayed } = call;
   // The first attempt of a relayed request is not checked again: the relaying node may know a new API key that this one has not applied
   // yet.
-  if (rules.changedLately() && !(relayed && attempt === 1)) {
+  if (right !== 'open' && rules.changedLately() && !(relayed && attempt === 1)) {
     const now = refresh(principal);
     if (now === null) throw goneOf(principal);
     requireNamespace(now, right ?? usualRight(body), namespace);
   }
-  const deleted = deletionOf(body);
-  if (deleted !== null && call.write.confirmed !== namespace) checkProtection(rules.inForce(namespace).protectedBy, namespace, deleted);
-  return { epoch, body: rules.schemas(namespace).length === 0 ? body : await validateCommand(services, call, body, pointerTo) };
+  if (body.type === 'step-change' || body.type === 'publish-change') {
+    const validated = await validateRequestCommand(services, call, body);
+    checkProtection(services, call, namespace, bulkDeletion(validated.deletions));
+    return { epoch, body: validated.body };
+  }
+  checkProtection(services, call, namespace, deletionOf(body));
+  const direct = isDryRun ? body : checkDirectWrite(services, namespace, body);
+  const validated = rules.schemas(namespace).length === 0 ? direct : await validateCommand(services, call, direct, pointerTo);
+  return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated) : validated };
 }
 
 const usualRight = ({ type }: CommandBody): Right => (type === 'put-namespace' || type === 'delete-namespace' ? 'admin' : 'write');
@@ -60,12 +69,16 @@ function goneOf({ vouched, by }: Principal): ServiceError {
 /** Names what a change deletes if a policy may require a confirmation for it; null otherwise. */
 function deletionOf(body: CommandBody): string | null {
   if (body.type === 'delete-namespace') return 'deleting it';
-  if (body.type !== 'write') return null;
-  const { length } = body.operations.filter(({ op }) => op === 'delete');
-  return length > DELETIONS_MAX ? `deleting ${length} entries at once` : null;
+  return body.type === 'write' ? bulkDeletion(body.operations.filter(({ op }) => op === 'delete').length) : null;
 }
 
-function checkProtection([path]: readonly string[], namespace: string, deleted: string): void {
+function bulkDeletion(count: number): string | null {
+  return count > DELETIONS_MAX ? `deleting ${count} entries at once` : null;
+}
+
+function checkProtection({ rules }: Services, call: WriteCall, namespace: string, deleted: string | null): void {
+  if (deleted === null || call.write.confirmed === namespace) return;
+  const [path] = rules.inForce(namespace).protectedBy;
   if (path === undefined) return;
   const by = path === '' ? 'the policy of the cluster' : `the policy of ${path}`;
   throw new ServiceError(

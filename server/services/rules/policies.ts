@@ -12,6 +12,7 @@ import type { DocumentRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { timeOf } from '../rows.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
+import { approverShortage, checkApprovers, countApprovers, weakenedReview } from '../change-requests/review-policy.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../guards.ts';
@@ -51,7 +52,11 @@ export async function getPolicy(services: Services, call: Call, path: string): P
   const own = document === null || document.content === null ? null : revisionOf(document);
   return {
     ...read,
-    data: { path, own, inForce: { ...mutable(services.rules.inForce(path)), schemas: [...services.rules.schemas(path)] } },
+    data: {
+      path,
+      own,
+      inForce: { ...mutable(services.rules.inForce(path)), schemas: [...services.rules.schemas(path)], ...services.rules.review(path) },
+    },
   };
 }
 
@@ -78,7 +83,7 @@ export async function policyHistory(
 /** Describes in which ways a change protects less than before. */
 export function weakened(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
   const where = path === '' ? 'the cluster' : path;
-  const weaker = [...weakenedSchemas(before.schemas, after.schemas)];
+  const weaker = [...weakenedSchemas(before.schemas, after.schemas), ...weakenedReview(where, before, after)];
   if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
   const known = before.except ?? [];
   const excepted = protects(before) && protects(after) ? (after.except ?? []).filter((one) => !known.includes(one)) : [];
@@ -86,13 +91,29 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
 }
 
 /** Whether a policy has anything that `except` exempts from. */
-const protects = (policy: PolicyContent): boolean => policy.protected === true || (policy.schemas ?? []).length > 0;
+const protects = (policy: PolicyContent): boolean =>
+  policy.protected === true || policy.review !== undefined || policy.emergency === false || (policy.schemas ?? []).length > 0;
 
-/** Checks that every node enforces what a policy asks for, and that its schemas are valid. Returns warnings. */
-async function validateContent(services: Services, call: Call, { path, body }: PutPolicyInput): Promise<string[]> {
-  const schemas = body?.schemas ?? [];
-  await requireDocuments(services, call, schemas.length > 0 ? REVIEW_LEVEL : PEOPLE_LEVEL);
-  return lintSchemas(services, path, schemas);
+interface Findings {
+  readonly warnings: string[];
+  /** How many users could approve, and why that is too few. */
+  readonly approvers?: number | undefined;
+  readonly shortage: string | null;
+}
+
+/** Checks that every node enforces what a policy asks for, and that its schemas are valid. */
+async function validateContent(services: Services, call: Call, { path, body }: PutPolicyInput): Promise<Findings> {
+  const { schemas = [], review, emergency } = body ?? {};
+  await requireDocuments(
+    services,
+    call,
+    schemas.length > 0 || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
+  );
+  const warnings = await lintSchemas(services, path, schemas);
+  if (review === undefined) return { warnings, shortage: null };
+  const approvers = await countApprovers(services, call, path, review);
+  const shortage = approverShortage(review, approvers);
+  return { warnings: shortage === null ? warnings : [...warnings, shortage], approvers, shortage };
 }
 
 function checkRevision(path: string, current: DocumentRow | null, expected: number | null): void {
@@ -116,9 +137,13 @@ export interface PutPolicyInput {
   readonly body: PutPolicyRequest | null;
   /** Revision that the policy must have; 0 if it must not exist, null for no condition. */
   readonly expected: number | null;
+  /** Whether the caller accepts that too few users could approve. */
+  readonly confirmed: boolean;
 }
 
 function judge(
+  services: Services,
+  shortage: string | null,
   input: PutPolicyInput,
   current: DocumentRow | null,
 ): { readonly content: PolicyContent | null; readonly weaker: readonly string[] } {
@@ -129,8 +154,11 @@ function judge(
     if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
     return { content: null, weaker: weakened(path, before, {}) };
   }
-  const { message: _message, review: _review, ...content } = body;
+  const { message: _message, ...content } = body;
   checkExcept(path, content.except ?? []);
+  if (content.review !== undefined) checkApprovers(services, content.review);
+  if (shortage !== null && !input.confirmed && JSON.stringify(content.review) !== JSON.stringify(before.review))
+    throw new ServiceError('confirmation-needed', `${shortage}: add users, or save it anyway with ?confirm=true`);
   return { content, weaker: weakened(path, before, content) };
 }
 
@@ -138,27 +166,30 @@ function judge(
 export async function putPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
   const { path, body } = input;
   requirePath(call, 'admin', path);
-  const warnings = await validateContent(services, call, input);
+  const { warnings, approvers, shortage } = await validateContent(services, call, input);
   let weaker: readonly string[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, (current) => {
-    const judged = judge(input, current);
+    const judged = judge(services, shortage, input, current);
     ({ weaker } = judged);
     const content = judged.content === null ? null : JSON.stringify(judged.content);
     return { content, message: body?.message ?? '', weakens: weaker.length > 0 };
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
-  return { ...written, data: { path, revision, dryRun: false, weaker: [...weaker], pending: [...pending], version, warnings } };
+  return { ...written, data: { path, revision, dryRun: false, weaker: [...weaker], pending: [...pending], version, warnings, approvers } };
 }
 
 export async function dryRunPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
   const { path } = input;
   requirePath(call, 'admin', path);
-  const warnings = await validateContent(services, call, input);
+  const { warnings, approvers } = await validateContent(services, call, input);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
-  const { weaker, content } = judge(input, document?.content === null ? null : document);
+  const { weaker, content } = judge(services, null, input, document?.content === null ? null : document);
   const mismatches = await impactOf(services, call, path, content ?? {});
   const revision = (document?.revision ?? 0) + 1;
-  return { ...read, data: { path, revision, dryRun: true, weaker: [...weaker], pending: [], version: null, warnings, mismatches } };
+  return {
+    ...read,
+    data: { path, revision, dryRun: true, weaker: [...weaker], pending: [], version: null, warnings, approvers, mismatches },
+  };
 }

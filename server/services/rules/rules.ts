@@ -7,6 +7,8 @@ import {
   type PolicyContent,
   type PolicyInForce,
   policyInForce,
+  type ReviewInForce,
+  reviewInForce,
   type SchemaRule,
   schemasInForce,
 } from '../../../lib/contract/policy.ts';
@@ -64,6 +66,12 @@ export class Rules {
   schemas(namespace: string): readonly InForce<SchemaRule>[] {
     this.epoch();
     return schemasInForce(namespace, (path) => this.#policies.get(path));
+  }
+
+  /** The review rules in force for a namespace, as this node has applied them. */
+  review(namespace: string): ReviewInForce {
+    this.epoch();
+    return reviewInForce(namespace, (path) => this.#policies.get(path));
   }
 
   /** Whether the rules changed so recently that a request now under way may have been admitted by the old ones. */

@@ -1,4 +1,4 @@
-/** The console's event stream: cluster status, changes, audit events, moves and readers. */
+/** The console's event stream: cluster status, changes, audit events, moves, readers and change requests. */
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
@@ -7,6 +7,7 @@ import type { Topic } from '../../../lib/contract/schemas/queries.ts';
 import type { Principal } from '../../auth/principal.ts';
 import type { AnswerOf, Query, ReadAnswer } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
+import { requestEvents } from '../change-requests/events.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { ChangeFeed, REMOTE_POLL_MS, compactedEvent } from './change-feed.ts';
@@ -121,7 +122,7 @@ async function* consoleEvents(
     : null;
   // The feed also runs if only the audit is followed, because bookmarks need its positions.
   const feed = new ChangeFeed(services, call, CHANGES, start, alarm);
-  const audit = topics.has('audit') ? new AuditFollower(services, call, start) : null;
+  const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start) : null;
   const moves = topics.has('moves') ? new MovesFollower(services, call) : null;
   const readers = topics.has('readers') ? new ReadersFollower(services, stream.readers, call, alarm) : null;
   try {
@@ -134,7 +135,7 @@ async function* consoleEvents(
       const latest = takeStatus();
       if (latest !== null) yield { event: 'cluster', data: latest };
       if (topics.has('changes')) yield* changesOf(services, feed, caller);
-      if (audit !== null) yield* await audit.next(caller);
+      if (audit !== null) yield* await audit.next(caller, topics);
       if (moves !== null) yield* await moves.next(caller);
       if (readers !== null) yield* readers.next();
       if (feed.behind) continue;
@@ -183,13 +184,15 @@ class AuditFollower {
   }
 
   /** New events in the order in which they happened, as far as the groups are known. */
-  async next(principal: Principal): Promise<readonly StreamEvent[]> {
+  async next(principal: Principal, topics: ReadonlySet<Topic>): Promise<readonly StreamEvent[]> {
     const { map } = this.#services;
     const fresh: AuditEvent[] = [];
     const ended = map.archived.filter(({ id }) => this.#told.has(id)).map(({ id }) => id);
     for (const group of [...ended, ...map.groups]) fresh.push(...(await this.#ofGroup(group, principal)));
     if (map.epoch > 0) fresh.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
-    return (await tellApart(this.#services.engine, fresh)).map((data) => ({ event: 'audit', data }));
+    const audited = topics.has('audit') ? await tellApart(this.#services.engine, fresh) : [];
+    const requests = topics.has('requests') ? requestEvents(this.#services, principal, fresh) : [];
+    return [...audited.map((data) => ({ event: 'audit', data })), ...requests];
   }
 
   /** New events of one group. Queries return the newest first; this reverses them. */

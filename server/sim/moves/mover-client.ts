@@ -308,5 +308,5 @@ function newestOf({ namespace, key }: Place): Query<'history'> {
 
 function revisionOf(change: Change | undefined): number {
   assert(change !== undefined, 'a write of one operation makes one change');
-  return change.op === 'put' ? change.entry.revision : change.revision;
+  return change.op !== 'delete' ? change.entry.revision : change.revision;
 }

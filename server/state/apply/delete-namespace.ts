@@ -11,6 +11,7 @@ export function applyDeleteNamespace(context: ApplyContext, body: Extract<Comman
   context.flushCounts();
   const row = statements.namespace.get({ namespace });
   if (row === undefined) return { kind: 'refused', code: 'namespace-not-found' };
+  if (body.ifEmpty === true && row.entries > 0) return { kind: 'refused', code: 'namespace-not-empty' };
 
   const count = row.entries;
   const message = `deleted with ${count === 1 ? '1 entry' : `${count} entries`}`;

@@ -4,6 +4,7 @@
  */
 import { and, asc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { prepareRequestStore } from '../change-requests/store.ts';
 import type { Connection } from '../database.ts';
 import { DirectChange, DirectSelect, columnsOf } from '../direct.ts';
 import { apiKeys, audit, cluster, entries, idempotency, lineages, meta, namespaces, revisions, terms } from '../schema.ts';
@@ -302,6 +303,7 @@ export function prepareStatements(connection: Connection) {
     /** Marks the file so that only programs which know its level open it. */
     markFormat: () => (level: number) => markFormat(connection.sqlite, level),
     ...shardStatements(db),
+    requests: () => prepareRequestStore(db),
     namespaceTables: () => prepareNamespaceTables(connection),
   });
 }

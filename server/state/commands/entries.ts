@@ -79,5 +79,5 @@ export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'd
     fields: { namespace: text, description: nullable(text), owner: nullable(text) },
     apply: applyPutNamespace,
   },
-  'delete-namespace': { level: 1, scope: 'namespace', fields: { namespace: text }, apply: applyDeleteNamespace },
+  'delete-namespace': { level: 1, scope: 'namespace', fields: { namespace: text, ifEmpty: added(4, flag) }, apply: applyDeleteNamespace },
 };

@@ -1,4 +1,7 @@
 /** All commands. A member of `CommandBody` without a declaration does not compile. */
+import { applyPublish } from '../change-requests/publish.ts';
+import { applyStep } from '../change-requests/step.ts';
+import { PUBLISH_FIELDS, STEP_FIELDS } from '../change-requests/types.ts';
 import type { CommandBody } from '../types.ts';
 import { ACCESS_COMMANDS } from './access.ts';
 import type { Commands } from './declaration.ts';
@@ -11,4 +14,6 @@ export const COMMANDS: Commands<CommandBody['type']> = {
   ...ACCESS_COMMANDS,
   ...MAINTENANCE_COMMANDS,
   ...SHARD_COMMANDS,
+  'step-change': { level: 4, scope: 'namespace', fields: STEP_FIELDS, apply: applyStep },
+  'publish-change': { level: 4, scope: 'namespace', fields: PUBLISH_FIELDS, apply: applyPublish },
 };

@@ -2,6 +2,7 @@
  * The handler of each kind of query on one connection. A handler and its statements are made when the first such query comes: most
  * connections answer a few kinds only.
  */
+import { prepareRequestReads } from '../change-requests/read.ts';
 import { contentHash } from '../content-hash.ts';
 import type { Connection } from '../database.ts';
 import type { DisposableIndex } from '../find/disposable-index.ts';
@@ -63,6 +64,7 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
   const histories = lazily({ history: () => prepareHistory(db, tools.valueOf, tools.ended) });
   const others = lazily({
     archive: () => prepareArchive(db, histories.history, tools.valueOf),
+    requests: () => prepareRequestReads(db, group, histories.history, tools.valueOf),
     compare: () => prepareCompare(db, tools.scan, histories.history, tools.valueOf),
   });
   const singles = lazily({
@@ -106,6 +108,9 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
     prints: () => others.compare.prints,
     lastDeletions: () => others.compare.lastDeletions,
     indexAt: () => others.compare.indexAt,
+    changeRequest: () => others.requests.changeRequest,
+    changeRequests: () => others.requests.changeRequests,
+    entryHeads: () => others.requests.entryHeads,
     guard: () => tools.people.guard,
     documents: () => tools.people.documents,
     documentHistory: () => tools.people.documentHistory,

@@ -57,6 +57,9 @@ const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<Nam
   prints: { rows: [], more: false, asOfGone: false, namespaceExists: false },
   lastDeletions: [],
   indexAt: 0,
+  changeRequest: null,
+  changeRequests: { rows: [], more: false },
+  entryHeads: [],
 };
 
 /**

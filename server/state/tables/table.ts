@@ -1,4 +1,5 @@
 /** All tables. Their order is part of the state hash, and the order in which a move copies them: add new ones at the end. */
+import { REQUEST_TABLES } from '../change-requests/tables.ts';
 import { DESCRIPTIONS_TABLE } from '../descriptions/schema.ts';
 import {
   apiKeys,
@@ -95,4 +96,5 @@ export const TABLES: readonly TableDeclaration[] = [
     retention: 'by age and count, in apply/expire.ts',
   },
   DESCRIPTIONS_TABLE,
+  ...REQUEST_TABLES,
 ];

@@ -1,5 +1,5 @@
 /** Sample commands whose encodings are pinned. Those of a released level never change. */
-import type { CommandBody } from '../types.ts';
+import type { CommandBody, Step } from '../types.ts';
 import { EXPIRE_NOTHING, del, put, write } from './harness.ts';
 
 export const CURSOR = { names: null, events: 1279, revisions: 7, records: 0 };
@@ -159,6 +159,17 @@ export const LEVEL_3_SAMPLES: readonly CommandBody[] = [
   ...[...SHARD_SAMPLES, ...ARCHIVE_SAMPLES].map(atLevel3),
 ];
 
+const REQUEST = { namespace: 'a', number: 3, iteration: 2, after: 5 };
+const CHANGE = { op: 'put', key: 'k', revision: 1, type: 'json', value: '"ü"', description: 'd' } as const;
+const NOTES = ['approve', 'request-changes', 'withdraw', 'auto-publish', 'cancel-auto-publish', 'acknowledge', 'close', 'reopen'] as const;
+const STEPS: readonly Step[] = [
+  { kind: 'create', title: 't', description: 'd', draft: true, reverts: 1, aliases: ['ci'], changes: [CHANGE] },
+  { kind: 'edit', title: null, description: 'd', opens: true, aliases: [], changes: [{ ...CHANGE, op: 'drop', type: null, value: null }] },
+  { kind: 'comment', key: 'k', text: 'why' },
+  { kind: 'dismiss', reviewer: 'p1', text: 'why' },
+  ...NOTES.map((kind) => ({ kind, text: 'why' })),
+];
+
 /** The commands and fields that level 4 adds. */
 export const LEVEL_4_SAMPLES: readonly CommandBody[] = [
   {
@@ -173,4 +184,7 @@ export const LEVEL_4_SAMPLES: readonly CommandBody[] = [
     { op: 'put', key: 'k', value: 'v', type: null, validFor: ['text'], description: 'Größe' },
     { op: 'describe', key: 'l', description: '' },
   ]),
+  { type: 'delete-namespace', namespace: 'a', ifEmpty: true },
+  ...STEPS.map((step): CommandBody => ({ type: 'step-change', ...REQUEST, step })),
+  { type: 'publish-change', ...REQUEST, approvals: ['p1'], emergency: 'why', createNamespace: true },
 ];

@@ -70,7 +70,7 @@ export class Clients {
     history.push(isDelete ? null : value);
     this.namespaces.add(namespace);
     const [change] = result.changes;
-    const revision = change?.op === 'put' ? change.entry.revision : change?.revision;
+    const revision = change?.op === 'delete' ? change.revision : change?.entry.revision;
     expect([namespace, key, revision]).toEqual([namespace, key, history.length]);
     this.requests.push({ namespace, id, body, result });
   }

@@ -1,0 +1,116 @@
+/** Who may see and approve change requests, and what a request still needs. An instance serves one operation, by this node's current rules. */
+import { actorKind } from '../../../lib/contract/names.ts';
+import type { ReviewRule } from '../../../lib/contract/policy.ts';
+import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
+import { type Claims, fits, grantsOf } from '../../auth/access-rules.ts';
+import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
+import type { PersonRow, RequestHead } from '../../state/types.ts';
+import { CLUSTER_GROUP } from '../access/place.ts';
+import type { Services } from '../context.ts';
+
+/** The access rules that a user or workload matches, and the grants that follow. */
+interface Membership {
+  readonly rules: readonly string[];
+  readonly grants: readonly Grant[];
+}
+
+export interface Standing {
+  readonly requirements: RequestSummary['requirements'];
+  /** Ids of the users whose approvals count for at least one policy. */
+  readonly counted: readonly string[];
+  /** What keeps the request from being approved, as clauses of a sentence. */
+  readonly missing: readonly string[];
+}
+
+export function policyName(path: string): string {
+  return `the policy of ${path === '' ? 'the cluster' : path}`;
+}
+
+/** @param approvers names of access rules; by default editors and administrators approve */
+export function isApprover({ rules, grants }: Membership, approvers: readonly string[] | null | undefined, namespace: string): boolean {
+  if (approvers === undefined || approvers === null) return mayIn(grants, 'write', namespace);
+  return mayIn(grants, 'read', namespace) && approvers.some((name) => rules.includes(name));
+}
+
+/** Whether an API key or workload wrote an iteration. The user behind it is unknown, and might be one of the approvers. */
+function hasUnknownWriter({ writers }: RequestHead, { trustedProposers = [] }: ReviewRule): boolean {
+  return writers.some(({ id, aliases }) => actorKind(id) !== 'person' && ![id, ...aliases].some((name) => trustedProposers.includes(name)));
+}
+
+export class Approvals {
+  readonly #services: Pick<Services, 'engine' | 'rules'>;
+  readonly #accessRules: ReadonlyMap<string, AccessRule>;
+  readonly #users = new Map<string, Membership>();
+
+  constructor(services: Pick<Services, 'engine' | 'rules'>) {
+    this.#services = services;
+    const { rows } = services.engine.read(CLUSTER_GROUP, { type: 'documents', kind: 'access-rule' }).data;
+    this.#accessRules = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as AccessRule]));
+  }
+
+  hasRule(name: string): boolean {
+    return this.#accessRules.has(name);
+  }
+
+  #match(issuer: string, claims: Claims): Membership {
+    const matching = new Map([...this.#accessRules].filter(([, rule]) => fits(rule, issuer, claims)));
+    return { rules: [...matching.keys()], grants: grantsOf([...matching.values()], issuer, claims) };
+  }
+
+  membershipOf(user: Pick<PersonRow, 'issuer' | 'claims'> | null): Membership {
+    return user === null ? { rules: [], grants: [] } : this.#match(user.issuer, JSON.parse(user.claims) as Claims);
+  }
+
+  user(id: string): Membership {
+    const found = this.#users.get(id) ?? this.membershipOf(this.#services.engine.read(CLUSTER_GROUP, { type: 'person', id }).data);
+    this.#users.set(id, found);
+    return found;
+  }
+
+  /** What `trustedProposers` may call the caller, besides its id. */
+  aliasesOf({ keyId, name, vouched }: Principal): readonly string[] {
+    if (vouched !== undefined) return this.#match(vouched.issuer, vouched.claims).rules;
+    return actorKind(keyId) === 'key' ? [name] : [];
+  }
+
+  /** Whether the caller is an approver under some policy of the namespace. Without any, its editors may review. */
+  mayReview({ keyId, grants }: Principal, namespace: string): boolean {
+    if (actorKind(keyId) !== 'person') return false;
+    const user = this.user(keyId);
+    // A personal key that its owner has limited to reading does not approve in their name.
+    if (!mayIn(grants, mayIn(user.grants, 'write', namespace) ? 'write' : 'read', namespace)) return false;
+    const { review } = this.#services.rules.review(namespace);
+    return review.length === 0
+      ? isApprover(user, null, namespace)
+      : review.some(({ value }) => isApprover(user, value.approvers, namespace));
+  }
+
+  maySeeAny(principal: Principal, namespace: string): boolean {
+    return mayIn(principal.grants, 'write', namespace) || this.mayReview(principal, namespace);
+  }
+
+  maySee(principal: Principal, { namespace, isPrivate, author }: RequestHead): boolean {
+    return (!isPrivate || author.id === principal.keyId) && this.maySeeAny(principal, namespace);
+  }
+
+  standingOf(head: RequestHead): Standing {
+    const { namespace, reviews } = head;
+    const counted = new Set<string>();
+    const missing = reviews.filter(({ verdict }) => verdict === 'request-changes').map(({ name }) => `${name} has requested changes`);
+    const requirements = this.#services.rules.review(namespace).review.map(({ from, value: rule }) => {
+      const given = reviews.filter(({ id, verdict }) => verdict === 'approve' && isApprover(this.user(id), rule.approvers, namespace));
+      for (const { id } of given) counted.add(id);
+      const isRaised = hasUnknownWriter(head, rule);
+      const required = rule.approvals + (isRaised ? 1 : 0);
+      const lacking = required - given.length;
+      if (lacking > 0) {
+        const who = rule.approvers?.join(' or ') ?? 'editors or administrators';
+        const why = isRaised ? ' (one extra, because an API key or workload wrote the request)' : '';
+        missing.push(`${policyName(from)} requires ${lacking} more ${lacking === 1 ? 'approval' : 'approvals'} from ${who}${why}`);
+      }
+      return { path: from, required, given: given.length, approvers: rule.approvers ?? null };
+    });
+    return { requirements, counted: [...counted], missing };
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Publishes requests with `whenApproved` once they are approved. It runs on the node that drives moves. Each command names the step that it
+ * follows, so two nodes that both believe they lead do no harm, and a cancellation that comes first wins.
+ */
+import type { ProblemCode } from '../../../lib/contract/problems.ts';
+import type { Participant, Query, RequestPlace, RequestRow } from '../../state/types.ts';
+import { CLUSTER_GROUP } from '../access/place.ts';
+import type { WriteCall } from '../call.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
+import { EnginePorts, systemCall } from '../moves/engine-ports.ts';
+import { Approvals } from './approvals.ts';
+import { placeOf } from './read.ts';
+import { publishBody, stepBody, submit } from './submit.ts';
+
+const PAGE_ROWS = 100;
+/** Interval at which a group without a replica on this node is polled. */
+const POLL_MS = 1_000;
+
+/** Errors that a retry would not cure. They turn `whenApproved` off, with the reason on record. */
+const PERMANENT: ReadonlySet<ProblemCode> = new Set(['out-of-date', 'schema-mismatch', 'schema-too-slow', 'namespace-not-found']);
+
+export class AutoPublisher {
+  readonly #services: Services;
+  readonly #stopping: AbortSignal;
+  readonly #ports: EnginePorts;
+  /** For each group, the state in which it last had nothing to publish. */
+  readonly #settled = new Map<string, string>();
+
+  constructor(services: Services, stopping: AbortSignal) {
+    this.#services = services;
+    this.#stopping = stopping;
+    this.#ports = new EnginePorts({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
+  }
+
+  leads(): boolean {
+    return this.#ports.leads();
+  }
+
+  /** @returns whether anything has to be retried */
+  async step(): Promise<boolean> {
+    const { engine, map, remote, sources } = this.#services;
+    const { level, commonIndex } = engine.view(CLUSTER_GROUP);
+    if (!this.leads() || level < REVIEW_LEVEL) return false;
+    map.refresh();
+    const settled = await Promise.all(
+      map.groups.map(async (group) => {
+        // Plain writes approve nothing, and do not move the common index.
+        const state = `${commonIndex} ${remote.isHere(group) ? engine.view(group).commonIndex : Math.floor(sources.tickMs() / POLL_MS)}`;
+        if (this.#settled.get(group) !== state && !(await this.#publishIn(group))) return false;
+        this.#settled.set(group, state);
+        return true;
+      }),
+    );
+    return settled.includes(false);
+  }
+
+  async #publishIn(group: string): Promise<boolean> {
+    let isSettled = true;
+    for (let before: RequestPlace | null = null; ;) {
+      const query: Query<'changeRequests'> = {
+        type: 'changeRequests',
+        namespace: null,
+        scope: null,
+        among: 'automatic',
+        before,
+        rowsMax: PAGE_ROWS,
+      };
+      const page = (await this.#ports.read(group, query, 0))?.data;
+      if (page === undefined) return false;
+      let approvals: Approvals | undefined;
+      for (const row of page.rows) {
+        before = placeOf(row);
+        approvals ??= new Approvals(this.#services);
+        if (approvals.standingOf(row).missing.length > 0) continue;
+        try {
+          await this.#publish(row);
+        } catch (error) {
+          if (!(error instanceof ServiceError)) throw error;
+          isSettled = false;
+        }
+      }
+      if (!page.more) return isSettled;
+    }
+  }
+
+  /** Permission and confirmation were checked when `whenApproved` was set: the token of a pipeline has expired by now. */
+  async #publish(row: RequestRow): Promise<void> {
+    const services = this.#services;
+    const { namespace, iteration, stepCount: after } = row;
+    try {
+      await submit(services, this.#callAs(row.whenApproved, namespace), { ...publishBody(services, row, iteration, null), after }, 'open');
+    } catch (error) {
+      if (!(error instanceof ServiceError) || !PERMANENT.has(error.code)) throw error;
+      const body = stepBody(row, iteration, { kind: 'cancel-auto-publish', text: error.message });
+      await submit(services, this.#callAs(null, namespace), { ...body, after }, 'open');
+    }
+  }
+
+  #callAs(actor: Participant | null, confirmed: string): WriteCall {
+    const call = systemCall(this.#stopping);
+    return {
+      ...call,
+      principal: actor === null ? call.principal : { ...call.principal, keyId: actor.id, name: actor.name },
+      write: { idempotencyKey: null, resource: 'auto-publish', bodyHash: '', forward: 'always', clock: null, confirmed },
+    };
+  }
+}

@@ -1,0 +1,88 @@
+/** Reviews, comments on, publishes and closes change requests. Rights are checked here; state and iteration by the state machine. */
+import { actorKind } from '../../../lib/contract/names.ts';
+import type {
+  RequestAction,
+  RequestComment,
+  RequestDismissal,
+  RequestPublication,
+  RequestReview,
+} from '../../../lib/contract/schemas/change-requests.ts';
+import type { Principal, Right } from '../../auth/principal.ts';
+import type { Step } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
+import type { WriteCall } from '../call.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+import { requireNamespace } from '../guards.ts';
+import type { Approvals } from './approvals.ts';
+import type { RequestName } from './errors.ts';
+import { findRequest } from './read.ts';
+import { type Submitted, publishBody, stepBody, submit } from './submit.ts';
+
+/** Adds a step for which a right to the namespace is enough. */
+export async function addStep(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  { iteration }: RequestAction,
+  step: Step,
+  right: Right,
+): Submitted {
+  requireNamespace(call.principal, right, name.namespace);
+  const { data } = await findRequest(services, linearizable(call), name, 'head');
+  return submit(services, call, stepBody(name, iteration ?? data.iteration, step), right);
+}
+
+export async function commentOnRequest(services: Services, call: WriteCall, name: RequestName, body: RequestComment): Submitted {
+  return addStep(services, call, name, body, { kind: 'comment', key: body.key ?? null, text: body.text }, 'read');
+}
+
+export async function dismissReview(services: Services, call: WriteCall, name: RequestName, body: RequestDismissal): Submitted {
+  return addStep(services, call, name, body, { kind: 'dismiss', reviewer: body.reviewer, text: body.reason }, 'admin');
+}
+
+function requireApprover(approvals: Approvals, principal: Principal, namespace: string): void {
+  if (approvals.mayReview(principal, namespace)) return;
+  throw new ServiceError(
+    'forbidden',
+    actorKind(principal.keyId) === 'person'
+      ? `you are not an approver of ${namespace}: its policies name who is`
+      : 'API keys and workloads cannot review: sign in as a user, or use a personal key',
+  );
+}
+
+export async function reviewRequest(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  { iteration, verdict, text = '' }: RequestReview,
+): Submitted {
+  const { approvals } = await findRequest(services, linearizable(call), name, 'head');
+  if (verdict !== 'withdraw') requireApprover(approvals, call.principal, name.namespace);
+  return submit(services, call, stepBody(name, iteration, { kind: verdict, text }), 'read');
+}
+
+export async function acknowledgeEmergency(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  { iteration }: RequestAction,
+): Submitted {
+  const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
+  requireApprover(approvals, call.principal, name.namespace);
+  return submit(services, call, stepBody(name, iteration ?? data.iteration, { kind: 'acknowledge', text: '' }), 'read');
+}
+
+export async function publishRequest(services: Services, call: WriteCall, name: RequestName, body: RequestPublication): Submitted {
+  const { iteration, whenApproved = false, emergency = null } = body;
+  const right = emergency === null ? 'write' : 'admin';
+  requireNamespace(call.principal, right, name.namespace);
+  const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
+  const waits = whenApproved && data.state === 'open' && approvals.standingOf(data).missing.length > 0;
+  return submit(
+    services,
+    call,
+    waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '' }) : publishBody(services, name, iteration, emergency),
+    right,
+  );
+}

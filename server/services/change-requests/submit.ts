@@ -1,0 +1,53 @@
+/** Proposes a command on a change request, and turns its result into a response. */
+import type { RequestReceipt } from '../../../lib/contract/schemas/change-requests.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import type { Right } from '../../auth/principal.ts';
+import type { PublishBody, Step, StepBody } from '../../state/types.ts';
+import { refusalOf } from '../access/refusals.ts';
+import { writeCommand } from '../access/write.ts';
+import type { WriteCall, WriteResult } from '../call.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+import { type RequestName, outOfDate } from './errors.ts';
+
+export type Submitted = Promise<WriteResult<RequestReceipt>>;
+
+export function stepBody({ namespace, number }: RequestName, iteration: number, step: Step): StepBody {
+  return { type: 'step-change', namespace, number, iteration, after: null, step };
+}
+
+/** The validation step fills in the approvals. */
+export function publishBody(
+  { settings }: Services,
+  { namespace, number }: RequestName,
+  iteration: number,
+  emergency: string | null,
+): PublishBody {
+  return {
+    type: 'publish-change',
+    namespace,
+    number,
+    iteration,
+    after: null,
+    approvals: [],
+    emergency,
+    createNamespace: !settings.strictNamespaces,
+  };
+}
+
+/** @param right what the caller must still have if the rules change meanwhile */
+export async function submit(services: Services, call: WriteCall, body: StepBody | PublishBody, right: Right): Submitted {
+  const { namespace } = body;
+  const frees = body.type === 'step-change' && (body.step.kind === 'close' || body.step.kind === 'cancel-auto-publish');
+  const written = await writeCommand(services, call, { namespace, body, frees, right });
+  const { data } = written;
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });
+  if (data.kind === 'request-refused')
+    throw data.keys === undefined
+      ? new ServiceError(data.code, data.detail, {}, { decidedAt: written })
+      : outOfDate(data.keys, { decidedAt: written });
+  if (data.kind !== 'request') throw new TypeError(`${body.type} resulted in ${data.kind}`);
+  const { number, iteration, state, publishedAt } = data;
+  const { group, ...position } = (body.type === 'publish-change' ? publishedAt : null) ?? { group: written.group, ...written.position };
+  return { ...written, group, position, data: { namespace, number, iteration, state, version: formatVersion(group, position) } };
+}

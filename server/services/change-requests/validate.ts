@@ -1,0 +1,77 @@
+/** The part of the validation of writes (`rules/judge-write.ts`) that concerns review. It runs again whenever the rules have changed. */
+import { namespacePath } from '../../../lib/contract/api-paths.ts';
+import type { CommandBody, ProposedChange, PublishBody, StepBody } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
+import type { Call } from '../call.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+import { requireSchemas } from '../schemas/match.ts';
+import { Approvals, policyName } from './approvals.ts';
+import { notFound, outOfDate } from './errors.ts';
+
+/**
+ * Returns the command to propose in place of a direct write. Under review, any command that is not listed here is refused.
+ *
+ * @throws ServiceError `review-required`
+ */
+export function checkDirectWrite({ rules }: Pick<Services, 'rules'>, namespace: string, body: CommandBody): CommandBody {
+  const [rule] = rules.review(namespace).review;
+  if (rule === undefined || body.type === 'put-namespace') return body;
+  if (body.type === 'write' && body.operations.every(({ op }) => op === 'check')) return body;
+  if (body.type === 'delete-namespace') return { ...body, ifEmpty: true };
+  throw new ServiceError(
+    'review-required',
+    `${policyName(rule.from)} requires review of changes to ${namespace}: open a change request in the console, with --propose on the command line, or by POST ${namespacePath(namespace)}/change-requests`,
+  );
+}
+
+/** @param list name of the list that the pointers of errors refer to */
+export async function checkSchemas(services: Services, namespace: string, changes: readonly ProposedChange[], list: string): Promise<void> {
+  const puts = changes.flatMap(({ key, type, value }) => (type === null || value === null ? [] : [{ key, type, value }]));
+  await requireSchemas(services, namespace, puts, (key) => `/${list}/${changes.findIndex((change) => change.key === key)}/value`);
+}
+
+/** Returns the command to propose, and the number of entries that it deletes, now or once the request is approved. */
+export async function validateRequestCommand(
+  services: Services,
+  call: Call,
+  body: StepBody | PublishBody,
+): Promise<{ readonly body: CommandBody; readonly deletions: number }> {
+  const { namespace, number, iteration } = body;
+  if (body.type === 'step-change' && body.step.kind !== 'auto-publish') {
+    if ('changes' in body.step) await checkSchemas(services, namespace, body.step.changes, 'operations');
+    return { body, deletions: 0 };
+  }
+  // The second read brings the claims of users up to date, which can change without a new epoch.
+  const [read] = await Promise.all([
+    services.reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'changes' }, linearizable(call)),
+    services.reads.ofCluster({ type: 'guard' }, linearizable(call)),
+  ]);
+  const request = read.data;
+  if (request === null) throw notFound(body, { read });
+  // A published request never changes again, so the state machine can only repeat its result.
+  if (request.state === 'published') return { body, deletions: 0 };
+  // Nothing else may be left to the state machine: the request could be edited or reopened before the unvalidated command is applied.
+  if (request.iteration !== iteration)
+    throw new ServiceError(
+      'iteration-changed',
+      `change request ${number} is at iteration ${request.iteration}, not ${iteration}: read it again`,
+      {},
+      { read },
+    );
+  if (request.state !== 'open') throw new ServiceError('request-state', `change request ${number} is not open`, {}, { read });
+  if (request.outOfDate.length > 0) throw outOfDate(request.outOfDate, { read });
+
+  const { counted, missing } = new Approvals(services).standingOf(request);
+  if (body.type === 'publish-change') {
+    if (body.emergency === null && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
+    if (body.emergency !== null && !services.rules.review(namespace).emergency)
+      throw new ServiceError(
+        'forbidden',
+        `a policy of ${namespace} does not allow emergency publications: the request needs its approvals`,
+      );
+  }
+  await checkSchemas(services, namespace, request.changes, 'changes');
+  const deletions = request.changes.filter(({ op }) => op === 'delete').length;
+  return { body: body.type === 'publish-change' ? { ...body, approvals: counted } : body, deletions };
+}

@@ -1,0 +1,105 @@
+/** Queries on change requests. */
+import { type SQL, and, desc, eq, isNull, lt, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { inScope } from '../access.ts';
+import { onKey, p } from '../apply/placeholders.ts';
+import type { HistoryReader } from '../read/history.ts';
+import type { Moment } from '../read/moment.ts';
+import type { ValueReader } from '../read/revision-rows.ts';
+import { entries } from '../schema.ts';
+import type { AnswerOf, Query } from '../types.ts';
+import { changeRequests } from './schema.ts';
+import { prepareRequestStore } from './store.ts';
+import type { RequestChangeRow, RequestHead, RequestQueries, RequestRow } from './types.ts';
+
+/** Most bytes of base values in one result. */
+const BASE_BYTES_MAX = 8 * 1024 * 1024;
+const PAGE_ROWS = 256;
+
+type Readers = { readonly [N in keyof RequestQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+
+function preparePages(db: BetterSQLite3Database) {
+  const { createdMs, namespace, number, endedMs, automatic } = changeRequests;
+  const select = () => db.select({ createdMs, namespace, number, endedMs, automatic }).from(changeRequests);
+  const isBefore = sql`(${createdMs}, ${namespace}, ${number}) < (${p('createdMs')}, ${p('namespace')}, ${p('number')})`;
+  const byTime = (where?: SQL) =>
+    select().where(and(where, isBefore)).orderBy(desc(createdMs), desc(namespace), desc(number)).limit(PAGE_ROWS).prepare();
+  return {
+    all: byTime(),
+    active: byTime(isNull(endedMs)),
+    automatic: byTime(eq(automatic, 1)),
+    ofNamespace: select()
+      .where(and(eq(namespace, p('namespace')), lt(number, p('number'))))
+      .orderBy(desc(number))
+      .limit(PAGE_ROWS)
+      .prepare(),
+  };
+}
+
+export function prepareRequestReads(db: BetterSQLite3Database, group: string, history: HistoryReader, valueOf: ValueReader): Readers {
+  const store = prepareRequestStore(db);
+  const pages = preparePages(db);
+  const entry = db.select().from(entries).where(onKey).prepare();
+
+  function liveEntry(namespace: string, key: string, { deletions }: Moment): typeof entries.$inferSelect | null {
+    const row = entry.get({ namespace, key });
+    return row === undefined || row.deleted === 1 || deletions.endOf(namespace, row.lastChange) !== null ? null : row;
+  }
+
+  function rowOf(head: RequestHead, moment: Moment): RequestRow {
+    const changes = head.state === 'draft' || head.state === 'open' ? store.changes(head) : [];
+    const changed = changes.filter(({ key, revision }) => (liveEntry(head.namespace, key, moment)?.revision ?? 0) !== revision);
+    return { ...head, outOfDate: changed.map(({ key }) => key) };
+  }
+
+  function changesOf(head: RequestHead, withBases: boolean, moment: Moment): readonly RequestChangeRow[] {
+    let baseBytes = 0;
+    return store.changes(head).map((change) => {
+      const { op, key, revision, type, description } = change;
+      const header = withBases ? history.header(head.namespace, key, revision) : null;
+      baseBytes += header?.bytes ?? 0;
+      const base =
+        header === null || header.deleted === 1 || baseBytes > BASE_BYTES_MAX ? null : { type: header.type, value: valueOf(header) };
+      const currentRevision = liveEntry(head.namespace, key, moment)?.revision ?? 0;
+      return { op, key, type, value: op === 'put' ? store.value(head, change) : null, description, revision, currentRevision, base };
+    });
+  }
+
+  return {
+    changeRequest({ namespace, number, detail }, moment) {
+      const head = store.head({ namespace, number });
+      if (head === null) return null;
+      const changes = detail === 'head' ? [] : changesOf(head, detail === 'all', moment);
+      return { ...rowOf(head, moment), changes, steps: detail === 'all' ? store.steps.all({ namespace, number }) : [] };
+    },
+
+    changeRequests({ namespace, scope, among, before, rowsMax }, moment) {
+      const rows: RequestRow[] = [];
+      const [createdMs, name, number] = before ?? [Number.MAX_SAFE_INTEGER, '', Number.MAX_SAFE_INTEGER];
+      for (let from = { createdMs, namespace: namespace ?? name, number }; ;) {
+        const page = pages[namespace === null ? among : 'ofNamespace'].all(from);
+        for (const row of page) {
+          from = row;
+          const isAmong = among === 'all' || (among === 'active' ? row.endedMs === null : row.automatic === 1);
+          const head = isAmong && inScope(scope, row.namespace) && moment.ownership.keeps(row.namespace) ? store.head(row) : null;
+          if (head === null) continue;
+          if (rows.length === rowsMax) return { rows, more: true };
+          rows.push(rowOf(head, moment));
+        }
+        if (page.length < PAGE_ROWS) return { rows, more: false };
+      }
+    },
+
+    entryHeads: ({ namespace, keys }, moment) =>
+      keys.flatMap((key) => {
+        const row = liveEntry(namespace, key, moment);
+        if (row === null) return [];
+        return {
+          key,
+          revision: row.revision,
+          type: row.type,
+          at: { group: row.origin ?? group, term: row.positionTerm, index: row.positionIndex },
+        };
+      }),
+  };
+}

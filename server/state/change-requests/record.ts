@@ -1,0 +1,77 @@
+/** What every command on a change request does first and last: finding the request, and recording a step. */
+import type { StepKind } from '../../../lib/contract/change-requests.ts';
+import type { AuditAction } from '../../../lib/contract/model.ts';
+import type { ApplyContext } from '../apply/context.ts';
+import { changeRequests, requestSteps } from './schema.ts';
+import type { Participant, RequestHead, RequestRefusal, RequestResult, Target } from './types.ts';
+
+export function refuse(code: RequestRefusal['code'], detail: string): RequestRefusal {
+  return { kind: 'request-refused', code, detail };
+}
+
+export function wrongState({ number, state }: RequestHead): RequestRefusal {
+  return refuse('request-state', `change request ${number} is ${state === 'draft' ? 'a draft' : state}`);
+}
+
+export function actorOf({ actor }: ApplyContext): Participant {
+  return { id: actor.keyId, name: actor.name };
+}
+
+/** @param mayBeOlder whether the command may name an earlier iteration, as a comment may */
+export function findRequest(context: ApplyContext, target: Target, mayBeOlder = false): RequestHead | RequestRefusal {
+  const { namespace, number, iteration, after } = target;
+  const head = context.statements.requests.head(target);
+  if (head === null) return refuse('request-not-found', `there is no change request ${number} in ${namespace}`);
+  if (mayBeOlder ? iteration > head.iteration : iteration !== head.iteration)
+    return refuse('iteration-changed', `change request ${number} is at iteration ${head.iteration}, not ${iteration}: read it again`);
+  return after === null || after === head.stepCount ? head : refuse('request-state', `change request ${number} has a newer step`);
+}
+
+export function resultOf({ number, iteration, state, published }: RequestHead): RequestResult {
+  return { kind: 'request', number, iteration, state, publishedAt: published?.at ?? null };
+}
+
+export interface StepRecord {
+  readonly kind: StepKind;
+  readonly action: AuditAction;
+  readonly text?: string | undefined;
+  readonly subject?: string | null | undefined;
+  readonly iteration?: number | undefined;
+}
+
+/** Appends a step, and stores the request as it is after it. */
+export function recordStep(
+  context: ApplyContext,
+  next: RequestHead,
+  { kind, action, text = '', subject = null, iteration = next.iteration }: StepRecord,
+): RequestResult {
+  const { timeMs, actor } = context;
+  const head: RequestHead = { ...next, stepCount: next.stepCount + 1, updatedMs: timeMs };
+  const { namespace, number, state, createdMs, published } = head;
+  const isEnded = state === 'closed' || (published !== null && (published.emergency === null || published.acknowledgedBy !== null));
+  const automatic = head.whenApproved === null ? 0 : 1;
+  context.store(changeRequests, {
+    namespace,
+    number,
+    state,
+    createdMs,
+    endedMs: isEnded ? timeMs : null,
+    automatic,
+    head: JSON.stringify(head),
+  });
+  context.store(requestSteps, {
+    namespace,
+    number,
+    step: head.stepCount,
+    kind,
+    iteration,
+    actorId: actor.keyId,
+    actor: actor.name,
+    timeMs,
+    subject,
+    text,
+  });
+  // Viewers read the audit log but no requests, so an event has only the number, and the reason for an emergency.
+  if (!head.isPrivate) context.audit({ action, namespace, message: action === 'request.emergency' ? `#${number}: ${text}` : `#${number}` });
+  return resultOf(head);
+}

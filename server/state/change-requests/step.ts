@@ -1,0 +1,182 @@
+/** Applies `step-change`: everything that happens to a change request except its publication. The node has checked the actor's rights. */
+import type { RequestState } from '../../../lib/contract/change-requests.ts';
+import type { ApplyContext } from '../apply/context.ts';
+import { actorOf, findRequest, recordStep, refuse, wrongState } from './record.ts';
+import { requestChanges } from './schema.ts';
+import { changeHash } from './store.ts';
+import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from './types.ts';
+
+// These limits are part of level 4, because replicas must agree on them.
+const ITERATIONS_MAX = 50;
+const COMMENTS_MAX = 500;
+const STEPS_MAX = 2000;
+const UNFINISHED_MAX = 1000;
+const CHANGES_MAX = 128;
+const CHANGE_BYTES_MAX = 4 * 1024 * 1024;
+
+type StepOf<Kind extends Step['kind']> = Extract<Step, { kind: Kind }>;
+
+/** States in which each step is possible. */
+const STATES: Readonly<Record<Exclude<Step['kind'], 'create'>, readonly RequestState[]>> = {
+  edit: ['draft', 'open'],
+  comment: ['draft', 'open', 'published', 'closed'],
+  approve: ['open'],
+  'request-changes': ['open'],
+  withdraw: ['open'],
+  dismiss: ['open'],
+  'auto-publish': ['open'],
+  'cancel-auto-publish': ['open'],
+  acknowledge: ['published'],
+  close: ['draft', 'open'],
+  reopen: ['closed'],
+};
+
+/** Steps that end something. They are possible beyond `STEPS_MAX`. */
+const ENDING: ReadonlySet<Step['kind']> = new Set(['close', 'acknowledge', 'cancel-auto-publish']);
+
+function checkRoom({ statements }: ApplyContext, namespace: string): RequestRefusal | null {
+  if ((statements.requests.unfinished.get({ namespace })?.count ?? 0) < UNFINISHED_MAX) return null;
+  return refuse('request-limit', `${namespace} has ${UNFINISHED_MAX} open change requests: publish or close some first`);
+}
+
+/** Starts the next iteration, which voids all reviews and an automatic publication. */
+function iterate(context: ApplyContext, head: RequestHead, step: StepOf<'create' | 'edit'>, opens: boolean): RequestResult {
+  const { namespace, number } = head;
+  if (head.iteration >= ITERATIONS_MAX)
+    return refuse('request-limit', `a change request has at most ${ITERATIONS_MAX} iterations: open a new one`);
+  const sizes = new Map(context.statements.requests.changes(head).map(({ key, bytes }) => [key, bytes]));
+  for (const { op, key, value } of step.changes) {
+    if (op !== 'drop') sizes.set(key, Buffer.byteLength(value ?? ''));
+    else if (!sizes.delete(key)) return refuse('request-state', `change request ${number} has no change of ${key} to drop`);
+  }
+  if (sizes.size === 0) return refuse('request-limit', 'a change request has at least one change: close it instead');
+  const total = [...sizes].reduce((sum, [key, bytes]) => sum + Buffer.byteLength(key) + bytes, 0);
+  // A single value may be as large as in a put, which the node has checked.
+  if (sizes.size > CHANGES_MAX || (sizes.size > 1 && total > CHANGE_BYTES_MAX))
+    return refuse(
+      'request-limit',
+      `a change request has at most ${CHANGES_MAX} changes and ${CHANGE_BYTES_MAX} bytes, not ${sizes.size} and ${total}`,
+    );
+
+  const iteration = head.iteration + 1;
+  for (const change of step.changes) {
+    const hash = change.value === null ? null : changeHash(head, change.key, change.value);
+    context.store(requestChanges, { namespace, number, iteration, ...change, hash });
+  }
+  const next: RequestHead = {
+    ...head,
+    ...(opens ? { state: 'open', isPrivate: false } : {}),
+    title: step.title ?? head.title,
+    description: step.description ?? head.description,
+    iteration,
+    changeCount: sizes.size,
+    writers: [...head.writers, { id: context.actor.keyId, aliases: step.aliases }],
+    reviews: [],
+    whenApproved: null,
+  };
+  return recordStep(context, next, { kind: step.kind, action: head.isPrivate ? 'request.opened' : 'request.edited' });
+}
+
+function create(context: ApplyContext, namespace: string, step: StepOf<'create'>): RequestResult {
+  const { timeMs, statements } = context;
+  const newest = statements.requests.newest.get({ namespace });
+  const empty: RequestHead = {
+    namespace,
+    number: (newest?.number ?? 0) + 1,
+    state: 'draft',
+    isPrivate: true,
+    title: '',
+    description: '',
+    author: actorOf(context),
+    createdMs: timeMs,
+    updatedMs: timeMs,
+    iteration: 0,
+    stepCount: 0,
+    changeCount: 0,
+    commentCount: 0,
+    writers: [],
+    reviews: [],
+    whenApproved: null,
+    reverts: step.reverts,
+    published: null,
+  };
+  const result = checkRoom(context, namespace) ?? iterate(context, empty, step, !step.draft);
+  if (result.kind === 'request' && newest?.state === 'expired') {
+    for (const removal of statements.requests.removals) removal.run({ namespace, number: newest.number });
+  }
+  return result;
+}
+
+function review(context: ApplyContext, head: RequestHead, step: StepOf<'approve' | 'request-changes' | 'withdraw'>): RequestResult {
+  const actor = actorOf(context);
+  const others = head.reviews.filter(({ id }) => id !== actor.id);
+  if (step.kind === 'withdraw') {
+    if (others.length === head.reviews.length) return refuse('request-state', 'you have no review of this iteration to withdraw');
+    return recordStep(context, { ...head, reviews: others }, { ...step, action: 'request.review-removed' });
+  }
+  if (head.writers.some(({ id }) => id === actor.id))
+    return refuse('forbidden', 'you wrote or edited this change request: somebody else has to review it');
+  const action = step.kind === 'approve' ? 'request.approved' : 'request.changes-requested';
+  return recordStep(context, { ...head, reviews: [...others, { ...actor, verdict: step.kind }] }, { ...step, action });
+}
+
+function dismiss(context: ApplyContext, head: RequestHead, step: StepOf<'dismiss'>): RequestResult {
+  const dismissed = head.reviews.find(({ id, verdict }) => id === step.reviewer && verdict === 'request-changes');
+  if (dismissed === undefined) return refuse('request-state', 'no user with this id requests changes to this iteration');
+  const reviews = head.reviews.filter((one) => one !== dismissed);
+  return recordStep(context, { ...head, reviews }, { ...step, subject: dismissed.name, action: 'request.review-removed' });
+}
+
+function acknowledge(context: ApplyContext, head: RequestHead, step: StepOf<'acknowledge'>): RequestResult {
+  const { published } = head;
+  if (published === null || published.emergency === null || published.acknowledgedBy !== null)
+    return refuse('request-state', `change request ${head.number} has no emergency publication to acknowledge`);
+  if (published.by.id === context.actor.keyId)
+    return refuse('forbidden', 'you published this change request: another approver has to acknowledge it');
+  return recordStep(
+    context,
+    { ...head, published: { ...published, acknowledgedBy: actorOf(context) } },
+    { ...step, action: 'request.acknowledged' },
+  );
+}
+
+export function applyStep(context: ApplyContext, body: StepBody): RequestResult {
+  const { namespace, iteration, step } = body;
+  if (step.kind === 'create') return create(context, namespace, step);
+  const head = findRequest(context, body, step.kind === 'comment');
+  if ('kind' in head) return head;
+  if (!STATES[step.kind].includes(head.state)) return wrongState(head);
+  if (head.stepCount >= STEPS_MAX && !ENDING.has(step.kind))
+    return refuse('request-limit', `a change request has at most ${STEPS_MAX} steps: open a new one`);
+  switch (step.kind) {
+    case 'edit':
+      return iterate(context, head, step, step.opens);
+    case 'comment':
+      if (head.commentCount >= COMMENTS_MAX) return refuse('request-limit', `a change request has at most ${COMMENTS_MAX} comments`);
+      return recordStep(
+        context,
+        { ...head, commentCount: head.commentCount + 1 },
+        { ...step, iteration, subject: step.key, action: 'request.commented' },
+      );
+    case 'approve':
+    case 'request-changes':
+    case 'withdraw':
+      return review(context, head, step);
+    case 'dismiss':
+      return dismiss(context, head, step);
+    case 'auto-publish':
+      return recordStep(context, { ...head, whenApproved: actorOf(context) }, { ...step, action: 'request.auto-publish-on' });
+    case 'cancel-auto-publish':
+      if (head.whenApproved === null) return refuse('request-state', `change request ${head.number} is not set to publish when approved`);
+      return recordStep(context, { ...head, whenApproved: null }, { ...step, action: 'request.auto-publish-off' });
+    case 'acknowledge':
+      return acknowledge(context, head, step);
+    case 'close':
+      return recordStep(context, { ...head, state: 'closed', whenApproved: null }, { ...step, action: 'request.closed' });
+    case 'reopen':
+      return (
+        checkRoom(context, namespace) ??
+        recordStep(context, { ...head, state: head.isPrivate ? 'draft' : 'open' }, { ...step, action: 'request.reopened' })
+      );
+  }
+}

@@ -1,0 +1,90 @@
+/** Statements on the tables of change requests, for the writer and for readers. */
+import { crc32c } from '@node-rs/crc32';
+import { type SQL, and, count, desc, eq, inArray, lt, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { StateCorruptionError } from '../errors.ts';
+import { changeRequests, requestChanges, requestSteps } from './schema.ts';
+import type { RequestChangeRow, RequestHead } from './types.ts';
+
+const p = sql.placeholder;
+
+type Name = Pick<RequestHead, 'namespace' | 'number'>;
+
+/** A change without its value. */
+export interface StoredChange extends Pick<RequestChangeRow, 'op' | 'key' | 'revision' | 'type' | 'description'> {
+  readonly id: number;
+  readonly bytes: number;
+}
+
+export function changeHash({ namespace, number }: Name, key: string, value: string): number {
+  return crc32c(value, crc32c(`${namespace}\n${number}\n${key}\n`));
+}
+
+function ofRequest(table: typeof changeRequests | typeof requestChanges | typeof requestSteps): SQL | undefined {
+  return and(eq(table.namespace, p('namespace')), eq(table.number, p('number')));
+}
+
+export function prepareRequestStore(db: BetterSQLite3Database) {
+  const inNamespace = eq(changeRequests.namespace, p('namespace'));
+  const { id, op, key, revision, type, description, hash, value } = requestChanges;
+  const head = db.select({ head: changeRequests.head }).from(changeRequests).where(ofRequest(changeRequests)).prepare();
+  const step = db
+    .select({ id: requestSteps.id })
+    .from(requestSteps)
+    .where(and(ofRequest(requestSteps), eq(requestSteps.step, p('step'))))
+    .prepare();
+  const changes = db
+    .select({ id, op, key, revision, type, description, bytes: sql<number>`coalesce(octet_length(${value}), 0)` })
+    .from(requestChanges)
+    .where(ofRequest(requestChanges))
+    .orderBy(key, requestChanges.iteration)
+    .prepare();
+  const stored = db
+    .select({ hash, value })
+    .from(requestChanges)
+    .where(eq(id, p('id')))
+    .prepare();
+
+  return {
+    /** The request; null if there is none, or if it expired while a move was copying it, so that its last step is missing. */
+    head({ namespace, number }: Name): RequestHead | null {
+      const found = JSON.parse(head.get({ namespace, number })?.head ?? 'null') as RequestHead | null;
+      return found === null || step.get({ namespace, number, step: found.stepCount }) === undefined ? null : found;
+    },
+    /** The changes of the current iteration, in the order of their keys. */
+    changes({ namespace, number }: Name): readonly StoredChange[] {
+      const newest = new Map(changes.all({ namespace, number }).map((row) => [row.key, row]));
+      return [...newest.values()].flatMap((row) => (row.op === 'drop' ? [] : [{ ...row, op: row.op }]));
+    },
+    /** The verified value of a put. */
+    value(name: Name, change: StoredChange): string {
+      const row = stored.get({ id: change.id });
+      if (row !== undefined && row.value !== null && row.hash === changeHash(name, change.key, row.value)) return row.value;
+      throw new StateCorruptionError(
+        `the value of ${change.key} in change request ${name.number} of ${name.namespace} does not match its hash`,
+      );
+    },
+    steps: db.select().from(requestSteps).where(ofRequest(requestSteps)).orderBy(requestSteps.step).prepare(),
+    newest: db
+      .select({ number: changeRequests.number, state: changeRequests.state })
+      .from(changeRequests)
+      .where(inNamespace)
+      .orderBy(desc(changeRequests.number))
+      .limit(1)
+      .prepare(),
+    unfinished: db
+      .select({ count: count() })
+      .from(changeRequests)
+      .where(and(inNamespace, inArray(changeRequests.state, ['draft', 'open'])))
+      .prepare(),
+    endedBefore: db
+      .select({ namespace: changeRequests.namespace, number: changeRequests.number })
+      .from(changeRequests)
+      .where(lt(changeRequests.endedMs, p('beforeMs')))
+      .orderBy(changeRequests.endedMs, changeRequests.createdMs, changeRequests.namespace, changeRequests.number)
+      .limit(p('rows'))
+      .prepare(),
+    /** Statements that remove a request from each table. */
+    removals: [changeRequests, requestChanges, requestSteps].map((table) => db.delete(table).where(ofRequest(table)).prepare()),
+  };
+}

@@ -1,0 +1,181 @@
+/** Commands, results and queries of change requests, from level 4 on. They are part of the contract in `../types.ts`. */
+import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
+import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
+import type { Origin } from '../../shards/import.ts';
+import { type Infer, type InferShape, count, flag, list, nullable, object, oneOf, text, union, value } from '../commands/fields.ts';
+
+/** One change, based on an entry's revision (0: no entry). Only a put has a type and a value. `drop` takes a key out of the request. */
+const change = object({
+  op: oneOf(['put', 'delete', 'describe', 'drop']),
+  key: text,
+  revision: count,
+  type: nullable(oneOf(ENTRY_TYPES)),
+  value: nullable(value),
+  description: nullable(text),
+});
+export type ProposedChange = Infer<typeof change>;
+
+/** What `trustedProposers` may call the writer of an iteration: the name of an API key, or the access rules that a workload matched. */
+const aliases = list(text);
+
+/** Steps that carry no more than a text. */
+function note<const Kind extends StepKind>(kind: Kind) {
+  return object({ kind: oneOf([kind]), text });
+}
+
+const STEPS = {
+  create: object({
+    kind: oneOf(['create']),
+    title: text,
+    description: text,
+    draft: flag,
+    reverts: nullable(count),
+    aliases,
+    changes: list(change),
+  }),
+  edit: object({ kind: oneOf(['edit']), title: nullable(text), description: nullable(text), opens: flag, aliases, changes: list(change) }),
+  comment: object({ kind: oneOf(['comment']), key: nullable(text), text }),
+  dismiss: object({ kind: oneOf(['dismiss']), reviewer: text, text }),
+  approve: note('approve'),
+  'request-changes': note('request-changes'),
+  withdraw: note('withdraw'),
+  'auto-publish': note('auto-publish'),
+  'cancel-auto-publish': note('cancel-auto-publish'),
+  acknowledge: note('acknowledge'),
+  close: note('close'),
+  reopen: note('reopen'),
+};
+export type Step = Infer<(typeof STEPS)[keyof typeof STEPS]>;
+
+const target = {
+  namespace: text,
+  /** 0 for `create`, like `iteration`. */
+  number: count,
+  iteration: count,
+  /** Number that the request's last step must have, so that an outdated decision of a driver has no effect; null for no condition. */
+  after: nullable(count),
+};
+export type Target = InferShape<typeof target>;
+
+export const STEP_FIELDS = { ...target, step: union<'kind', Step>('kind', STEPS) };
+export type StepBody = { readonly type: 'step-change' } & InferShape<typeof STEP_FIELDS>;
+
+export const PUBLISH_FIELDS = {
+  ...target,
+  /** Ids of the users whose approvals the node has counted. */
+  approvals: list(text),
+  /** Reason for publishing without approvals. */
+  emergency: nullable(text),
+  createNamespace: flag,
+};
+export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;
+
+export interface RequestRefusal {
+  readonly kind: 'request-refused';
+  readonly code:
+    | 'request-not-found'
+    | 'iteration-changed'
+    | 'request-state'
+    | 'request-limit'
+    | 'not-approved'
+    | 'out-of-date'
+    | 'forbidden';
+  readonly detail: string;
+  readonly keys?: readonly string[] | undefined;
+}
+
+export type RequestResult =
+  | {
+      readonly kind: 'request';
+      readonly number: number;
+      readonly iteration: number;
+      readonly state: RequestState;
+      readonly publishedAt: Origin | null;
+    }
+  | RequestRefusal;
+
+export interface Participant {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** What the steps of a request add up to. */
+export interface RequestHead {
+  readonly namespace: string;
+  readonly number: number;
+  readonly state: RequestState;
+  /** Whether the request was never opened for review. A draft that is closed stays private. */
+  readonly isPrivate: boolean;
+  readonly title: string;
+  readonly description: string;
+  readonly author: Participant;
+  readonly createdMs: number;
+  readonly updatedMs: number;
+  readonly iteration: number;
+  readonly stepCount: number;
+  readonly changeCount: number;
+  readonly commentCount: number;
+  /** Everybody who wrote an iteration. */
+  readonly writers: readonly { readonly id: string; readonly aliases: readonly string[] }[];
+  /** Reviews of the current iteration, one per user. */
+  readonly reviews: readonly (Participant & { readonly verdict: 'approve' | 'request-changes' })[];
+  readonly whenApproved: Participant | null;
+  readonly reverts: number | null;
+  readonly published: {
+    readonly at: Origin;
+    readonly by: Participant;
+    /** Revision of each entry after the publication (0: deleted), in the order of the changes. */
+    readonly revisions: readonly number[];
+    readonly emergency: string | null;
+    readonly acknowledgedBy: Participant | null;
+  } | null;
+}
+
+export interface RequestRow extends RequestHead {
+  /** Keys whose entries are no longer at their base revision. Empty for a finished request. */
+  readonly outOfDate: readonly string[];
+}
+
+export interface RequestChangeRow extends ProposedChange {
+  readonly op: Exclude<ProposedChange['op'], 'drop'>;
+  readonly currentRevision: number;
+  readonly base: { readonly type: EntryType; readonly value: string } | null;
+}
+
+export interface StepRow {
+  readonly step: number;
+  readonly kind: StepKind;
+  readonly iteration: number;
+  readonly actorId: string;
+  readonly actor: string;
+  readonly timeMs: number;
+  readonly subject: string | null;
+  readonly text: string;
+}
+
+/** Place of a request in lists, which are in descending order of it. */
+export type RequestPlace = readonly [createdMs: number, namespace: string, number: number];
+
+export interface RequestQueries {
+  /** One request. `changes` adds its changes; `all` also their base values, and its steps. */
+  changeRequest: {
+    readonly q: { readonly namespace: string; readonly number: number; readonly detail: 'head' | 'changes' | 'all' };
+    readonly a: (RequestRow & { readonly changes: readonly RequestChangeRow[]; readonly steps: readonly StepRow[] }) | null;
+  };
+  /** Requests, newest first. `active` are drafts, open ones and unacknowledged emergencies; `automatic` those with `whenApproved`. */
+  changeRequests: {
+    readonly q: {
+      readonly namespace: string | null;
+      readonly scope: readonly string[] | null;
+      readonly among: 'all' | 'active' | 'automatic';
+      readonly before: RequestPlace | null;
+      readonly rowsMax: number;
+    };
+    readonly a: { readonly rows: readonly RequestRow[]; readonly more: boolean };
+  };
+  /** The live entries among some keys, without values. */
+  entryHeads: {
+    readonly q: { readonly namespace: string; readonly keys: readonly string[] };
+    readonly a: readonly { readonly key: string; readonly revision: number; readonly type: EntryType; readonly at: Origin }[];
+  };
+}
