@@ -50,8 +50,6 @@ class SqliteSimMachine implements SimMachine {
   }
 
   reader(): StateReader {
-    // In memory, readers share the connection of the one writer.
-    this.#inner.takeBack();
     this.#reader ??= this.#inner.reader();
     return this.#reader;
   }
@@ -82,7 +80,6 @@ class SqliteSimMachine implements SimMachine {
   level = (): number => this.#inner.level();
   isSweeping = (): boolean => this.#inner.isSweeping();
   apply = (inputs: readonly ApplyInput[]): readonly Applied[] => this.#inner.apply(inputs);
-  applyAhead = (input: ApplyInput): void => this.#inner.applyAhead(input);
   checkpoint = (): number | null => this.#inner.checkpoint();
   walBytes = (): number => this.#inner.walBytes();
   hash = (): string => this.#inner.hash();
@@ -228,7 +225,6 @@ class ReferenceMachine implements SimMachine {
   lastStamp = (): Stamp | null => this.#stamp;
   level = (): number => 1;
   isSweeping = (): boolean => false;
-  applyAhead = (): void => undefined;
   checkpoint = (): number | null => this.#applied.index;
   walBytes = (): number => 0;
   sizeBytes = (): number => 0;

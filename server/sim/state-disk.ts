@@ -316,7 +316,6 @@ class WatchedMachine implements StateMachine {
     return this.inner.look(namespace, key);
   }
 
-  applyAhead = (input: ApplyInput): void => this.inner.applyAhead(input);
   applied = (): LogPosition => this.inner.applied();
   terms = (): ReturnType<StateMachine['terms']> => this.inner.terms();
   confState = (): ReturnType<StateMachine['confState']> => this.inner.confState();

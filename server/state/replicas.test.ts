@@ -95,19 +95,12 @@ function logOf(all: readonly Step[], end: End): readonly ApplyInput[] {
   return log.entries;
 }
 
-/** An entry that a leader proposed and that another leader has replaced. */
-function replaced({ entry: { term, index } }: ApplyInput, level: number): ApplyInput {
-  const log = new TestLog();
-  [log.term, log.index, log.level] = [term + 1, index - 1, level];
-  return log.command(write('gone', [put('x', 'gone')]), { idempotency: { scope: 's1', request: 'gone' } });
-}
-
 describe('replicas', () => {
   test.each(EACH_END)('have equal content after the same log, however it was cut into batches: namespaces end %s', (end) => {
     fc.assert(
       fc.property(
         steps(fc.oneof({ weight: 10, arbitrary: bodiesOf[end] ?? body }, { weight: 1, arbitrary: retention })),
-        fc.array(fc.record({ size: fc.integer({ min: 1, max: 20 }), ahead: fc.constantFrom('nothing', 'the next', 'a replaced') })),
+        fc.array(fc.integer({ min: 1, max: 20 })),
         (all, turns) => {
           const inputs = logOf(all, end);
           const one = machineOf(end);
@@ -115,9 +108,7 @@ describe('replicas', () => {
           const other = machineOf(end);
           const batched = [];
           for (let from = 0, turn = 0; from < inputs.length; turn += 1) {
-            const { size, ahead } = turns[turn] ?? { size: inputs.length, ahead: 'nothing' };
-            const next = inputs[from]!;
-            if (ahead !== 'nothing') other.applyAhead(ahead === 'the next' ? next : replaced(next, ENDS[end].level));
+            const size = turns[turn] ?? inputs.length;
             batched.push(...other.apply(inputs.slice(from, from + size)));
             from += size;
           }

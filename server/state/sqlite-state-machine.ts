@@ -48,23 +48,12 @@ interface WalFrames {
   readonly checkpointed: number;
 }
 
-/** An entry whose effects are in the open transaction. */
-interface Ahead {
-  readonly position: LogPosition;
-  readonly applied: Applied;
-  /** Progress without the entry. */
-  readonly before: Progress;
-}
-
 /** The state machine. States in memory serve the simulator and tests: they have no path, and their checkpoints cost nothing. */
 export class SqliteStateMachine implements StateMachine {
   readonly path: string | null;
   readonly identity: StateIdentity;
   readonly #connection: Connection;
-  #context: ApplyContext;
-  readonly #newContext: () => ApplyContext;
-  /** Entry that was applied ahead; null if there is none. */
-  #ahead: Ahead | null = null;
+  readonly #context: ApplyContext;
   readonly #pageBytes: number;
   /** Number of pages in the database; null if it has changed since they were counted. */
   #pages: number | null = null;
@@ -117,18 +106,14 @@ export class SqliteStateMachine implements StateMachine {
     this.#commit = connection.sqlite.prepare('COMMIT');
     this.#readRegistry = prepareRegistry(connection.db);
     const statements = prepareStatements(connection);
-    this.#newContext = () => {
-      const progress = readProgress(must(statements.meta.get(), 'a state has its meta row'));
-      return new ApplyContext(record.identity.group, statements, progress, options.endedAtOnceMax);
-    };
-    this.#context = this.#newContext();
+    const progress = readProgress(must(statements.meta.get(), 'a state has its meta row'));
+    this.#context = new ApplyContext(record.identity.group, statements, progress, options.endedAtOnceMax);
     assertKnownLevel(this.#progress.level);
     this.#commonIndex = this.#progress.appliedIndex;
   }
 
-  /** Progress as far as it is committed. */
   get #progress(): Progress {
-    return this.#ahead?.before ?? this.#context.progress;
+    return this.#context.progress;
   }
 
   applied(): LogPosition {
@@ -141,7 +126,6 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   terms(): readonly TermRow[] {
-    this.takeBack();
     return withNamedErrors('read', () => readTerms(this.#connection.db));
   }
 
@@ -186,13 +170,10 @@ export class SqliteStateMachine implements StateMachine {
     const { sqlite } = this.#connection;
     this.#pages = null;
     try {
-      const applied = this.#takeAhead(inputs);
-      if (applied.length === 0) this.#begin.run();
-      if (applied.length < inputs.length) {
-        for (const input of inputs.slice(applied.length)) applied.push(this.#applyOne(input));
-        this.#context.flushCounts();
-        this.#writeProgress();
-      }
+      this.#begin.run();
+      const applied = inputs.map((input) => this.#applyOne(input));
+      this.#context.flushCounts();
+      this.#writeProgress();
       this.#commit.run();
       if (applied.some(({ result }) => result?.kind === 'registry')) this.#registry = undefined;
       return applied;
@@ -203,57 +184,7 @@ export class SqliteStateMachine implements StateMachine {
     }
   }
 
-  /**
-   * Applies a write that is not committed in the log yet, in a transaction that stays open. Nobody sees its effects, and the applied position
-   * does not count it, until `apply` begins with the same entry. Everything else that needs the connection takes the entry back.
-   */
-  applyAhead(input: ApplyInput): void {
-    const { term, index, type, data } = input.entry;
-    const { appliedIndex } = this.#context.progress;
-    if (this.#failure !== null || this.#ahead !== null || index !== appliedIndex + 1 || type !== 'normal' || data.length === 0) return;
-    const before = { ...this.#context.progress };
-    try {
-      // Commands other than writes also change what this object keeps in memory.
-      const decoded = decodeCommand(data);
-      if (decoded.command.body.type !== 'write') return;
-      this.#begin.run();
-      const applied = this.#applyOne(input, decoded);
-      this.#context.flushCounts();
-      this.#writeProgress();
-      this.#ahead = { position: { term, index }, applied, before };
-    } catch {
-      // `apply` meets the same fault again, if the entry is ever committed, and reports it.
-      this.#rollBack();
-    }
-  }
-
-  /** The result of the entry that was applied ahead, if `inputs` begin with that entry. Any other entry is taken back. */
-  #takeAhead(inputs: readonly ApplyInput[]): Applied[] {
-    const { position, applied } = this.#ahead ?? {};
-    const first = inputs[0]?.entry;
-    if (position === undefined || applied === undefined) return [];
-    if (position.term === first?.term && position.index === first.index) {
-      this.#ahead = null;
-      return [applied];
-    }
-    this.takeBack();
-    return [];
-  }
-
-  /** Takes back the entry that was applied ahead, if there is one. */
-  takeBack(): void {
-    if (this.#ahead !== null) this.#rollBack();
-  }
-
-  /** Ends an open transaction without its effects, and reads again what they may have changed in memory. */
-  #rollBack(): void {
-    this.#ahead = null;
-    const { sqlite } = this.#connection;
-    if (sqlite.inTransaction) sqlite.exec('ROLLBACK');
-    this.#context = this.#newContext();
-  }
-
-  #applyOne(input: ApplyInput, decoded?: ReturnType<typeof decodeCommand>): Applied {
+  #applyOne(input: ApplyInput): Applied {
     const context = this.#context;
     const { progress, statements } = context;
     const { term, index, type, data } = input.entry;
@@ -277,7 +208,7 @@ export class SqliteStateMachine implements StateMachine {
     }
     if (data.length === 0) return { position, result: null, replayed: false, resultPosition: position, stamp: null };
 
-    const { command, stamp } = decoded ?? decodeCommand(data);
+    const { command, stamp } = decodeCommand(data);
     if (command.body.type !== 'write') this.#commonIndex = index;
     assert(stamp !== null, () => `the command at ${index} was proposed without a stamp`);
     context.turnTo(position, stamp, command.actor, command.requestId);
@@ -313,7 +244,6 @@ export class SqliteStateMachine implements StateMachine {
   }
 
   #walFrames(mode: 'PASSIVE' | 'NOOP'): WalFrames {
-    this.takeBack();
     const [frames] = this.#connection.sqlite.pragma(`wal_checkpoint(${mode})`) as readonly WalFrames[];
     return must(frames, 'a checkpoint answers with one row');
   }
@@ -324,12 +254,10 @@ export class SqliteStateMachine implements StateMachine {
    * @throws StateCorruptionError with the first fault
    */
   quickCheck(): void {
-    this.takeBack();
     withNamedErrors('read', () => checkStructure(this.#connection));
   }
 
   hash(): string {
-    this.takeBack();
     return withNamedErrors('read', () => contentHash(this.#connection));
   }
 
@@ -341,13 +269,12 @@ export class SqliteStateMachine implements StateMachine {
 
   /** The whole state as the bytes of a database file, for `open`. */
   serialize(): Uint8Array {
-    this.takeBack();
     return this.#connection.sqlite.serialize();
   }
 
   /**
-   * A reader on this machine's own connection, for states in memory. It must not be used during `apply`, nor after `applyAhead` without
-   * `takeBack`. Closing it closes nothing.
+   * A reader on this machine's own connection, for states in memory. It must not be used during `apply`.
+   * Closing it closes nothing.
    */
   reader(): StateReader {
     return new SqliteStateReader(this.#connection, { owned: false });

@@ -297,11 +297,6 @@ export interface StateMachine {
    */
   apply(inputs: readonly ApplyInput[]): readonly Applied[];
   /**
-   * Applies an entry that is not committed in the log yet, so that `apply` has less to do once it is. Nothing of it is visible until then,
-   * and another entry may still take its place. The state machine may ignore the call.
-   */
-  applyAhead(input: ApplyInput): void;
-  /**
    * Makes everything applied so far durable, and returns its index. Null if a long reader has kept the checkpoint from completing; then it
    * has to be tried again.
    */

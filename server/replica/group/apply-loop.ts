@@ -103,16 +103,6 @@ export class ApplyLoop implements Applying {
   }
 
   /**
-   * Applies an entry that the leader has just proposed, while its followers store it. Its client has the answer sooner then. The entry may
-   * still be replaced, which costs applying it in vain.
-   */
-  runAhead(entry: Entry): void {
-    const machine = this.#options.machine();
-    const isNext = entry.index === machine.applied().index + 1;
-    if (isNext && this.#holds.size === 0 && !this.#paused && this.#marker === null) machine.applyAhead({ entry });
-  }
-
-  /**
    * Drops cached entries that are applied here and stored by every active member. If they were kept longer, they would just reach the old
    * generation of the heap, whose collections stop this thread.
    */

@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { HybridClock } from '../../clock/hlc.ts';
 import { MemoryDisk } from '../../log/memory-device.ts';
 import { MemoryLogStore } from '../../log/memory-log-store.ts';
@@ -177,7 +177,7 @@ describe('a new leader', () => {
   });
 });
 
-test('a leader begins with a single entry while it is being stored, and answers when it is committed', () => {
+test('a leader applies and acknowledges entries only when they are committed', () => {
   const { log, append } = openLog();
   const writes: Writes = [];
   const { replica, machine } = replicaOf([SELF], log, writes);
@@ -196,13 +196,12 @@ test('a leader begins with a single entry while it is being stored, and answers 
     turn();
     store();
   }
-  const ahead = vi.spyOn(machine, 'applyAhead');
   const answered: unknown[] = [];
   for (const together of [1, 2]) {
     for (let at = 0; at < together; at += 1) replica.propose(proposal(command, ({ kind }) => void answered.push(kind)));
     const { index } = machine.applied();
     turn();
-    expect([ahead.mock.calls.length, machine.applied().index, answered.length]).toEqual([1, index, together - 1]);
+    expect([machine.applied().index, answered.length]).toEqual([index, together - 1]);
     store();
     turn();
   }
@@ -240,52 +239,5 @@ test('a follower leaves entries that come in a row for later, but not those that
   expect([follow(4), replica.due]).toEqual([3, false]);
   isAwaited = true;
   expect([follow(5), replica.due]).toEqual([5, false]);
-  machine.close();
-});
-
-test('a leader tells of a commit with the next entries, or at once when somebody waits on a follower', () => {
-  const { log, append } = openLog();
-  const writes: Writes = [];
-  const sent: Message[] = [];
-  const [n2, n3] = ['n2@0', 'n3@0'] as const;
-  const { replica, machine } = replicaOf([SELF, n2, n3], log, writes, { send: (messages) => void sent.push(...messages) });
-  const turn = (): void => {
-    for (let again = 0; again < 3; again += 1) {
-      replica.drain(false);
-      replica.collect();
-      for (const { number, write } of writes.splice(0)) {
-        if (write !== null) append(write);
-        replica.persisted(number, 1);
-      }
-    }
-  };
-  const term = (): number => replica.status().term;
-  for (let tick = 0; tick < 10 && replica.status().role !== 'leader'; tick += 1) {
-    replica.tick(1);
-    turn();
-    const asked = sent.splice(0).find(({ type }) => type === 'pre-vote' || type === 'vote');
-    if (asked === undefined) continue;
-    const type = asked.type === 'vote' ? 'vote-resp' : 'pre-vote-resp';
-    replica.step([{ type, from: n2, to: SELF, term: asked.term, granted: true, commit: undefined }]);
-    turn();
-  }
-  expect(replica.status().role).toBe('leader');
-  const news = (): number => sent.splice(0).filter((message) => message.type === 'app' && message.entries.length === 0).length;
-  const commit = (): void => {
-    const index = replica.proposeMarker() ?? 0;
-    turn();
-    for (const from of [n2, n3])
-      replica.step([{ type: 'app-resp', from, to: SELF, term: term(), index, rejected: false, hintIndex: 0, hintTerm: 0 }]);
-    turn();
-    expect(replica.raft.commit).toBe(index);
-  };
-  commit();
-  news();
-  commit();
-  expect(news()).toBe(0);
-  replica.step([{ type: 'read-index', from: n2, to: SELF, term: term(), session: 1, request: 1 }]);
-  expect(news()).toBe(2);
-  commit();
-  expect(news()).toBeGreaterThan(0);
   machine.close();
 });

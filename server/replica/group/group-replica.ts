@@ -11,7 +11,6 @@ import type { GroupLog, GroupWrite } from '../../log/types.ts';
 import { RawNode } from '../../raft/raw-node.ts';
 import type {
   ConfChange,
-  Entry,
   Message,
   PeerId,
   ProposeResult,
@@ -30,7 +29,6 @@ import { admitted } from '../../node/admission.ts';
 import { type Proposal, ProposalQueue } from '../../node/proposal-queue.ts';
 import { type ReadQuestion, ReadIndexQueue } from '../../node/read-index-queue.ts';
 import { ReplicaRaftStorage } from './raft-storage.ts';
-import { CommitNotices } from './commit-notices.ts';
 import { RepeatedAcks } from './repeated-acks.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
 import type { Stamper } from '../../node/stamper.ts';
@@ -113,7 +111,6 @@ export class GroupReplica {
   readonly proposals = new ProposalQueue();
   readonly reads = new ReadIndexQueue();
   readonly #acks = new RepeatedAcks();
-  readonly #notices: CommitNotices;
   #state: OpenedState;
   #core: RawNode;
   #condition: ReplicaCondition = 'ok';
@@ -122,8 +119,6 @@ export class GroupReplica {
   #writesOutstanding = 0;
   readonly applying: ApplyLoop;
   readonly #pace: ApplyPace;
-  /** The only entry that the core has appended in this turn, if this node leads; null if there was none, or more than one. */
-  #single: Entry | null = null;
   #staged: StagedState | null = null;
   /** Time at which this replica last heard from its leader; null if it never has. */
   #leaderHeardMs: number | null = null;
@@ -156,10 +151,6 @@ export class GroupReplica {
       confChanged: (input) => this.#confChanged(input),
     });
     this.#pace = new ApplyPace(this.#runtime, () => this.#callbacks.wake());
-    this.#notices = new CommitNotices(this.#runtime, (messages) => {
-      this.#callbacks.send(messages);
-      this.#callbacks.wake();
-    });
     this.#caughtUpMs = this.#runtime.nowMs();
     this.#lastRole = this.#core.role;
     this.#stamper.raise(this.machine.lastStamp());
@@ -236,8 +227,6 @@ export class GroupReplica {
     for (const message of messages) {
       this.#core.step(message);
       if (message.type === 'app' || message.type === 'heartbeat' || message.type === 'snap') this.#heardFrom(message.from);
-      // Reads on that node wait for the commit index.
-      else if (message.type === 'read-index') this.#notices.awaited();
     }
   }
 
@@ -264,8 +253,6 @@ export class GroupReplica {
   propose(proposal: Proposal): void {
     if (!this.serving) return proposal.settle({ kind: 'refused', code: 'not-ready' });
     this.proposals.push(proposal);
-    // Whoever writes through another node is likely to read there what was written.
-    if (proposal.forwarded) this.#notices.awaited();
   }
 
   readIndex(question: ReadQuestion): void {
@@ -386,8 +373,7 @@ export class GroupReplica {
     const ready = this.#core.ready();
     for (const request of ready.readsLost) this.reads.lost(request);
     for (const { requestId, index } of ready.readStates) this.reads.answered(requestId, index, this.#core.term);
-    this.#send(this.#notices.sift(this.#acks.sift(ready.messages, ready.committedEntries.length > 0)));
-    this.#single = this.#core.role === 'leader' && ready.entries.length === 1 ? (ready.entries[0] ?? null) : null;
+    this.#send(this.#acks.sift(ready.messages, ready.committedEntries.length > 0));
     const installed = ready.snapshot === undefined || this.#install(ready.snapshot);
     if (installed) this.#persist(ready);
     const last = ready.committedEntries.at(-1);
@@ -479,12 +465,8 @@ export class GroupReplica {
 
   /** Applies committed entries, within this group's share of the turn. A follower may leave them for a later turn. */
   applySome(share: number): void {
-    const single = this.#single;
-    this.#single = null;
     if (!this.serving || this.#rests()) return;
     this.applying.run(share);
-    // Several entries at once mean that the processors are busy. Whoever waits longest then comes first.
-    if (single !== null) this.applying.runAhead(single);
     if (this.machine.applied().index >= this.#core.commit) this.#caughtUpMs = this.#runtime.nowMs();
   }
 
@@ -532,7 +514,6 @@ export class GroupReplica {
     this.proposals.endAll(queued, { kind: 'unknown', reason: condition === 'stopping' ? 'stopping' : 'leadership-lost' });
     this.reads.endAll({ kind: condition === 'stopping' ? 'stopping' : 'no-leader' });
     this.#dropStaged();
-    this.#notices.forget();
     this.#callbacks.wake();
   }
 }

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, START_MS, TestLog, del, put, write } from '../../state/testing/harness.ts';
-import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { CommandBody, Operation, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import { ReadCache } from './read-cache.ts';
 
 const NAMESPACES = ['a', 'a/b', 'c'];
@@ -55,7 +55,10 @@ class Replica {
 
 const namespace = fc.constantFrom(...NAMESPACES);
 const key = fc.constantFrom(...KEYS);
-const operation = fc.tuple(key, fc.nat(5)).map(([name, value]) => (value === 0 ? del(name) : put(name, String(value))));
+const operation = fc.tuple(key, fc.nat(5)).map(([name, value]): Operation => {
+  if (value === 0) return del(name);
+  return value === 1 ? { op: 'describe', key: name, description: 'd' } : put(name, String(value));
+});
 const writes = fc.tuple(namespace, fc.uniqueArray(operation, { minLength: 1, maxLength: 3, selector: (one) => one.key }));
 const otherCommands = fc.tuple(namespace, key).chain(([name, one]) => {
   const [move, range] = [`m-${name.length}${name[0]}`, [{ prefix: name, except: [], partitions: null }]];
