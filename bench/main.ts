@@ -21,11 +21,12 @@ import { expectWrites, measureWrites } from './parts/writes.ts';
 import { expectManyEntries, measureManyEntries } from './parts/many-entries.ts';
 import { Processes } from './processes.ts';
 import { formatReport, type Report } from './report.ts';
+import { expectWorkload, measureWorkload } from './workload/workload.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 
 /** Parts that need the console. */
-const WEB_PARTS: readonly Part[] = ['a', 'd'];
+const WEB_PARTS: readonly Part[] = ['http-overhead', 'lateness'];
 
 function build(options: Options): void {
   const web = options.only.some((part) => WEB_PARTS.includes(part));
@@ -41,20 +42,21 @@ async function measure(context: Context): Promise<Report> {
   const startedAt = new Date().toISOString();
   const machine = describeMachine(ROOT);
   const wanted = (part: Part): boolean => options.only.includes(part);
-  const reads = wanted('a') ? await measureReads(context) : null;
-  const writes = wanted('b') ? await measureWrites(context) : null;
-  const addedWait = wanted('c') ? await measureAddedWait(context) : null;
-  const lateness = wanted('d') ? await measureLateness(context) : null;
-  const failover = wanted('e') ? await measureFailover(context) : null;
-  const catchUp = wanted('f') ? await measureCatchUp(context) : null;
-  const largeCopy = wanted('g') ? await measureLargeCopy(context) : null;
-  const groups = wanted('h') ? await measureGroups(context) : null;
-  const idleGroups = wanted('i') ? await measureIdleGroups(context) : null;
-  const hop = wanted('j') ? await measureHop(context) : null;
-  const scatter = wanted('k') ? await measureScatter(context) : null;
-  const blockingQueries = wanted('l') ? await measureBlockingQueries(context) : null;
-  const engines = wanted('m') ? await measureEngines(context) : null;
-  const manyEntries = wanted('n') ? await measureManyEntries(context) : null;
+  const workload = await measureWorkload(context);
+  const reads = wanted('http-overhead') ? await measureReads(context) : null;
+  const writes = wanted('inserts') ? await measureWrites(context) : null;
+  const addedWait = wanted('added-wait') ? await measureAddedWait(context) : null;
+  const lateness = wanted('lateness') ? await measureLateness(context) : null;
+  const failover = wanted('failover') ? await measureFailover(context) : null;
+  const catchUp = wanted('catch-up') ? await measureCatchUp(context) : null;
+  const largeCopy = wanted('snapshot') ? await measureLargeCopy(context) : null;
+  const groups = wanted('groups') ? await measureGroups(context) : null;
+  const idleGroups = wanted('idle-groups') ? await measureIdleGroups(context) : null;
+  const hop = wanted('gateway') ? await measureHop(context) : null;
+  const scatter = wanted('scatter') ? await measureScatter(context) : null;
+  const blockingQueries = wanted('blocking-queries') ? await measureBlockingQueries(context) : null;
+  const engines = wanted('external-log') ? await measureEngines(context) : null;
+  const manyEntries = wanted('million') ? await measureManyEntries(context) : null;
   return {
     startedAt,
     seconds: (performance.now() - startedMs) / 1_000,
@@ -62,6 +64,7 @@ async function measure(context: Context): Promise<Report> {
     generator: generator.name,
     rounds: options.rounds,
     secondsPerMeasurement: options.seconds,
+    workload,
     reads,
     writes,
     addedWait,
@@ -77,6 +80,7 @@ async function measure(context: Context): Promise<Report> {
     engines,
     manyEntries,
     expectations: [
+      ...(workload === null ? [] : expectWorkload(workload)),
       ...(reads === null ? [] : expectReads(reads)),
       ...(writes === null ? [] : expectWrites(writes)),
       ...(addedWait === null ? [] : expectAddedWait(addedWait)),

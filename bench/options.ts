@@ -1,11 +1,37 @@
 /** Options of `npm run bench`. */
 import { parseArgs } from 'node:util';
 
-export const PARTS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k', 'l', 'm', 'n'] as const;
+/** Parts of the realistic workload. They run by default. */
+export const WORKLOAD_PARTS = [
+  'mixed',
+  'mixed-large',
+  'reads',
+  'reads-large',
+  'namespaces',
+  'overwrites',
+  'consistency',
+  'connections',
+  'view',
+] as const;
+/** Parts that run only if they are named. The letters from `a` on are aliases for them, in this order. */
+const OTHER_PARTS = [
+  'http-overhead',
+  'inserts',
+  'added-wait',
+  'lateness',
+  'failover',
+  'catch-up',
+  'snapshot',
+  'groups',
+  'idle-groups',
+  'gateway',
+  'scatter',
+  'blocking-queries',
+  'external-log',
+  'million',
+] as const;
+const PARTS = [...WORKLOAD_PARTS, ...OTHER_PARTS] as const;
 export type Part = (typeof PARTS)[number];
-
-/** Parts that run by default. The others take minutes, and run only if they are named. */
-const DEFAULT_PARTS: readonly Part[] = ['a', 'b', 'c', 'd'];
 
 export interface Options {
   readonly json: boolean;
@@ -13,35 +39,33 @@ export interface Options {
   /** Duration of one measurement of one subject. */
   readonly seconds: number;
   readonly rounds: number;
-  /** Number of writes in part (c) for each kind of read. */
+  /** Number of writes in part (added-wait) for each kind of read. */
   readonly samples: number;
-  /** Duration of the load on the pages in part (d). */
+  /** Duration of the load on the pages in part (lateness). */
   readonly pageSeconds: number;
-  /** Number of leaders that are killed in part (e). */
+  /** Number of leaders that are killed in part (failover). */
   readonly kills: number;
-  /** Number of writes that a follower misses in part (f). */
+  /** Number of writes that a follower misses in part (catch-up). */
   readonly missed: number;
-  /** Size of the state that is copied in part (g), in megabytes. */
+  /** Size of the state that is copied in part (snapshot), in megabytes. */
   readonly copyMb: number;
-  /** Number of entries in part (n). */
+  /** Number of entries in part (million). */
   readonly entries: number;
-  /** Root of another built checkout that is measured too in (a), (b) and (c); null if there is none. */
+  /** Root of another built checkout that is measured too; null if there is none. */
   readonly against: string | null;
 }
 
 export const USAGE = `usage: npm run bench -- [options]
 
-  --only a,b,c,d   parts: token reads, durable writes, added wait, timer lateness;
-                   by name only: e the death of a leader, f coming back from log and copy, g a large copy,
-                   h writes over groups, i idle groups, j the hop of a gateway, k questions to all groups,
-                   l ten thousand blocking queries, m the log kept by nodes, PostgreSQL and etcd,
-                   n a million entries
-  --quick          one short round of everything, about a minute and a half
+  --only PARTS     separated by commas; docs/reference/benchmarks.md describes them
+                   by default: ${WORKLOAD_PARTS.join(', ')}
+                   others (also a to n): ${OTHER_PARTS.join(', ')}
+  --quick          one round, and less data
   --seconds N      of each measurement (2)
   --rounds N       of each point; medians are of these (3)
-  --kills N        of leaders, in (e) (20)
-  --missed N       writes, in (f) (100000)
-  --copy-mb N      of state, in (g) (1024)
+  --kills N        of leaders, in (failover) (20)
+  --missed N       writes, in (catch-up) (100000)
+  --copy-mb N      of state, in (snapshot) (1024)
   --against DIR    another built checkout, measured in turn with this one
   --json           one JSON document instead of tables
 `;
@@ -56,7 +80,7 @@ export function parseOptions(argv: readonly string[]): Options {
   const quick = values.quick === true;
   return {
     json: values.json === true,
-    only: partsOf(values.only ?? DEFAULT_PARTS.join(',')),
+    only: partsOf(values.only ?? WORKLOAD_PARTS.join(',')),
     seconds: whole('seconds', values.seconds ?? '2'),
     rounds: whole('rounds', values.rounds ?? (quick ? '1' : '3')),
     samples: quick ? 600 : 2_000,
@@ -104,7 +128,7 @@ function parse(argv: readonly string[]): {
 
 function partsOf(text: string): readonly Part[] {
   return text.split(',').map((name) => {
-    const part = PARTS.find((known) => known === name);
+    const part = PARTS.find((known) => known === name) ?? (name.length === 1 ? OTHER_PARTS['abcdefghijklmn'.indexOf(name)] : undefined);
     if (part === undefined) throw new UsageError(`there is no part ${name}`);
     return part;
   });

@@ -20,6 +20,12 @@ export interface Command {
 export class Processes {
   readonly #children = new Set<ChildProcess>();
   readonly #dirs: string[] = [];
+  readonly #cleanups: (() => Promise<void>)[] = [];
+
+  /** Registers what else has to be stopped after the run. */
+  atEnd(cleanup: () => Promise<void>): void {
+    this.#cleanups.push(cleanup);
+  }
 
   /** Creates a directory that is removed after the run. */
   tempDir(): string {
@@ -57,6 +63,7 @@ export class Processes {
   /** Stops all processes that are still running, and removes the directories. */
   async end(): Promise<void> {
     await Promise.all([...this.#children].map(async (child) => this.stop(child)));
+    for (const cleanup of this.#cleanups.splice(0)) await cleanup();
     for (const dir of this.#dirs) rmSync(dir, { recursive: true, force: true });
     this.#dirs.length = 0;
   }

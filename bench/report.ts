@@ -15,6 +15,7 @@ import type { Scatter } from './parts/scatter.ts';
 import type { Writes } from './parts/writes.ts';
 import type { Point } from './rounds.ts';
 import type { Spread } from './stats.ts';
+import type { Workload } from './workload/workload.ts';
 
 export interface Report {
   readonly startedAt: string;
@@ -23,6 +24,7 @@ export interface Report {
   readonly generator: string;
   readonly rounds: number;
   readonly secondsPerMeasurement: number;
+  readonly workload: Workload | null;
   readonly reads: readonly Point[] | null;
   readonly writes: Writes | null;
   readonly addedWait: readonly AddedWait[] | null;
@@ -46,24 +48,29 @@ export function formatReport(report: Report): string {
     `${machine.cpus} x ${machine.cpu}, ${machine.memoryGb} GB, ${machine.os}, Node ${machine.node}; commit ${machine.commit}; load before ${machine.loadBefore.toFixed(1)}\n` +
       `load by ${generator}; ${rounds} rounds of ${secondsPerMeasurement} s in turn; median (least..most)`,
   ];
-  if (report.reads !== null) sections.push(`(a) Token reads of 1 KB on a follower\n${pointTable(report.reads)}`);
+  if (report.workload !== null) sections.push(...workloadSections(report.workload));
+  if (report.reads !== null) sections.push(`(http-overhead) Token reads of 1 KB on a follower\n${pointTable(report.reads)}`);
   if (report.writes !== null) {
     const { started, points, etcd } = report.writes;
     sections.push(
-      `(b) Durable writes of 1 KB on three nodes, etcd ${etcd ?? 'is not installed'}\n${pointTable(points)}`,
-      `(b) The same with nodes that were just started\n${pointTable([started])}`,
+      `(inserts) Durable writes of 1 KB on three nodes, etcd ${etcd ?? 'is not installed'}\n${pointTable(points)}`,
+      `(inserts) The same with nodes that were just started\n${pointTable([started])}`,
     );
   }
   if (report.addedWait !== null)
-    sections.push(`(c) Write at the leader, then read at a follower at once; ms p50 / p99 / p99.9\n${waitTable(report.addedWait)}`);
-  if (report.lateness !== null) sections.push(`(d) Timer of the consensus loop under load on its pages\n${latenessText(report.lateness)}`);
-  if (report.failover !== null) sections.push(`(e) kill -9 of the leader\n${failoverText(report.failover)}`);
-  if (report.catchUp !== null) sections.push(`(f) A follower that was away\n${report.catchUp.map(catchUpText).join('\n')}`);
-  if (report.largeCopy !== null) sections.push(`(g) A large copy of the state\n${largeCopyText(report.largeCopy)}`);
+    sections.push(
+      `(added-wait) Write at the leader, then read at a follower at once; ms p50 / p99 / p99.9\n${waitTable(report.addedWait)}`,
+    );
+  if (report.lateness !== null)
+    sections.push(`(lateness) Timer of the consensus loop under load on its pages\n${latenessText(report.lateness)}`);
+  if (report.failover !== null) sections.push(`(failover) kill -9 of the leader\n${failoverText(report.failover)}`);
+  if (report.catchUp !== null) sections.push(`(catch-up) A follower that was away\n${report.catchUp.map(catchUpText).join('\n')}`);
+  if (report.largeCopy !== null) sections.push(`(snapshot) A large copy of the state\n${largeCopyText(report.largeCopy)}`);
   sections.push(...groupSections(report));
-  if (report.blockingQueries !== null) sections.push(`(l) Blocking queries for one key\n${blockingText(report.blockingQueries)}`);
+  if (report.blockingQueries !== null)
+    sections.push(`(blocking-queries) Blocking queries for one key\n${blockingText(report.blockingQueries)}`);
   if (report.engines !== null) sections.push(...engineSections(report.engines));
-  if (report.manyEntries !== null) sections.push(`(n) Many entries; ms p50 / p99 / most\n${manyText(report.manyEntries)}`);
+  if (report.manyEntries !== null) sections.push(`(million) Many entries; ms p50 / p99 / most\n${manyText(report.manyEntries)}`);
   const lines = report.expectations.map(
     ({ part, what, measured, met }) => `${met ? 'yes' : 'NO '}  (${part}) ${what}: ${figure(measured)}`,
   );
@@ -71,25 +78,41 @@ export function formatReport(report: Report): string {
   return `${sections.join('\n\n')}\n`;
 }
 
+function workloadSections({ rows, newConnections, view }: Workload): readonly string[] {
+  const sections = rows.map(
+    ({ scenario, point }) => `(${scenario.part}) ${scenario.title}; ratio: confman to this\n${pointTable([point])}`,
+  );
+  if (newConnections !== null) {
+    const { newMs, establishedMs } = newConnections;
+    sections.push(
+      `(connections) 200 requests to a busy node\n  new connections ${spread(newMs)} ms, established ${spread(establishedMs)} ms`,
+    );
+  }
+  if (view !== null) sections.push(`(view) One read by the client\n  view.get ${spread(view.viewUs)} µs, HTTP ${spread(view.httpUs)} µs`);
+  return sections;
+}
+
 function groupSections({ groups, idleGroups, hop, scatter }: Report): readonly string[] {
   const sections: string[] = [];
   if (groups !== null)
-    sections.push(`(h) Durable writes of 1 KB over groups that one node leads; ratio to one group\n${pointTable(groups)}`);
-  if (idleGroups !== null) sections.push(`(i) Three nodes on which nothing happens\n${idleGroups.map(idleText).join('\n')}`);
+    sections.push(`(groups) Durable writes of 1 KB over groups that one node leads; ratio to one group\n${pointTable(groups)}`);
+  if (idleGroups !== null) sections.push(`(idle-groups) Three nodes on which nothing happens\n${idleGroups.map(idleText).join('\n')}`);
   if (hop !== null) {
-    sections.push(`(j) Token reads of 1 KB of a group with two replicas; ratio: at the leader to this\n${pointTable(hop.reads)}`);
-    sections.push(`(j) Durable writes of 1 KB to it\n${pointTable(hop.writes)}`);
+    sections.push(`(gateway) Token reads of 1 KB of a group with two replicas; ratio: at the leader to this\n${pointTable(hop.reads)}`);
+    sections.push(`(gateway) Durable writes of 1 KB to it\n${pointTable(hop.writes)}`);
   }
   for (const { groups: count, point } of scatter ?? [])
-    sections.push(`(k) Questions to all groups, of which there are ${count}; ratio: reads of an entry to this\n${pointTable([point])}`);
+    sections.push(
+      `(scatter) Questions to all groups, of which there are ${count}; ratio: reads of an entry to this\n${pointTable([point])}`,
+    );
   return sections;
 }
 
 function engineSections({ reads, writes, waits }: Engines): readonly string[] {
   return [
-    `(m) Token reads of 1 KB on a follower, by who keeps the log; ratio: the nodes to this\n${pointTable(reads)}`,
-    `(m) Durable writes of 1 KB\n${pointTable(writes)}`,
-    `(m) Write, then read at a follower at once; ms p50 / p99 / p99.9\n${waitTable(waits)}`,
+    `(external-log) Token reads of 1 KB on a follower, by who keeps the log; ratio: the nodes to this\n${pointTable(reads)}`,
+    `(external-log) Durable writes of 1 KB\n${pointTable(writes)}`,
+    `(external-log) Write, then read at a follower at once; ms p50 / p99 / p99.9\n${waitTable(waits)}`,
   ];
 }
 
@@ -146,10 +169,11 @@ function largeCopyText(copy: LargeCopy): string {
   return `  ${copy.stateMb} MB in ${figure(copy.ms)} ms; ${copy.elections} elections, term ${copy.termBefore} before and ${copy.termAfter} after; consensus loops late by ${figure(copy.lateP99Ms)} ms at p99, ${figure(copy.lateMaxMs)} at most; ${copy.writes} writes meanwhile, the slowest ${figure(copy.slowestWriteMs)} ms`;
 }
 
-function manyText({ entries, loadSeconds, indexSeconds, searchMs, deleted, deletionMs, before, during }: ManyEntries): string {
+function manyText({ entries, loadSeconds, indexSeconds, memoryMb, searchMs, deleted, deletionMs, before, during }: ManyEntries): string {
   const ms = ({ p50, p99, most }: Latency): string => [p50, p99, most].map(figure).join(' / ');
   return [
     `  ${entries} entries, loaded in ${figure(loadSeconds)} s, found by index after another ${figure(indexSeconds)} s`,
+    `  MB per node, after random reads on a follower: ${memoryMb.map(figure).join(', ')}`,
     `  a rare word: ${ms(searchMs)}`,
     `  ${deleted} of them deleted in ${figure(deletionMs)} ms; writes elsewhere before: ${ms(before)}; from then on: ${ms(during)}`,
   ].join('\n');

@@ -35,7 +35,7 @@ export class Connection {
     return new Connection(socket);
   }
 
-  /** @param request a whole HTTP/1.1 request. Its answer must have a `Content-Length`, or no body */
+  /** @param request a whole HTTP/1.1 request. A chunked response must be JSON, and keeps its framing */
   async send(request: string): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       this.#waiting = { startedMs: performance.now(), resolve, reject };
@@ -49,7 +49,9 @@ export class Connection {
     if (headEnd === -1) return;
     const head = this.#received.slice(0, headEnd);
     const length = Number(headerOf(head, 'content-length') ?? '0');
-    const end = headEnd + 4 + length;
+    const isChunked = length === 0 && headerOf(head, 'transfer-encoding') === 'chunked';
+    if (isChunked && !this.#received.endsWith('\r\n0\r\n\r\n')) return;
+    const end = isChunked ? this.#received.length : headEnd + 4 + length;
     if (this.#received.length < end) return;
     const body = this.#received.slice(headEnd + 4, end);
     this.#received = this.#received.slice(end);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Processes } from '../processes.ts';
 import type { Load, LoadResult } from './plan.ts';
-import { NUMBER_DIGITS, requestsByTurns } from './plan.ts';
+import { NAMESPACE_KEYS, NUMBER_DIGITS, PLACEHOLDER, requestsByTurns, requestText } from './plan.ts';
 
 const execute = promisify(execFile);
 
@@ -35,7 +35,7 @@ function wrkGenerator(version: string, dir: string): Generator {
     run: async (load) => {
       const script = join(dir, `${scripts}.lua`);
       scripts += 1;
-      writeFileSync(script, wrkScript(load));
+      writeFileSync(script, wrkScript(load, scripts));
       const { connections, seconds, port } = load;
       const { stdout } = await execute('wrk', [
         '-t1',
@@ -58,15 +58,34 @@ function luaString(text: string): string {
   return JSON.stringify(text);
 }
 
-function wrkScript({ plan, port }: Load): string {
-  const requests = requestsByTurns(plan, port).map((pieces) => `{${pieces.map(luaString).join(', ')}}`);
-  return `local first, count, at = ${plan.first}, ${plan.count}, 0
-local requests = {${requests.join(', ')}}
+/** A Lua function that fills in the placeholders of a request. */
+function luaRequest(text: string): string {
+  const pieces = text.split(PLACEHOLDER).map((piece, at) => (at % 2 === 0 ? luaString(piece) : piece));
+  return `function(n, namespace, serial) return ${pieces.join(' .. ')} end`;
+}
+
+const FOLLOW_TOKENS = `local newest = 0
+function response(status, headers)
+  local received = headers["x-confman-token"]
+  if received == nil or received == token then return end
+  local index = tonumber(received:match(":(%d+)"))
+  if index > newest then newest, token = index, received end
+end`;
+
+function wrkScript({ plan, port }: Load, seed: number): string {
+  const { writes, token } = plan;
+  return `local first, count, at, token = ${plan.first}, ${plan.count}, 0, ${luaString(token ?? '')}
+local requests = {${requestsByTurns(plan, port).map(luaRequest).join(', ')}}
+local write = ${writes === undefined ? 'nil' : luaRequest(requestText(writes.request, port))}
+local function padded(number) return string.format("%0${NUMBER_DIGITS}d", number) end
+math.randomseed(${seed})
 function request()
-  local number = string.format("%0${NUMBER_DIGITS}d", first + at % count)
+  local n = first + ${plan.isRandom === true ? 'math.random(count) - 1' : 'at % count'}
   at = at + 1
-  return table.concat(requests[at % #requests + 1], number)
+  local make = math.random() < ${writes?.share ?? 0} and write or requests[at % #requests + 1]
+  return make(padded(n), padded(math.floor(n / ${NAMESPACE_KEYS})), padded(at))
 end
+${writes === undefined || token === undefined ? '' : FOLLOW_TOKENS}
 function done(summary, latency)
   local e = summary.errors
   io.write(string.format("result %d %d %d %d %d\\n", summary.requests, summary.duration, e.status + e.connect + e.read + e.write + e.timeout,

@@ -3,12 +3,16 @@
  * wrk.
  */
 import { percentile } from '../stats.ts';
-import { Connection } from './connection.ts';
+import { Connection, headerOf } from './connection.ts';
 import type { Load, LoadResult } from './plan.ts';
-import { paddedNumber, requestsByTurns } from './plan.ts';
+import { filled, requestsByTurns, requestText } from './plan.ts';
+
+const indexOf = (token: string): number => Number(/:(\d+)/.exec(token)?.[1]);
 
 async function run({ port, connections, seconds, plan }: Load): Promise<LoadResult> {
   const requests = requestsByTurns(plan, port);
+  const write = plan.writes === undefined ? '' : requestText(plan.writes.request, port);
+  let { token = '' } = plan;
   const timesMs: number[] = [];
   let errors = 0;
   let next = 0;
@@ -17,10 +21,12 @@ async function run({ port, connections, seconds, plan }: Load): Promise<LoadResu
   const client = async (): Promise<void> => {
     const connection = await Connection.open(port);
     while (performance.now() < endMs) {
-      const number = paddedNumber(plan.first + (next % plan.count));
-      const pieces = requests[next % requests.length] ?? [];
+      const n = plan.first + (plan.isRandom === true ? Math.floor(Math.random() * plan.count) : next % plan.count);
+      const text = Math.random() < (plan.writes?.share ?? 0) ? write : (requests[next % requests.length] ?? '');
       next += 1;
-      const { status, ms } = await connection.send(pieces.join(number));
+      const { status, head, ms } = await connection.send(filled(text, { n, serial: next, token }));
+      const received = write === '' ? null : headerOf(head, 'x-confman-token');
+      if (received !== null && indexOf(received) > indexOf(token)) token = received;
       timesMs.push(ms);
       if (status >= 400) errors += 1;
     }

@@ -5,19 +5,37 @@
  * each number.
  */
 export const NUMBER_DIGITS = 12;
-const NUMBER = '{n}';
+/** Number of keys in each namespace of the realistic workload. */
+export const NAMESPACE_KEYS = 100;
+/** `n`: the number of the key. `namespace`: that of its namespace. `serial`: that of the request. `token`: a version token. */
+export const PLACEHOLDER = /\{(n|namespace|serial|token)\}/g;
 
-export interface RequestPlan {
+/** A request with placeholders in its path, headers and body. */
+export interface RequestTemplate {
   readonly method: string;
-  /** Path of the requests. `{n}` is replaced by the number of the request, here and in the body. */
   readonly path: string;
-  /** Values that replace `{place}` in the path, in turn. */
-  readonly places?: readonly string[] | undefined;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
+}
+
+export interface RequestPlan extends RequestTemplate {
+  /** Values that replace `{place}` in the path, in turn. */
+  readonly places?: readonly string[] | undefined;
   /** First of `count` numbers. After the last one, the numbers start from `first` again. */
   readonly first: number;
   readonly count: number;
+  /** Whether numbers are drawn uniformly instead of in turn. */
+  readonly isRandom?: boolean | undefined;
+  /** First value of `{token}`. Beside `writes`, it becomes the newest token that any connection has received. */
+  readonly token?: string | undefined;
+  /** Request that takes the place of a random share of the others. */
+  readonly writes?: { readonly share: number; readonly request: RequestTemplate } | undefined;
+}
+
+interface Values {
+  readonly n: number;
+  readonly serial: number;
+  readonly token?: string | undefined;
 }
 
 export interface Load {
@@ -36,17 +54,31 @@ export interface LoadResult {
   readonly p99Ms: number;
 }
 
-/** Returns the text of a request, split where its number belongs. */
-export function requestPieces({ method, path, headers, body }: RequestPlan, port: number): readonly string[] {
-  const lines = [`${method} ${path} HTTP/1.1`, `Host: 127.0.0.1:${port}`];
-  for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`);
-  if (body !== undefined) lines.push(`Content-Length: ${body.replaceAll(NUMBER, '0'.repeat(NUMBER_DIGITS)).length}`);
-  return `${lines.join('\r\n')}\r\n\r\n${body ?? ''}`.split(NUMBER);
+export function filled(text: string, { n, serial, token = '' }: Values): string {
+  const numbers: Readonly<Record<string, number>> = { n, serial, namespace: Math.floor(n / NAMESPACE_KEYS) };
+  return text.replaceAll(PLACEHOLDER, (_, name: string) => (name === 'token' ? token : paddedNumber(numbers[name] ?? 0)));
 }
 
-/** Returns the texts of the requests that are sent in turn, one for each place, split where their numbers belong. */
-export function requestsByTurns(plan: RequestPlan, port: number): readonly (readonly string[])[] {
-  return (plan.places ?? ['']).map((place) => requestPieces({ ...plan, path: plan.path.replace('{place}', place) }, port));
+/** Returns the text of a request with its placeholders. */
+export function requestText({ method, path, headers, body }: RequestTemplate, port: number): string {
+  const lines = [`${method} ${path} HTTP/1.1`, `Host: 127.0.0.1:${port}`];
+  for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`);
+  if (body !== undefined) lines.push(`Content-Length: ${filled(body, { n: 0, serial: 0 }).length}`);
+  return `${lines.join('\r\n')}\r\n\r\n${body ?? ''}`;
+}
+
+export function requestFor(template: RequestTemplate, port: number, values: Values): string {
+  return filled(requestText(template, port), values);
+}
+
+/** Returns the text of a request, split where its number belongs. */
+export function requestPieces(template: RequestTemplate, port: number): readonly string[] {
+  return requestText(template, port).split('{n}');
+}
+
+/** Returns the texts of the requests that are sent in turn, one for each place. */
+export function requestsByTurns(plan: RequestPlan, port: number): readonly string[] {
+  return (plan.places ?? ['']).map((place) => requestText({ ...plan, path: plan.path.replace('{place}', place) }, port));
 }
 
 export function paddedNumber(n: number): string {

@@ -1,5 +1,5 @@
 /**
- * (c) How much longer a read takes if it demands a write that was made just before. The leader handles the write, and a follower the read.
+ * How much longer a read takes if it demands a write that was made just before. The leader handles the write, and a follower the read.
  */
 import { Connection, headerOf } from '../load/connection.ts';
 import { paddedNumber, requestPieces } from '../load/plan.ts';
@@ -45,7 +45,7 @@ export async function measureAddedWait(context: Context): Promise<readonly Added
     if (at === null) continue;
     const cluster = await ConfmanCluster.start(processes, { root: at, web: false, door: 'node' });
     for (const writers of [0, BACKGROUND_WRITERS]) {
-      context.say(`(c) write, then read, ${writers} other writers${at === root ? '' : `, ${subject}`}`);
+      context.say(`(added-wait) write, then read, ${writers} other writers${at === root ? '' : `, ${subject}`}`);
       found.push(await measureWaits(context, cluster, subject, writers));
     }
     await cluster.stop();
@@ -124,7 +124,7 @@ export function expectAddedWait(waits: readonly AddedWait[]): readonly Expectati
   if (idle === undefined) return [];
   const { p50Ms, p99Ms } = idle.added;
   return [
-    { part: 'c', what: 'the wait adds less than 1 ms at p50', measured: p50Ms, met: p50Ms < 1 },
-    { part: 'c', what: 'the wait adds less than 5 ms at p99', measured: p99Ms, met: p99Ms < 5 },
+    { part: 'added-wait', what: 'the wait adds less than 1 ms at p50', measured: p50Ms, met: p50Ms < 1 },
+    { part: 'added-wait', what: 'the wait adds less than 5 ms at p99', measured: p99Ms, met: p99Ms < 5 },
   ];
 }

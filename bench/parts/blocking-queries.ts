@@ -1,5 +1,5 @@
 /**
- * (l) Ten thousand blocking queries of Consul's protocol for one key, spread over three nodes: what they cost, and how long it takes until
+ * Ten thousand blocking queries of Consul's protocol for one key, spread over three nodes: what they cost, and how long it takes until
  * a change has reached the last one.
  */
 import { readFileSync } from 'node:fs';
@@ -63,7 +63,7 @@ export async function measureBlockingQueries({ processes, root, say }: Context):
   };
   await put('0');
   const before = memoryMbOf(cluster.nodes);
-  say(`(l) ${QUERIES} connections`);
+  say(`(blocking-queries) ${QUERIES} connections`);
   const sockets: Socket[] = [];
   while (sockets.length < QUERIES) {
     const next = Array.from({ length: Math.min(OPENING, QUERIES - sockets.length) }, async (_, at) =>
@@ -75,7 +75,7 @@ export async function measureBlockingQueries({ processes, root, say }: Context):
   const lastAnswerMs: number[] = [];
   let memoryMb = 0;
   for (let round = 1; round <= ROUNDS; round += 1) {
-    say(`(l) round ${round}`);
+    say(`(blocking-queries) round ${round}`);
     const answers = sockets.map(async (socket) => ask(socket, cluster.adminKey, index));
     await untilWaiting(cluster, QUERIES);
     memoryMb = Math.max(memoryMb, memoryMbOf(cluster.nodes) - before);
@@ -103,6 +103,11 @@ async function untilWaiting(cluster: ConfmanCluster, count: number): Promise<voi
 export function expectBlockingQueries({ lastAnswerMs }: BlockingQueries): readonly Expectation[] {
   const slowest = Math.max(...lastAnswerMs);
   return [
-    { part: 'l', what: 'ms until the last of 10 000 blocking queries has a change, under 1 000', measured: slowest, met: slowest < 1_000 },
+    {
+      part: 'blocking-queries',
+      what: 'ms until the last of 10 000 blocking queries has a change, under 1 000',
+      measured: slowest,
+      met: slowest < 1_000,
+    },
   ];
 }

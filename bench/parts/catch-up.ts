@@ -1,4 +1,4 @@
-/** (f) How long a follower needs to catch up after an absence, from the log and from a copy of the state. */
+/** How long a follower needs to catch up after an absence, from the log and from a copy of the state. */
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
 import { until } from '../../e2e/cluster/until.ts';
@@ -30,7 +30,7 @@ export async function measureCatchUp(context: Context): Promise<readonly CatchUp
 }
 
 async function measure({ options, generator, say }: Context, way: CatchUp['way']): Promise<CatchUp> {
-  say(`(f) a follower misses ${options.missed} writes, and comes back by the ${way}`);
+  say(`(catch-up) a follower misses ${options.missed} writes, and comes back by the ${way}`);
   const cluster = await RealCluster.start({ compares: true, flags: FLAGS[way] });
   try {
     const leader = await cluster.leader();

@@ -1,4 +1,4 @@
-/** (m) The same reads, writes and waits if the nodes keep the log, and if a store on the same disk keeps it. */
+/** The same reads, writes and waits if the nodes keep the log, and if a store on the same disk keeps it. */
 import { tmpdir } from 'node:os';
 import { hasPostgres, PostgresServer } from '../../server/shared-log/testing/postgres-server.ts';
 import { getPlan, putPlan, seed } from '../payload.ts';
@@ -32,7 +32,7 @@ export async function measureEngines(context: Context): Promise<Engines> {
     for (const subject of subjects) await subject.run(16);
     const points: Point[] = [];
     for (const connections of CONNECTIONS) {
-      context.say(`(m) ${what} by engine, ${connections} connections`);
+      context.say(`(external-log) ${what} by engine, ${connections} connections`);
       points.push(await measurePoint(subjects, connections, context.options.rounds));
     }
     return points;
@@ -47,7 +47,7 @@ export async function measureEngines(context: Context): Promise<Engines> {
   );
   const waits: AddedWait[] = [];
   for (const { name, cluster } of engines) {
-    context.say(`(m) write, then read: ${name}`);
+    context.say(`(external-log) write, then read: ${name}`);
     waits.push(await measureWaits(context, cluster, name, 0));
   }
   for (const { stop } of engines) await stop();

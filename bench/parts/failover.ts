@@ -1,4 +1,4 @@
-/** (e) The cost of a leader's death: the time until there is a new leader, and until a write is acknowledged again. */
+/** The cost of a leader's death: the time until there is a new leader, and until a write is acknowledged again. */
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
 import { until } from '../../e2e/cluster/until.ts';
@@ -79,7 +79,7 @@ export async function measureFailover({ options, say }: Context): Promise<Failov
   const found: { readonly leaderMs: number; readonly gapMs: number }[] = [];
   try {
     for (let round = 0; round < options.kills; round += 1) {
-      say(`(e) kill -9 of the leader, ${round + 1} of ${options.kills}`);
+      say(`(failover) kill -9 of the leader, ${round + 1} of ${options.kills}`);
       found.push(await kill(cluster));
     }
   } finally {

@@ -1,5 +1,5 @@
 /**
- * (h) Durable writes that are spread over 1, 2, 4 and 8 groups of a cluster. One node leads all of them, so they share its log and its
+ * Durable writes that are spread over 1, 2, 4 and 8 groups of a cluster. One node leads all of them, so they share its log and its
  * syncs.
  */
 import { putPlan } from '../payload.ts';
@@ -27,7 +27,7 @@ const nameOf = (groups: number): string => `${groups} ${groups === 1 ? 'group' :
 export async function measureGroups(context: Context): Promise<readonly Point[]> {
   const { processes, root, options, say } = context;
   const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
-  say('(h) eight groups are made');
+  say('(groups) eight groups are made');
   await makeGroups(
     cluster,
     Array.from({ length: GROUPS_MAX - 1 }, (_, at) => ({ id: `g${at + 1}`, prefix: `bench${at + 1}` })),
@@ -36,7 +36,7 @@ export async function measureGroups(context: Context): Promise<readonly Point[]>
   for (const subject of subjects) await subject.run(16);
   const points: Point[] = [];
   for (const clients of CLIENTS) {
-    say(`(h) writes over groups, ${clients} clients`);
+    say(`(groups) writes over groups, ${clients} clients`);
     points.push(toFirst(await measurePoint(subjects, clients, options.rounds)));
   }
   await cluster.stop();
@@ -78,7 +78,7 @@ export function expectGroups(points: readonly Point[]): readonly Expectation[] {
   return points.map(({ connections, ratios }) => {
     const measured = ratios[nameOf(GROUPS_MAX)]?.median ?? Number.NaN;
     return {
-      part: 'h',
+      part: 'groups',
       what: `at ${connections} clients ${GROUPS_MAX} groups take at least ${LEAST} of the writes of one`,
       measured,
       met: measured >= LEAST,

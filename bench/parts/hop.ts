@@ -1,5 +1,5 @@
 /**
- * (j) The cost of a gateway: the same read and the same write at a node that leads the group, at one that follows, and at one without a
+ * The cost of a gateway: the same read and the same write at a node that leads the group, at one that follows, and at one without a
  * replica.
  */
 import type { RequestPlan } from '../load/plan.ts';
@@ -41,7 +41,7 @@ export async function measureHop(context: Context): Promise<Hop> {
     for (const subject of compared) await subject.run(16);
     const points: Point[] = [];
     for (const connections of CONNECTIONS) {
-      say(`(j) ${what} over a gateway, ${connections} connections`);
+      say(`(gateway) ${what} over a gateway, ${connections} connections`);
       points.push(await measurePoint(compared, connections, options.rounds));
     }
     return points;

@@ -1,14 +1,14 @@
 /**
- * (i) The cost of groups in which nothing happens. Two clusters of three nodes run at the same time, one with the maximum number of groups
+ * The cost of groups in which nothing happens. Two clusters of three nodes run at the same time, one with the maximum number of groups
  * and one with a single group.
  */
-import { readFileSync } from 'node:fs';
 import { until } from '../../e2e/cluster/until.ts';
 import { GROUPS_MAX } from '../../server/shards/changes.ts';
 import { type Spread, spreadOf } from '../stats.ts';
 import { ConfmanCluster } from '../subjects/confman.ts';
 import { makeGroups, settled } from '../subjects/groups.ts';
 import { metricOf } from '../subjects/metrics.ts';
+import { cpuMsOf, memoryMbOf } from '../usage.ts';
 import type { Context, Expectation } from './context.ts';
 
 const GROUPS = [1, GROUPS_MAX] as const;
@@ -16,8 +16,6 @@ const SECONDS = 10;
 /** Largest relative difference between two measurements of the messages that an idle cluster sends. */
 const STEADY = 0.1;
 const LOOK_MS = 2_000;
-/** Length of a tick, the unit in which Linux counts the processor time of a process. */
-const TICK_MS = 10;
 /** Processor time that the other groups may add, in thousandths of a processor for all three nodes together. */
 const ADDED_CPU_MAX = 30;
 
@@ -47,17 +45,6 @@ async function sampleOf(cluster: ConfmanCluster): Promise<Sample> {
     messages: sum('confman_peer_messages_sent_total'),
     appends: sum('confman_log_appends_total'),
   };
-}
-
-function cpuMsOf(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // Fields are counted after the name of the process, because the name may contain spaces.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
-}
-
-function memoryMbOf(pid: number): number {
-  return Number(/^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1_024;
 }
 
 function perSecond(before: Sample, after: Sample, of: 'cpuMs' | 'messages' | 'appends'): number {
@@ -98,7 +85,7 @@ async function untilIdle(cluster: ConfmanCluster): Promise<void> {
 export async function measureIdleGroups({ processes, root, options, say }: Context): Promise<readonly Idle[]> {
   const clusters: ConfmanCluster[] = [];
   for (const groups of GROUPS) {
-    say(`(i) a cluster with ${groups} groups`);
+    say(`(idle-groups) a cluster with ${groups} groups`);
     const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
     await makeGroups(
       cluster,
@@ -109,7 +96,7 @@ export async function measureIdleGroups({ processes, root, options, say }: Conte
   for (const cluster of clusters) await untilIdle(cluster);
   const samples: (readonly Sample[])[] = [await Promise.all(clusters.map(sampleOf))];
   for (let round = 1; round <= options.rounds; round += 1) {
-    say(`(i) idle, round ${round}`);
+    say(`(idle-groups) idle, round ${round}`);
     await pause(SECONDS * 1_000);
     samples.push(await Promise.all(clusters.map(sampleOf)));
   }
@@ -133,7 +120,7 @@ export function expectIdleGroups([one, many]: readonly Idle[]): readonly Expecta
   const measured = (many?.cpu.median ?? Number.NaN) - (one?.cpu.median ?? Number.NaN);
   return [
     {
-      part: 'i',
+      part: 'idle-groups',
       what: `${GROUPS_MAX - 1} idle groups more add less than ${ADDED_CPU_MAX} ms of processor time per second, over three nodes`,
       measured,
       met: measured < ADDED_CPU_MAX,

@@ -1,5 +1,5 @@
 /**
- * (g) Whether a large copy of the state disturbs the cluster: elections, terms, and the lateness of the consensus loops during the copy.
+ * Whether a large copy of the state disturbs the cluster: elections, terms, and the lateness of the consensus loops during the copy.
  */
 import { RealCluster } from '../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../e2e/cluster/node-process.ts';
@@ -47,7 +47,7 @@ async function fill(cluster: RealCluster, leader: NodeProcess, megabytes: number
 }
 
 export async function measureLargeCopy({ options, say }: Context): Promise<LargeCopy> {
-  say(`(g) a copy of ${options.copyMb} MB`);
+  say(`(snapshot) a copy of ${options.copyMb} MB`);
   const cluster = await RealCluster.start({ compares: true, flags: ['--log-tail-entries', '2', '--checkpoint-interval', '1s'] });
   try {
     const leader = await cluster.leader();
@@ -57,7 +57,7 @@ export async function measureLargeCopy({ options, say }: Context): Promise<Large
     const target = metricOf(await metricsOf(cluster, leader), 'confman_raft_commit_index');
     await msUntilApplied(cluster, other, target);
     await behindTheLog(cluster, leader, target / 2);
-    say('(g) a minute of quiet, so that what is reported is of the copy alone');
+    say('(snapshot) a minute of quiet, so that what is reported is of the copy alone');
     await new Promise((resolve) => {
       setTimeout(resolve, QUIET_MS);
     });
@@ -113,9 +113,9 @@ async function copy(
 
 export function expectLargeCopy({ termBefore, termAfter, lateMaxMs }: LargeCopy): readonly Expectation[] {
   return [
-    { part: 'g', what: 'no new term while a large copy is sent', measured: termAfter - termBefore, met: termAfter === termBefore },
+    { part: 'snapshot', what: 'no new term while a large copy is sent', measured: termAfter - termBefore, met: termAfter === termBefore },
     {
-      part: 'g',
+      part: 'snapshot',
       what: `no consensus loop later than an election timeout, ${ELECTION_TIMEOUT_MS} ms`,
       measured: lateMaxMs,
       met: lateMaxMs < ELECTION_TIMEOUT_MS,

@@ -1,4 +1,4 @@
-/** (d) How late the timer of the consensus loop fires while 64 connections load pages from the same process. */
+/** How late the timer of the consensus loop fires while 64 connections load pages from the same process. */
 import { ConfmanCluster } from '../subjects/confman.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import type { Context, Expectation } from './context.ts';
@@ -24,7 +24,7 @@ export async function measureLateness(context: Context): Promise<Lateness> {
   const cluster = await ConfmanCluster.start(processes, { root, web: true, door: 'node' });
   const { leader } = await cluster.roles();
   await cluster.untilPages(leader, PAGE);
-  context.say(`(d) ${PAGE} on the leader, ${CONNECTIONS} connections`);
+  context.say(`(lateness) ${PAGE} on the leader, ${CONNECTIONS} connections`);
   const load = await generator.run({
     port: leader.port,
     connections: CONNECTIONS,
@@ -47,6 +47,11 @@ export async function measureLateness(context: Context): Promise<Lateness> {
 
 export function expectLateness({ p99Ms }: Lateness): readonly Expectation[] {
   return [
-    { part: 'd', what: `timers of the consensus loop less than ${LATE_MS_MAX} ms late at p99`, measured: p99Ms, met: p99Ms < LATE_MS_MAX },
+    {
+      part: 'lateness',
+      what: `timers of the consensus loop less than ${LATE_MS_MAX} ms late at p99`,
+      measured: p99Ms,
+      met: p99Ms < LATE_MS_MAX,
+    },
   ];
 }

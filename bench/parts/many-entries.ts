@@ -1,10 +1,11 @@
 /**
- * (n) A million entries: loading them, searching for a rare word, and deleting a namespace of 300 000 entries while a client writes to
+ * A million entries: loading them, searching for a rare word, and deleting a namespace of 300 000 entries while a client writes to
  * another one.
  */
 import { paddedNumber } from '../load/plan.ts';
 import { percentile, spreadOf } from '../stats.ts';
 import { ConfmanCluster, type ConfmanNode } from '../subjects/confman.ts';
+import { memoryMbOf } from '../usage.ts';
 import type { Context, Expectation } from './context.ts';
 
 const LARGE = { namespace: 'large', share: 0.3 } as const;
@@ -15,6 +16,7 @@ const RARE_ENTRIES = 5;
 const WORDS = ['alpha', 'beta', 'gamma', 'delta', 'epsilon', 'zeta', 'eta', 'theta', 'iota', 'kappa'] as const;
 const BATCH = 128;
 const LOADERS = 6;
+const READ_SECONDS = 20;
 const SEARCHES = 25;
 const WATCHED_MS = 30_000;
 /** Pause between two writes of the client that writes during the deletion. */
@@ -33,6 +35,8 @@ export interface ManyEntries {
   readonly indexSeconds: number;
   /** Duration of a search for a word that five entries contain. */
   readonly searchMs: Latency;
+  /** Resident memory of each node, after random reads have filled the cache of one. */
+  readonly memoryMb: readonly number[];
   readonly deleted: number;
   readonly deletionMs: number;
   /** Duration of writes to another namespace before the deletion. `during` is the same from the beginning of the deletion. */
@@ -97,14 +101,14 @@ async function load(cluster: ConfmanCluster, leader: ConfmanNode, entries: numbe
   await Promise.all(Array.from({ length: LOADERS }, loader));
 }
 
-export async function measureManyEntries({ processes, root, say, options }: Context): Promise<ManyEntries> {
+export async function measureManyEntries({ processes, generator, root, say, options }: Context): Promise<ManyEntries> {
   const { entries } = options;
   const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node' });
   const { leader, follower } = await cluster.roles();
-  say(`(n) loading ${entries} entries`);
+  say(`(million) loading ${entries} entries`);
   const loadSeconds = (await timed(async () => load(cluster, leader, entries))) / 1_000;
 
-  say('(n) a rare word');
+  say('(million) a rare word');
   const search = async (): Promise<SearchAnswer> => cluster.ask(follower, `/configs?search=${RARE}&limit=100`);
   const indexSeconds =
     (await timed(async () => {
@@ -114,7 +118,12 @@ export async function measureManyEntries({ processes, root, say, options }: Cont
   const searches: number[] = [];
   while (searches.length < SEARCHES) searches.push(await timed(search));
 
-  say('(n) deleting a namespace');
+  const path = `/api/v1/namespaces/${LARGE.namespace}/config/key-{n}`;
+  const plan = { method: 'GET', path, headers: cluster.headers, first: 0, count: Math.round(entries * LARGE.share), isRandom: true };
+  await generator.run({ port: follower.port, connections: 64, seconds: READ_SECONDS, plan });
+  const memoryMb = cluster.nodes.map(({ pid }) => memoryMbOf(pid));
+
+  say('(million) deleting a namespace');
   let writes: number[] = [];
   const over = new AbortController();
   const writer = (async () => {
@@ -130,8 +139,8 @@ export async function measureManyEntries({ processes, root, say, options }: Cont
   writes = [];
   let deleted = 0;
   const deletionMs = await timed(async () => {
-    const path = `/namespaces/${LARGE.namespace}?confirm=${LARGE.namespace}`;
-    ({ entriesDeleted: deleted } = await cluster.ask<{ entriesDeleted: number }>(leader, path, { method: 'DELETE' }));
+    const target = `/namespaces/${LARGE.namespace}?confirm=${LARGE.namespace}`;
+    ({ entriesDeleted: deleted } = await cluster.ask<{ entriesDeleted: number }>(leader, target, { method: 'DELETE' }));
   });
   await pause(WATCHED_MS);
   over.abort();
@@ -139,14 +148,16 @@ export async function measureManyEntries({ processes, root, say, options }: Cont
   const sameLeader = (await cluster.roles()).leader.id === leader.id;
   await cluster.stop();
   const searchMs = latencyOf(searches);
-  return { entries, loadSeconds, indexSeconds, searchMs, deleted, deletionMs, before, during: latencyOf(writes), sameLeader };
+  return { entries, loadSeconds, indexSeconds, memoryMb, searchMs, deleted, deletionMs, before, during: latencyOf(writes), sameLeader };
 }
 
-export function expectManyEntries({ searchMs, before, during, sameLeader }: ManyEntries): readonly Expectation[] {
+export function expectManyEntries({ memoryMb, searchMs, before, during, sameLeader }: ManyEntries): readonly Expectation[] {
   const slower = during.p99 / before.p99;
+  const mostMb = Math.max(...memoryMb);
   return [
-    { part: 'n', what: 'ms for a rare word, under 100', measured: searchMs.most, met: searchMs.most < 100 },
-    { part: 'n', what: 'p99 of other writes while a namespace is deleted, under twice of before', measured: slower, met: slower < 2 },
-    { part: 'n', what: 'leaders lost by the deletion, none', measured: sameLeader ? 0 : 1, met: sameLeader },
+    { part: 'million', what: 'MB per node, at most 400', measured: mostMb, met: mostMb <= 400 },
+    { part: 'million', what: 'ms for a rare word, under 100', measured: searchMs.most, met: searchMs.most < 100 },
+    { part: 'million', what: 'p99 of other writes while a namespace is deleted, under twice of before', measured: slower, met: slower < 2 },
+    { part: 'million', what: 'leaders lost by the deletion, none', measured: sameLeader ? 0 : 1, met: sameLeader },
   ];
 }

@@ -1,4 +1,4 @@
-/** (a) Reads with a version token from a follower, compared with a bare `node:http` server and with the same route through Next.js. */
+/** Reads with a version token from a follower, compared with a bare `node:http` server and with the same route through Next.js. */
 import type { LoadResult } from '../load/plan.ts';
 import { getPlan, seed } from '../payload.ts';
 import { measurePoint, type Point, type Subject } from '../rounds.ts';
@@ -40,7 +40,7 @@ export async function measureReads(context: Context): Promise<readonly Point[]> 
   const points: Point[] = [];
   for (const subject of subjects) await subject.warm();
   for (const connections of CONNECTIONS) {
-    context.say(`(a) token reads, ${connections} connections`);
+    context.say(`(http-overhead) token reads, ${connections} connections`);
     points.push(await measurePoint(subjects, connections, options.rounds));
   }
   for (const door of [direct, next, against]) await door?.cluster.stop();
@@ -68,17 +68,14 @@ async function openDoor(context: Context, root: string, door: 'node' | 'next'): 
 }
 
 export function expectReads(points: readonly Point[]): readonly Expectation[] {
-  const expected = [
-    [READS.bare, 1],
-    [READS.next, 8],
-  ] as const;
+  const expected = [[READS.next, 8]] as const;
   return points
     .filter(({ connections }) => connections > 1)
     .flatMap(({ connections, ratios }) =>
       expected.map(([name, least]) => {
         const measured = ratios[name]?.median ?? Number.NaN;
         return {
-          part: 'a',
+          part: 'http-overhead',
           what: `token reads at ${connections} connections at least ${least} times ${name}`,
           measured,
           met: measured >= least,

@@ -1,5 +1,5 @@
 /**
- * (k) Questions to all groups, compared with the read of one entry, while groups are added to the cluster and the same data spreads over
+ * Questions to all groups, compared with the read of one entry, while groups are added to the cluster and the same data spreads over
  * them.
  */
 import type { RequestPlan } from '../load/plan.ts';
@@ -45,7 +45,7 @@ export async function measureScatter(context: Context): Promise<readonly Scatter
       );
       await rebalance(cluster);
     }
-    say(`(k) questions to ${groups} groups`);
+    say(`(scatter) questions to ${groups} groups`);
     found.push({ groups, point: await measurePoint(subjects, CONNECTIONS, options.rounds) });
   }
   await cluster.stop();

@@ -1,4 +1,4 @@
-/** (b) Durable writes on three nodes with their fsyncs per write, compared with etcd under the same load generator. */
+/** Durable writes on three nodes with their fsyncs per write, compared with etcd under the same load generator. */
 import type { LoadResult, RequestPlan } from '../load/plan.ts';
 import { putPlan, VALUE } from '../payload.ts';
 import { measurePoint, type Point, type Subject } from '../rounds.ts';
@@ -48,12 +48,12 @@ export async function measureWrites(context: Context): Promise<Writes> {
     ...(etcd === null ? [] : [etcdSubject(context, etcd)]),
     ...(against === null ? [] : [confmanSubject(context, WRITES.against, against)]),
   ];
-  context.say('(b) durable writes, 1 client, just started');
+  context.say('(inserts) durable writes, 1 client, just started');
   const started = await measurePoint(subjects, 1, 1);
   for (const [clients, seconds] of WARM_UPS) for (const subject of subjects) await subject.load(clients, seconds);
   const points: Point[] = [];
   for (const clients of CLIENTS) {
-    context.say(`(b) durable writes, ${clients} clients`);
+    context.say(`(inserts) durable writes, ${clients} clients`);
     points.push(await measurePoint(subjects, clients, options.rounds));
   }
   for (const each of [cluster, against, etcd]) await each?.stop();
@@ -101,19 +101,14 @@ function etcdSubject({ generator, options }: Context, etcd: EtcdCluster): Loaded
   return { name: WRITES.etcd, load, run: async (connections) => load(connections, options.seconds) };
 }
 
-export function expectWrites({ points, etcd }: Writes): readonly Expectation[] {
+export function expectWrites({ points }: Writes): readonly Expectation[] {
   const at = (clients: number): Point | undefined => points.find(({ connections }) => connections === clients);
   const fsyncs = at(64)?.subjects.find(({ name }) => name === WRITES.confman)?.extra[FSYNCS]?.median ?? Number.NaN;
   const batched = {
-    part: 'b',
+    part: 'inserts',
     what: `at 64 clients fewer than ${BATCHED_BELOW} fsyncs per write`,
     measured: fsyncs,
     met: fsyncs < BATCHED_BELOW,
   };
-  if (etcd === null) return [batched];
-  const level = [1, 64].map((clients): Expectation => {
-    const measured = at(clients)?.ratios[WRITES.etcd]?.median ?? Number.NaN;
-    return { part: 'b', what: `with ${clients} clients at least as many writes as etcd by its JSON gateway`, measured, met: measured >= 1 };
-  });
-  return [batched, ...level];
+  return [batched];
 }

@@ -19,6 +19,8 @@ export interface StartOptions {
   readonly door: 'node' | 'next';
   /** URLs of the store that keeps the log; null if the nodes keep it. */
   readonly log?: string | null | undefined;
+  /** More settings, as environment variables. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 interface ReadyLine {
@@ -47,7 +49,7 @@ export class ConfmanCluster {
     this.nodes = ready.nodes.map(({ id, url, pid }) => ({ id, port: Number(new URL(url).port), pid }));
   }
 
-  static async start(processes: Processes, { root, web, door, log = null }: StartOptions): Promise<ConfmanCluster> {
+  static async start(processes: Processes, { root, web, door, log = null, env }: StartOptions): Promise<ConfmanCluster> {
     const [port = 0] = await freePorts(3, NODE_PORT_STEP);
     const child = processes.start({
       program: process.execPath,
@@ -63,7 +65,7 @@ export class ConfmanCluster {
         ...(log === null ? [] : ['--log', log]),
       ],
       cwd: root,
-      env: { ...process.env, CONFMAN_API_DOOR: door, CONFMAN_LOG_LEVEL: 'warn' },
+      env: { ...process.env, ...env, CONFMAN_API_DOOR: door, CONFMAN_LOG_LEVEL: 'warn' },
     });
     const ready = JSON.parse(await firstLine(child, 'confman up')) as ReadyLine;
     return new ConfmanCluster(processes, child, ready);

@@ -1,16 +1,21 @@
-/** Three etcd nodes on loopback, with which durable writes are compared if `etcd` is installed. */
+/** Three etcd nodes on loopback, if `etcd` is on the path or the tests have installed it. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { ETCD } from '../../scripts/stores.mjs';
+import { programsOf } from '../../scripts/tools.mjs';
 import { freePorts, type Processes } from '../processes.ts';
 
 const execute = promisify(execFile);
 const READY_MS_MAX = 30_000;
 
+const program = (): string => join(programsOf(ETCD) ?? '', 'etcd');
+
 export interface EtcdCluster {
   readonly version: string;
   /** URLs of the client ports of all nodes. */
   readonly urls: readonly string[];
+  readonly nodes: readonly { readonly port: number; readonly pid: number }[];
   /** Returns the client port of the current leader. */
   leaderPort(): Promise<number>;
   /** Returns the leader's metrics as Prometheus text. */
@@ -21,7 +26,7 @@ export interface EtcdCluster {
 /** Returns the version of etcd; null if it is not installed. */
 export async function etcdVersion(): Promise<string | null> {
   try {
-    const { stdout } = await execute('etcd', ['--version']);
+    const { stdout } = await execute(program(), ['--version']);
     return /Version: (\S+)/.exec(stdout)?.[1] ?? 'unknown';
   } catch {
     return null;
@@ -35,7 +40,7 @@ export async function startEtcd(processes: Processes, version: string): Promise<
   const members = ports.map((port, at) => `e${at}=${peer(port)}`).join(',');
   const children = ports.map((port, at) => {
     const child = processes.start({
-      program: 'etcd',
+      program: program(),
       args: [
         '--name',
         `e${at}`,
@@ -79,6 +84,7 @@ export async function startEtcd(processes: Processes, version: string): Promise<
   return {
     version,
     urls: ports.map(client),
+    nodes: ports.map((port, at) => ({ port, pid: children[at]?.pid ?? 0 })),
     leaderPort,
     metrics: async () => (await fetch(`${client(await leaderPort())}/metrics`)).text(),
     stop: async () => {
