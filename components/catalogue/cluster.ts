@@ -1,3 +1,4 @@
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { count, number } from './words.ts';
 
 const entries = (n: number): string => count(n, 'entry', 'entries');
@@ -19,7 +20,7 @@ export const clusterText = {
       : `Changes in groups ${names(groups)} cannot be saved right now`,
   unknownTitle: 'The status is not available yet',
   unknownBody: 'It will appear here as soon as the node reports it.',
-  canLoseTitle: (n: number) => (n === 0 ? 'No node may fail' : n === 1 ? '1 more node may fail' : `${n} more nodes may fail`),
+  canLoseTitle: (n: number) => `Tolerates ${nodeFailures(n)}`,
   canLoseMeaning: (n: number, nodes: number) =>
     n === 0 && nodes === 1
       ? 'This cluster has a single node. While it is down, nothing works.'

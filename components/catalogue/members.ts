@@ -1,4 +1,5 @@
-import { count, number } from './words.ts';
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
+import { count } from './words.ts';
 
 /** Adding, replacing and removing nodes. */
 export const membersText = {
@@ -17,7 +18,7 @@ export const membersText = {
     lead: 'Add the node here, then start it. It copies the data while the cluster keeps working, and gets a vote once it has caught up.',
     majority: (voters: number, spare: number, spareNow: number) =>
       spare > spareNow
-        ? `There will be ${voters} voting nodes, and ${number(spare)} of them may fail.`
+        ? `There will be ${voters} voting nodes. That tolerates ${nodeFailures(spare)}.`
         : `There will be ${voters} voting nodes. That tolerates no more failures than now: three or five are best.`,
     id: 'Name',
     idHint: 'The value of its id setting.',
@@ -56,8 +57,8 @@ export const membersText = {
       voters === 0
         ? 'It is the only voting node: without it, there is no cluster.'
         : spare === 0
-          ? `${count(voters, 'voting node remains', 'voting nodes remain')}, and none of them may fail, or saving stops.`
-          : `${count(voters, 'voting node remains', 'voting nodes remain')}, and ${number(spare)} of them may fail.`,
+          ? `${count(voters, 'voting node remains', 'voting nodes remain')}. That tolerates no node failures: if one stops, so does saving.`
+          : `${count(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailures(spare)}.`,
     noVote: 'It has no vote, so saving is not affected.',
     confirm: (node: string) => `Type ${node} to confirm`,
     submit: 'Remove',

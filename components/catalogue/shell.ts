@@ -1,3 +1,4 @@
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { count, number } from './words.ts';
 
 /** What every page says: the bar, the strip, signing in, and how reads fare. */
@@ -68,7 +69,7 @@ export const shellText = {
     unknown: 'Unknown',
     inGroups: (groups: readonly string[]) => `in ${new Intl.ListFormat('en').format(groups)}`,
     leads: (n: number, groups: number) => (n === 0 ? 'follows' : `leads ${number(n)} of ${number(groups)}`),
-    canLose: (n: number) => (n === 0 ? 'no node may fail' : `${count(n, 'more node', 'more nodes')} may fail`),
+    canLose: (n: number) => `tolerates ${nodeFailures(n)}`,
     reasons: 'Problems and remedies',
     allWell: 'All nodes are connected and up to date.',
     nodes: 'Nodes',

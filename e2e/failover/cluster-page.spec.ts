@@ -9,7 +9,7 @@ test('shows on its first paint who leads and what every replica has', async ({ a
   const page = await as('viewer');
   const cluster = new ClusterPage(page);
   await cluster.openPainted();
-  await expect(cluster.verdict('Healthy')).toContainText('1 more node may fail');
+  await expect(cluster.verdict('Healthy')).toContainText('Tolerates 1 node failure');
   await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${leader} leads`));
   await expect(cluster.replica(leader)).toContainText('leader');
   await expect(cluster.timeline).toContainText(`${leader} became leader`);

@@ -62,7 +62,7 @@ test('keeps the last known row of a node that stopped, with its age, and never a
   process.kill(processes.node(follower).pid, 'SIGSTOP');
   try {
     await expect(cluster.replica(follower)).toContainText(/(silent|unreachable), as of/);
-    await expect(cluster.verdict('Degraded')).toContainText('No node may fail');
+    await expect(cluster.verdict('Degraded')).toContainText('Tolerates no node failures');
     await expect(cluster.picture).toHaveAccessibleName(new RegExp(`${follower} is (silent|unreachable), last contact .*, lag unknown`));
   } finally {
     process.kill(processes.node(follower).pid, 'SIGCONT');

@@ -143,7 +143,7 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
   await expect(cluster.verdict('Healthy')).toBeVisible(LONG);
 
   await cluster.removeNode(id).click();
-  await expect(cluster.dialog).toContainText('3 voting nodes remain, and 1 of them may fail');
+  await expect(cluster.dialog).toContainText('3 voting nodes remain. That tolerates 1 node failure');
   await expect(cluster.dialog.getByRole('button', { name: 'Remove' })).toHaveAttribute('aria-disabled', 'true');
   await cluster.dialog.getByRole('textbox', { name: `Type ${id} to confirm` }).fill(id);
   await expectAccessible(page, 'dialog');

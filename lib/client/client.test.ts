@@ -503,3 +503,9 @@ describe('options with a typing error', () => {
     expect(error.message).toContain('it answers without TLS');
   });
 });
+
+test('a write without a quorum says "no leader", also if its last attempt gets no response', async () => {
+  server.script((_, number) => (number === 1 ? problem('no-leader') : { handle: (response) => void response.destroy() }));
+  const { code, message } = await failure(client().config.put('app', 'k', { value: 'v' }));
+  expect([code, message]).toEqual(['unreachable', expect.stringContaining('no leader') as unknown]);
+});

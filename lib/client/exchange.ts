@@ -242,6 +242,7 @@ export class Exchange {
     const rules = { repeatable, waitIsExplicit: options.maxWaitMs !== undefined, nodeIsExplicit: options.node !== undefined };
     let repetition = 0;
     let before: ConfmanError | null = null;
+    let isLeaderless = false;
     for (let number = 1; ; number++) {
       const attempt = this.#attempt(request, idempotencyKey, deadline, number);
       try {
@@ -250,7 +251,9 @@ export class Exchange {
         return answer;
       } catch (error) {
         if (!(error instanceof ConfmanError)) throw error;
-        const reason: ConfmanError = before !== null && request.kind === 'read' && explainsLess(error, before) ? before : error;
+        if (error.problem !== null) isLeaderless = error.code === 'no-leader';
+        const last = isLeaderless ? withNoLeader(error) : error;
+        const reason: ConfmanError = before !== null && request.kind === 'read' && explainsLess(error, before) ? before : last;
         if (blamesEndpoint(error)) this.#endpoints.failed(attempt.endpoint);
         if (this.#dropRefused(request, attempt, error) || this.#respelled(request, attempt, error)) continue;
         before = reason;
@@ -359,6 +362,14 @@ export class Exchange {
  */
 function explainsLess(error: ConfmanError, earlier: ConfmanError): boolean {
   return error.code === 'deadline' || (error.code === 'unreachable' && earlier.problem !== null);
+}
+
+/** Adds the cause that an earlier response gave to an attempt without a response. The code stays, because this attempt may have taken effect. */
+function withNoLeader(error: ConfmanError): ConfmanError {
+  const { code, message, status, retryable, endpoint } = error;
+  if (code !== 'deadline' && code !== 'unreachable') return error;
+  const text = `the cluster has no leader, which needs a majority of its nodes; last attempt: ${message}`;
+  return new ConfmanError(code, text, { status, retryable, endpoint: endpoint ?? undefined, cause: error });
 }
 
 function attemptMsOf(request: Request): number | undefined {

@@ -5,6 +5,7 @@ import type { Command, CommandOptions } from 'commander';
 import { ENTRY_TYPES, ROLES } from '../../lib/contract/model.ts';
 import { clientTable } from '../config/client-table.ts';
 import { upTable } from '../config/up-table.ts';
+import { addBackupCommands } from './backup-commands.ts';
 import { CliCommand } from './cli-command.ts';
 import { limitOption, messageOption, settingOption, yesOption } from './shared-options.ts';
 import { addLogCommands } from './log-commands.ts';
@@ -222,28 +223,16 @@ function addOperationCommands(command: Register, program: Command): void {
     `run one node; see ${COMMAND} node --help for its settings`,
     async () => (await import('./commands/node.ts')).misplacedFlags,
   );
-  command('status', 'show the cluster and its health', async () => (await import('./commands/status.ts')).status);
+  command('status', 'show the cluster and its health', async () => (await import('./commands/status.ts')).status, [
+    ['--check', 'exit with 1 if the cluster is degraded, and with 5 if it is unavailable'],
+  ]);
+  command('transfer-leader <node>', 'transfer leadership to a node', async () => (await import('./commands/members.ts')).transferLeader, [
+    ['--group <group>', 'the Raft group, if not "default"'],
+  ]);
   addMemberCommands(command, program);
   addShardCommands(command, program);
 
-  command(
-    'backup <file>',
-    'save everything that the cluster keeps as one file; "-" writes it to standard output',
-    async () => (await import('./commands/backup.ts')).backup,
-    [['--force', 'replace the file if it exists']],
-  );
-  command(
-    'restore-backup',
-    `make the data directory of a new one-node cluster from a backup; offline. See ${COMMAND} restore-backup --help`,
-    async () => (await import('./commands/restore-backup.ts')).misplacedFlags,
-  );
-  command(
-    'recover',
-    'make a one-node cluster from the data directory of a survivor; offline, when the majority is lost for good',
-    async () => (await import('./commands/recover.ts')).recover,
-    [['--data <dir>', 'data directory of the survivor'], yesOption],
-  );
-
+  addBackupCommands(command);
   addLogCommands(command, program);
 
   const keys = program.command('keys').description('API keys');

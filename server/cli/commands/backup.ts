@@ -1,12 +1,14 @@
-import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, createReadStream, existsSync, fsyncSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { randomBytes } from 'node:crypto';
 import { BackupReader, type BackupHeader } from '../../backup/format.ts';
 import { renameDurable } from '../../disk/durable.ts';
-import { flagOption } from '../arguments.ts';
+import { flagOption, numberArgument, textOption } from '../arguments.ts';
+import { resolveClientSettings } from '../connect.ts';
 import { UsageError } from '../exit.ts';
 import { print } from '../print.ts';
 import { Progress } from '../tree/progress.ts';
+import { PENDING_NAME, prune, scheduledName } from './backup-retention.ts';
 import { withClient } from './with-client.ts';
 import type { BackupDownload } from '../../../lib/client/backup.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
@@ -15,23 +17,47 @@ import type { Run } from '../program.ts';
 
 /** Saves a backup and verifies it while it arrives. The file gets its name only when it is complete. "-" is standard output. */
 export async function backup(run: Run, [file = '']: readonly string[]): Promise<undefined> {
-  if (file === '-') return toOutput(run);
-  const target = resolve(run.io.cwd, file);
-  if (!flagOption(run, 'force') && existsSync(target)) throw new UsageError(`${file} exists: name a new file, or use --force`);
+  const keepText = textOption(run, 'keep');
+  const keep = keepText === undefined ? null : numberArgument(keepText, '--keep', 1);
+  if (file === '-' && keep === null) return toOutput(run);
+  const path = resolve(run.io.cwd, file);
+  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (keep !== null && !isDirectory) throw new UsageError(`--keep needs an existing directory, and ${file} is none`);
+  if (keep === null && isDirectory) throw new UsageError(`${file} is a directory: name a file, or use --keep N to keep N backups in it`);
+  if (keep === null && !flagOption(run, 'force') && existsSync(path))
+    throw new UsageError(`${file} exists: name a new file, or use --force`);
   await withClient(run, async ({ client, read, output }) => {
-    if (run.io.stderr.isTerminal) await run.io.stderr.write('confman: waiting for the node to copy its state\r');
+    if (run.io.stderr.isTerminal) await run.io.stderr.write('confman: waiting for the node to take a snapshot\r');
     const download = await client.backup(wanted(read));
-    const header = await save(run.io, download, target);
-    const [first] = header.groups;
-    const summary = { ...header, file: target, holds: download.version, bytes: sizeOf(header) };
-    await print(
-      run.io,
-      output,
-      summary,
-      () =>
-        `${file}: ${sizeOf(header)} bytes of ${header.clusterName} (${header.clusterId}), version ${download.version ?? `${first?.term}:${first?.index}`}, made by ${header.node}\n`,
-    );
+    const now = new Date();
+    const nameOf = (header: BackupHeader): string => (keep === null ? file : join(file, scheduledName(header, now)));
+    const targetOf = (header: BackupHeader): string => resolve(run.io.cwd, nameOf(header));
+    const header = await save(run.io, download, keep === null ? path : join(path, PENDING_NAME), targetOf);
+    const deleted = keep === null ? [] : prune(path, basename(nameOf(header)), keep);
+    const summary = { ...header, file: targetOf(header), holds: download.version, bytes: sizeOf(header), deleted };
+    const lines = [`${nameOf(header)}: ${describe(header, download.version)}`, ...deleted.map((name) => `deleted ${join(file, name)}`)];
+    await print(run.io, output, summary, () => `${lines.join('\n')}\n`);
   });
+}
+
+/** Verifies the structure and all checksums of a stored backup. Needs no cluster. */
+export async function verifyBackup(run: Run, [file = '']: readonly string[]): Promise<undefined> {
+  const path = resolve(run.io.cwd, file);
+  const reader = new BackupReader();
+  for await (const chunk of createReadStream(path)) reader.write(chunk as Buffer);
+  const header = reader.end();
+  const summary = { ...header, file: path, bytes: sizeOf(header) };
+  await print(
+    run.io,
+    (await resolveClientSettings(run.flags, run.io)).values.output,
+    summary,
+    () => `${file} is intact: ${describe(header, null)} at ${header.createdAt}\n`,
+  );
+}
+
+function describe(header: BackupHeader, version: string | null): string {
+  const [first] = header.groups;
+  return `${sizeOf(header)} bytes of ${header.clusterName} (${header.clusterId}), version ${version ?? `${first?.term}:${first?.index}`}, made by ${header.node}`;
 }
 
 /** Writes a backup to standard output. What was written cannot be taken back, so the exit code tells whether it is complete. */
@@ -57,11 +83,17 @@ function sizeOf({ groups }: BackupHeader): number {
   return groups.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-async function save(io: Io, { chunks, sizeBytes }: BackupDownload, target: string): Promise<BackupHeader> {
-  const side = join(dirname(target), `.${basename(target)}.${randomBytes(6).toString('hex')}.part`);
+/** Downloads into a hidden file that is named after `beside`, and renames it when it is complete. */
+async function save(
+  io: Io,
+  { chunks, sizeBytes }: BackupDownload,
+  beside: string,
+  targetOf: (header: BackupHeader) => string,
+): Promise<BackupHeader> {
+  const side = join(dirname(beside), `.${basename(beside)}.${randomBytes(6).toString('hex')}.part`);
   // The backup contains hashes of keys, so only the owner may read it.
   const fd = openSync(side, 'wx', 0o600);
-  let whole = false;
+  let target: string | null = null;
   try {
     let progress: Progress | null = null;
     const reader = new BackupReader({ header: (header) => (progress = new Progress(io, 'saving', sizeBytes ?? sizeOf(header))) });
@@ -73,11 +105,11 @@ async function save(io: Io, { chunks, sizeBytes }: BackupDownload, target: strin
     const header = reader.end();
     fsyncSync(fd);
     await (progress as Progress | null)?.end();
-    whole = true;
+    target = targetOf(header);
     return header;
   } finally {
     closeSync(fd);
-    if (whole) renameDurable(side, target);
-    else rmSync(side, { force: true });
+    if (target === null) rmSync(side, { force: true });
+    else renameDurable(side, target);
   }
 }

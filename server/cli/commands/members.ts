@@ -1,4 +1,5 @@
 import { joinCommand } from '../../../lib/contract/join-command.ts';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { COMMAND } from '../../config/command-name.ts';
 import { nodeIdFault } from '../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../arguments.ts';
@@ -111,11 +112,19 @@ async function add(run: Run, { client, write, output, endpoints }: Connection, b
 
 export async function removeMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const name = nodeArgument(id);
-  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Remove ${name} for good?`)))
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, `Remove ${name} permanently?`)))
     throw new CommandError('nothing was removed');
   await withClient(run, async ({ client, write, output }) => {
     const { data } = await client.cluster.removeMember(name, write);
     await print(run.io, output, data, () => `${data.id}: removed, version ${data.version}; its process stops by itself\n`);
+  });
+}
+
+export async function transferLeader(run: Run, [id = '']: readonly string[]): Promise<undefined> {
+  const name = nodeArgument(id);
+  await withClient(run, async ({ client, write, output }) => {
+    const { data } = await client.cluster.transferLeader(textOption(run, 'group') ?? DEFAULT_GROUP, name, write);
+    await print(run.io, output, data, () => `${data.leader} is the leader of ${data.group}\n`);
   });
 }
 

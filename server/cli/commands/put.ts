@@ -1,4 +1,4 @@
-import { isConfmanError } from '../../../lib/client/errors.ts';
+import { ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
 import { flagOption, keyArgument, namespaceArgument, readValueFile, textOption, versionOption } from '../arguments.ts';
 import { UsageError } from '../exit.ts';
 import { print } from '../print.ts';
@@ -65,7 +65,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     );
     return;
   }
-  const equal = options.ifNoneMatch === undefined ? await readEqual(connection, namespace, key, body) : null;
+  const equal = options.ifNoneMatch === undefined ? await readEqual(connection, namespace, key, body).catch(failAsWrite) : null;
   if (equal !== null && (options.ifMatch === undefined || options.ifMatch === equal.version)) {
     const { value: _, ...entry } = equal;
     const { revision, version } = entry;
@@ -97,4 +97,11 @@ async function readEqual(
     if (isConfmanError(error) && error.retryable) throw error;
     return null;
   }
+}
+
+/** The read before a write needs a quorum too. The user asked for a write, so advice about consistency modes would not help. */
+function failAsWrite(cause: unknown): never {
+  if (!isConfmanError(cause, 'read-index-timeout')) throw cause;
+  const message = 'the cluster has no leader that can commit writes, so nothing was written; "confman status" shows why';
+  throw new ConfmanError('no-leader', message, { status: cause.status, retryable: true, cause });
 }

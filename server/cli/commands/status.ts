@@ -1,3 +1,6 @@
+import { nodeFailures } from '../../../lib/contract/cluster-health.ts';
+import { flagOption } from '../arguments.ts';
+import { EXIT } from '../exit.ts';
 import { print } from '../print.ts';
 import { bytes, textTable } from '../text-table.ts';
 import { withClient } from './with-client.ts';
@@ -11,11 +14,16 @@ export async function readStatus({ client, read }: Connection): Promise<ClusterS
   return (await client.cluster.status({ ...read, session: false })).data;
 }
 
-export async function status(run: Run): Promise<undefined> {
+const CHECK_EXIT = { healthy: EXIT.ok, degraded: EXIT.other, unavailable: EXIT.unavailable } as const;
+
+export async function status(run: Run): Promise<number> {
+  let exitCode: number = EXIT.ok;
   await withClient(run, async (connection) => {
     const data = await readStatus(connection);
     await print(run.io, connection.output, data, () => describe(data));
+    if (flagOption(run, 'check')) exitCode = CHECK_EXIT[data.cluster.verdict];
   });
+  return exitCode;
 }
 
 export async function groups(run: Run): Promise<undefined> {
@@ -27,9 +35,7 @@ export async function groups(run: Run): Promise<undefined> {
 
 function describe(data: ClusterStatus): string {
   const { cluster } = data;
-  const lines = [
-    `${cluster.name} (${cluster.id}) is ${cluster.verdict}; ${cluster.canLose === 0 ? 'no further node may fail' : `${cluster.canLose} more may fail`}`,
-  ];
+  const lines = [`${cluster.name} (${cluster.id}) is ${cluster.verdict}; tolerates ${nodeFailures(cluster.canLose)}`];
   for (const { text, help, node, group } of cluster.reasons) {
     const where = [node, group].filter((part) => part !== undefined).join(' ');
     lines.push(`  ! ${where === '' ? '' : `${where}: `}${text} ${help}`);
@@ -40,12 +46,12 @@ function describe(data: ClusterStatus): string {
 }
 
 function storeLine(store: LogStore | null): string {
-  if (store === null) return 'The store that keeps the log has not answered yet.';
+  if (store === null) return 'The store that keeps the log has not responded yet.';
   const { name, replicated, from, snapshotIndex } = store;
   const safety = replicated
     ? 'acknowledged writes are on two machines'
     : 'it has no synchronous standby of its own, so a failover may lose the newest writes';
-  const copy = snapshotIndex === null ? '' : `, with a copy of the state at ${snapshotIndex}`;
+  const copy = snapshotIndex === null ? '' : `, with a snapshot at ${snapshotIndex}`;
   return `${name} keeps the log, from ${from} on${copy}; ${safety}.`;
 }
 

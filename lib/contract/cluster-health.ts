@@ -1,0 +1,12 @@
+/** Conclusions from the status of a cluster that nodes, CLI and console share. */
+import type { Reason } from './cluster.ts';
+
+/** Names of the nodes whose storage is full. */
+export function fullNodes(reasons: readonly Reason[]): ReadonlySet<string> {
+  return new Set(reasons.flatMap(({ code, node }) => (code === 'storage-full' && node !== undefined ? [node] : [])));
+}
+
+/** The number of failures that a cluster tolerates, in words: "1 node failure". */
+export function nodeFailures(count: number): string {
+  return count === 1 ? '1 node failure' : `${count === 0 ? 'no' : count} node failures`;
+}
