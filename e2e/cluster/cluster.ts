@@ -157,7 +157,7 @@ export class RealCluster {
       nodes.map(async (node) =>
         until(`${node.id} is ready`, async () => {
           if (!node.runs) throw new Error(`${node.id} ended: ${node.said.slice(-2000)}`);
-          const { status, text } = await rawRequest(`${node.url}/health/ready`, { timeoutMs: 5_000 });
+          const { status, text } = await rawRequest(`${node.url}/health/ready`, { timeoutMs: 5_000, ca: node.spec.ca });
           if (status !== 200) throw new Error(text);
           return true;
         }),
@@ -170,6 +170,7 @@ export class RealCluster {
     const authorization = key === null ? {} : { authorization: `Bearer ${key}` };
     return rawRequest(`${node.url}${/^\/(health|metrics|api)/.test(path) ? '' : '/api/v1'}${path}`, {
       ...rest,
+      ca: node.spec.ca,
       headers: { ...authorization, ...headers },
     });
   }

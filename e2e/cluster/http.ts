@@ -1,5 +1,6 @@
 /** Sends single requests, each on its own connection. Nothing is repeated, redirected, decoded or added. */
 import { request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 
 export interface RawRequest {
@@ -10,6 +11,8 @@ export interface RawRequest {
   readonly body?: unknown;
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: number | undefined;
+  /** Certificate authority for an `https` URL. */
+  readonly ca?: string | undefined;
 }
 
 export interface RawAnswer {
@@ -38,7 +41,8 @@ export async function rawRequest(url: string, options: RawRequest = {}): Promise
     ...headers,
   };
   return new Promise((resolve, reject) => {
-    const request = httpRequest(url, {
+    const request = (url.startsWith('https:') ? httpsRequest : httpRequest)(url, {
+      ca: options.ca,
       method,
       headers: all,
       agent: false,

@@ -20,6 +20,8 @@ export interface NodeSpec {
   readonly id: string;
   readonly url: string;
   readonly peer: string;
+  /** Certificate authority of the public port, if that has TLS. */
+  readonly ca?: string | undefined;
   readonly data: string;
   /** Flags as alternating names and values, without the program. */
   readonly flags: readonly string[];
@@ -42,7 +44,8 @@ export interface LogLine {
 }
 
 export class NodeProcess {
-  readonly spec: NodeSpec;
+  /** Settings for the next start, and the addresses at which tests reach the node. */
+  spec: NodeSpec;
   /** Path of the program for the next start. */
   program: string;
   #child: ChildProcess | null = null;

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { judgeStatus } from '../nemesis/status-watch.ts';
 import type { RecordedOperation } from '../../server/history/record.ts';
 import { mutate } from '../../server/sim/mutant-simulation.ts';
 import { judge } from '../nemesis/judge.ts';
@@ -207,3 +208,10 @@ test.each(PROCESS_MUTANTS.map((mutant) => [mutant.name, mutant] as const))(
     expect(mutate(mutant, source)).not.toBe(source);
   },
 );
+
+test('finds a status that stays healthy without any write, and one that gives no reason', () => {
+  const findings = (verdict: string, reasons: number, step: number): number =>
+    [...judgeStatus(Array.from({ length: 30 }, (_, at) => ({ node: 'n1', verdict, reasons, acknowledged: at * step })))].length;
+  expect([findings('healthy', 0, 1), findings('unavailable', 1, 0)]).toEqual([0, 0]);
+  expect([findings('healthy', 0, 0), findings('degraded', 0, 1)]).toEqual([1, 30]);
+});

@@ -51,37 +51,37 @@ test('refuses a second process on the same data, with a message', async () => {
   await expectFilled(cluster, node, 'mishaps/before', { 'x-confman-min-version': token });
 });
 
-test('refuses writes and goes on with reads and deletes when disks are nearly full', async () => {
-  // The disk of the leader decides.
-  const leader = cluster.others(await cluster.leader())[0] as NodeProcess;
-  expect((await leader.terminate()).code).toBe(0);
-  leader.start({ '--disk-reserve': '500TiB' });
-  await until(`${leader.id} is not ready for its disk`, async () => {
-    const { status, json } = await cluster.api(leader, '/health/ready', { key: null });
-    return status === 503 && (json['failing'] as readonly string[]).includes('disk');
-  });
-  await until(`${leader.id} leads`, async () => {
-    if ((await cluster.leader()) === leader) return true;
-    await cluster.api(leader, '/cluster/groups/default/leader', { method: 'POST', body: { node: leader.id } });
-    return null;
-  });
-  for (const node of cluster.nodes) {
-    const put = await until(`${node.id} hears from the leader`, async () => {
-      const answer = await cluster.put(node, NAMESPACE, `full-${node.id}`, 'v');
-      return answer.status === 503 ? null : answer;
+test('a full leader hands over, and writes are refused only when no node with space can lead', async () => {
+  const [spare, ...full] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  await Promise.all(cluster.nodes.map(async (node) => node.kill()));
+  for (const node of full) node.start({ '--disk-reserve': '500TiB' });
+  const leader = await cluster.leader(full);
+  const put = async (node: NodeProcess): Promise<number> =>
+    until(`${node.id} hears from the leader`, async () => {
+      const { status } = await cluster.put(node, NAMESPACE, `full-${node.id}`, 'v');
+      return status !== 503 && status;
     });
-    expect([node.id, put.status, put.code]).toEqual([node.id, 507, 'storage-full']);
+  for (const node of full) {
+    expect(await put(node)).toBe(507);
+    expect((await cluster.api(node, '/health/ready', { key: null })).json['failing']).toContain('disk');
+    expect((await cluster.api(node, '/health/readable', { key: null })).status).toBe(200);
+    expect(node.logged('storage-full')).toMatchObject([{ dir: node.spec.data }]);
+    expect(await cluster.metric(node, 'confman_cluster_verdict{verdict="unavailable"}')).toBe(1);
+    expect(await cluster.metric(node, `confman_cluster_reason{code="storage-full",member="${node.id}"}`)).toBe(1);
   }
-  const { reasons } = (await cluster.status(leader)).cluster;
-  const ofDisk = reasons.find(({ code, node }) => code === 'storage-full' && node === leader.id);
-  expect(ofDisk?.text).toContain('while it leads');
   await expectFilled(cluster, leader, 'mishaps/before', { 'x-confman-consistency': 'linearizable' });
   const gone = await cluster.api(leader, entryPath('mishaps/before', '0'), { method: 'DELETE' });
   expect(gone.status).toBe(200);
   expect((await cluster.get(leader, 'mishaps/before', '0', { 'x-confman-min-version': gone.token })).status).toBe(404);
 
-  await leader.kill();
-  leader.start();
+  spare.start();
+  await until('the node with space leads', async () => (await cluster.leader()) === spare);
+  for (const node of cluster.nodes) expect(await put(node)).toBeLessThan(300);
+  const back = await cluster.api(leader, '/cluster/groups/default/leader', { method: 'POST', body: { node: leader.id } });
+  expect([back.status, back.code]).toEqual([507, 'storage-full']);
+
+  for (const node of full) await node.kill();
+  for (const node of full) node.start();
   await cluster.ready();
   await fill(cluster, 'mishaps/after-full');
 });

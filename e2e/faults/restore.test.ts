@@ -86,11 +86,11 @@ describe('a restored cluster', () => {
     const { cluster } = await restored.status(one(restored));
     expect([cluster.verdict, cluster.id]).toEqual(['healthy', before.token.slice(0, 8)]);
     const audit = await restored.api(one(restored), '/audit?limit=1&action=cluster.restored');
-    const [event, ...more] = audit.json['items'] as readonly { readonly message: string }[];
+    const [event, ...more] = audit.json['items'] as readonly { readonly message: string; readonly time: string }[];
     expect(more).toEqual([]);
-    // The event has the last time of the backup. Its message has the time of the restore.
     const [, restoredAt = '', madeAt = ''] = /^restored at (\S+) from the backup that \w+ made at (\S+)$/.exec(event?.message ?? '') ?? [];
     expect(Date.parse(restoredAt)).toBeGreaterThanOrEqual(Date.parse(madeAt));
+    expect(Date.parse(event?.time ?? '')).toBeGreaterThanOrEqual(Date.parse(restoredAt));
   });
 
   test('serves versions from before the backup, and refuses those of lost writes', async () => {

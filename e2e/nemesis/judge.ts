@@ -36,7 +36,17 @@ export interface Evidence {
 
 /** A broken promise, described in words. */
 export interface Finding {
-  readonly rule: 'linearizable' | 'session' | 'exactly-once' | 'audit' | 'batch' | 'watch' | 'replicas' | 'answers' | 'processes';
+  readonly rule:
+    | 'linearizable'
+    | 'session'
+    | 'exactly-once'
+    | 'audit'
+    | 'batch'
+    | 'watch'
+    | 'replicas'
+    | 'answers'
+    | 'processes'
+    | 'status';
   readonly text: string;
 }
 

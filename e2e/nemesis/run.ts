@@ -19,6 +19,7 @@ import type { Fault } from './nemesis.ts';
 import { drawProfile } from './profile.ts';
 import type { Profile, ProfileOptions } from './profile.ts';
 import { Recorder } from './recorder.ts';
+import { watchStatus } from './status-watch.ts';
 import { OWN, SHARED, Workload } from './workload.ts';
 
 export interface RunOptions extends ProfileOptions {
@@ -77,11 +78,16 @@ class Run {
     const since = await written(this.#cluster, first, this.recorder, OWN, 'begin');
     await written(this.#cluster, first, this.recorder, SHARED, 'begin');
     const workload = Workload.start(this.#cluster, this.recorder, this.profile.seed, since);
+    const healed = new AbortController();
+    const acknowledged = (): number => this.recorder.operations.filter(({ op, answer }) => op !== 'read' && answer !== null).length;
+    const status = watchStatus(this.#cluster, acknowledged, healed.signal);
     try {
       await this.#nemesis.run();
       await this.#nemesis.heal();
-      return await this.#afterwards(workload);
+      healed.abort();
+      return [...(await status), ...(await this.#afterwards(workload))];
     } finally {
+      healed.abort();
       workload.abandon();
     }
   }

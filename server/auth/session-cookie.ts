@@ -27,11 +27,16 @@ export function sessionCookieName(clusterId: string): string {
 
 export class SessionSealer {
   readonly #key: Buffer;
+  readonly #openingKeys: readonly Buffer[];
   readonly #randomBytes: (count: number) => Uint8Array;
 
-  /** @param secret the cluster's secret, so that every node can open what another one has sealed */
-  constructor(secret: string, randomBytes: (count: number) => Uint8Array) {
-    this.#key = Buffer.from(hkdfSync('sha256', secret, 'confman', 'session cookie v1', 32));
+  /**
+   * @param secret the cluster's secret, so that every node can open what another one has sealed
+   * @param accepted further secrets whose cookies are valid, while the secret is rotated
+   */
+  constructor(secret: string, randomBytes: (count: number) => Uint8Array, accepted: readonly string[] = []) {
+    this.#key = cookieKey(secret);
+    this.#openingKeys = [this.#key, ...accepted.map(cookieKey)];
     this.#randomBytes = randomBytes;
   }
 
@@ -67,15 +72,22 @@ export class SessionSealer {
     if (value.length > COOKIE_CHARS_MAX) return null;
     const bytes = Buffer.from(value, 'base64url');
     if (bytes.length <= NONCE_BYTES + TAG_BYTES) return null;
-    try {
-      const decipher = createDecipheriv('aes-256-gcm', this.#key, bytes.subarray(0, NONCE_BYTES));
-      decipher.setAAD(Buffer.from(cookieName));
-      decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-      return Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]).toString('utf8');
-    } catch {
-      return null;
+    for (const key of this.#openingKeys) {
+      try {
+        const decipher = createDecipheriv('aes-256-gcm', key, bytes.subarray(0, NONCE_BYTES));
+        decipher.setAAD(Buffer.from(cookieName));
+        decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
+        return Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]).toString('utf8');
+      } catch {
+        // The cookie was not sealed with this key.
+      }
     }
+    return null;
   }
+}
+
+function cookieKey(secret: string): Buffer {
+  return Buffer.from(hkdfSync('sha256', secret, 'confman', 'session cookie v1', 32));
 }
 
 /** Value of one cookie in a `Cookie` header; null if it is missing. */

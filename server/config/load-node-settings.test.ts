@@ -224,6 +224,7 @@ const samples: Readonly<Record<string, string>> = {
   'oidc-client-id': 'confman',
   'oidc-client-secret': 'secret',
   'oidc-ca': 'ca.pem',
+  'cluster-secret-accepted': 'another secret of the cluster',
   'cluster-secret': secret,
   'admin-key': 'confman_0123456789abcdef',
 };

@@ -214,6 +214,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     oidc: oidcOf(values, absolute),
     signInKeys: values['sign-in-keys'],
     clusterSecret: values['cluster-secret'],
+    acceptedSecrets: values['cluster-secret-accepted'] === null ? [] : [values['cluster-secret-accepted']],
     adminKey: values['admin-key'],
     clusterName: values['cluster-name'],
     defaultConsistency: values['default-consistency'],

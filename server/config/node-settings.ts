@@ -41,6 +41,8 @@ export interface NodeSettings {
    * directory (`keptSecret`).
    */
   readonly clusterSecret: string | null;
+  /** Secrets that are accepted besides the cluster secret while that is rotated. */
+  readonly acceptedSecrets: readonly string[];
   readonly adminKey: string | null;
   /** Absolute path of the file of trusted issuers. */
   readonly trustedIssuersFile: string | null;

@@ -107,7 +107,7 @@ export const clusterSecretSetting: Setting<string | null> = optional({
   secret: true,
   // Clusters have been formed with such files, and nodes with the same file have to go on understanding each other.
   keepsMark: true,
-  doc: 'Shared by all nodes of the cluster: proves membership between them and seals session cookies.',
+  doc: 'Shared by all nodes of the cluster: authenticates them to each other and encrypts session cookies.',
 });
 
 export const adminKeySetting: Setting<string | null> = optional({
@@ -173,7 +173,7 @@ export const nodeTable = {
     doc: 'Address by which other nodes reach the peer port; by default that of this node in initial-cluster, else peer-listen.',
   }),
   insecure: switched({ fallback: false, doc: 'Allow ports beyond loopback without TLS.' }),
-  'tls-cert': file('Certificate chain of the public port (PEM); read again when it changes.'),
+  'tls-cert': file('Certificate chain of the public port (PEM); reloaded when it changes.'),
   'tls-key': file('Private key of the public port (PEM).'),
   'hsts-max-age': duration(
     0,
@@ -187,23 +187,27 @@ export const nodeTable = {
     dayMs,
     'How long an idle connection of a client is kept open; make it longer than a load balancer in front keeps its own.',
   ),
-  'peer-tls-cert': file('Certificate of this node for the peer port, as server and as client (PEM).'),
+  'peer-tls-cert': file('Certificate of this node for mTLS on the peer port, as server and as client (PEM).'),
   'peer-tls-key': file('Private key of the peer port (PEM).'),
   'peer-tls-ca': file('Certificate authority that every peer certificate must come from (PEM).'),
   'cluster-secret': clusterSecretSetting,
+  'cluster-secret-accepted': {
+    ...clusterSecretSetting,
+    doc: 'A second cluster secret that this node accepts but does not use itself, for rotating the secret by rolling restart.',
+  },
   'admin-key': adminKeySetting,
-  'trusted-issuers': file('Issuers whose tokens are accepted in place of an API key (JSON); read again when it changes.'),
+  'trusted-issuers': file('Issuers whose JWTs are accepted in place of an API key (JSON); reloaded when it changes.'),
   'oidc-issuer': optional({
     placeholder: 'URL',
     parse: parseIssuer,
-    doc: 'Provider whose accounts people use to sign in to the console (OpenID Connect), as its tokens name it.',
+    doc: 'Issuer URL of the OpenID Connect provider for single sign-on (SSO) to the console.',
   }),
-  'oidc-client-id': optional({ placeholder: 'ID', parse: nonEmpty, doc: 'Id of this cluster at the provider.' }),
+  'oidc-client-id': optional({ placeholder: 'ID', parse: nonEmpty, doc: 'Client ID registered with the SSO provider.' }),
   'oidc-client-secret': optional({
     placeholder: 'SECRET',
     parse: nonEmpty,
     secret: true,
-    doc: 'Secret of this cluster at the provider; none for a public client.',
+    doc: 'Client secret registered with the SSO provider; none for a public client.',
   }),
   'oidc-scopes': value({
     placeholder: 'SCOPES',
@@ -215,7 +219,7 @@ export const nodeTable = {
     placeholder: 'CLAIM',
     parse: nonEmpty,
     fallback: 'groups',
-    doc: 'Claim that holds the groups of a person; rules refer to it as groups.',
+    doc: 'Claim that holds the groups of a user; rules refer to it as groups.',
   }),
   'oidc-label': value({
     placeholder: 'TEXT',
@@ -233,12 +237,12 @@ export const nodeTable = {
     placeholder: 'NAME',
     parse: parseClusterName,
     fallback: 'confman',
-    doc: 'Name of the cluster, for people to read.',
+    doc: 'Display name of the cluster.',
   }),
   'default-consistency': choice({
     words: CONSISTENCY_MODES,
     fallback: 'eventual',
-    doc: 'Mode of a read that names none and carries no token.',
+    doc: 'Consistency mode of reads that specify neither a mode nor a version token.',
   }),
   'strict-namespaces': switched({ fallback: false, doc: 'Refuse a write into a namespace that does not exist, instead of creating it.' }),
   'max-value-bytes': size(MiB, 1, 8 * MiB, 'Largest value of an entry.'),
@@ -266,25 +270,30 @@ export const nodeTable = {
     fallback: 1000,
     doc: 'How many committed entries a node may be behind and still report that it is ready.',
   }),
-  'disk-reserve': size(512 * MiB, 0, 2 ** 50, 'Free disk space below which writes are refused, while reads and deletes go on.'),
-  'state-bytes-max': size(16 * GiB, MiB, 2 ** 50, 'Size of the state above which writes are refused, while reads and deletes go on.'),
+  'disk-reserve': size(
+    512 * MiB,
+    0,
+    2 ** 50,
+    'Free disk space below which a node transfers leadership. If no node with space can lead, writes are refused; reads and deletes continue.',
+  ),
+  'state-bytes-max': size(16 * GiB, MiB, 2 ** 50, 'Size of the state above which writes are refused; reads and deletes continue.'),
   'checkpoint-interval': duration(
     30_000,
     100,
     3_600_000,
-    'Time after which changes of the state are made durable and the log up to them may be cut; sooner when there are many.',
+    'Time after which changes of the state are made durable and the log up to them may be truncated; sooner when there are many.',
   ),
   'log-tail-entries': value({
     placeholder: 'ENTRIES',
     parse: whole(0, 1_000_000_000),
     fallback: 50_000,
-    doc: 'Log entries kept from before the last checkpoint: a node that has missed no more than these needs no copy of the state.',
+    doc: 'Log entries kept from before the last checkpoint: a node that has missed no more than these needs no snapshot.',
   }),
   'compare-interval': duration(
     600_000,
     0,
     86_400_000,
-    'Time between two comparisons of what the replicas hold; 0s: never. Comparisons that take long are made less often.',
+    'Interval between consistency checks of the replicas; 0s: never. Slow checks run less often.',
   ),
   tick: duration(100, 1, 10_000, 'Unit of time of the consensus core, and the heartbeat interval.'),
   'election-timeout': duration(
@@ -293,7 +302,7 @@ export const nodeTable = {
     600_000,
     'Silence of the leader after which a follower starts an election: a random time between one and two times this value.',
   ),
-  'write-deadline': duration(5000, 1, 30_000, 'How long a write may take when its caller does not say.'),
+  'write-deadline': duration(5000, 1, 30_000, 'Timeout of a write whose request specifies none.'),
   'history-keep': value({
     placeholder: 'N/AGE',
     parse: parseHistoryKeep,
@@ -301,7 +310,7 @@ export const nodeTable = {
     format: ({ revisionsMax, ageMsMax }) => `${revisionsMax}/${formatDuration(ageMsMax)}`,
     doc: 'Revisions kept per key: at most this many, and none older than the age; the newest is always kept.',
   }),
-  'audit-keep': duration(400 * dayMs, 3_600_000, 36_500 * dayMs, 'Age up to which audit events are kept.'),
+  'audit-keep': duration(400 * dayMs, 3_600_000, 36_500 * dayMs, 'Retention period of audit events.'),
   'log-level': value({
     placeholder: 'LEVEL',
     parse: oneOf(['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent']),
@@ -312,7 +321,7 @@ export const nodeTable = {
   'api-door': choice({
     words: ['node', 'next'],
     fallback: 'node',
-    doc: 'Which door serves /api on the public port: the HTTP server of the node itself, or the console’s route handler.',
+    doc: 'Which listener serves /api on the public port: the HTTP server of the node itself, or the console’s route handler.',
   }),
   web: switched({ fallback: true, doc: 'Serve the console; --no-web runs the API alone.' }),
   'stop-with-stdin': switched({

@@ -140,6 +140,8 @@ export interface LabState {
 
 /** One check of the node's health. Its name shows why a node is not ready. */
 export interface HealthCheck {
+  /** Whether this check permits reads, where that takes less than `ok`. */
+  readonly okForReads?: boolean | undefined;
   readonly name: 'member' | 'leader' | 'log' | 'applied' | 'disk' | 'replica';
   readonly ok: boolean;
   readonly detail: string;
@@ -164,6 +166,7 @@ export type BackupOutcome =
   | { readonly kind: 'busy' | 'not-ready' | 'aborted' | 'moving' }
   /** This node has no readable state of the groups in `missing`. */
   | { readonly kind: 'incomplete'; readonly missing: readonly string[] }
+  | { readonly kind: 'failed'; readonly detail: string }
   | { readonly kind: 'no-space'; readonly neededBytes: number; readonly freeBytes: number };
 
 export interface Engine {

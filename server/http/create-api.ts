@@ -58,6 +58,8 @@ export interface ApiOptions {
   readonly settings: ApiSettings;
   /** The cluster secret. The keys that seal session cookies and admit joining nodes are derived from it. */
   readonly sessionSecret: string;
+  /** Secrets that are accepted as well while the cluster secret is rotated. */
+  readonly acceptedSecrets?: readonly string[] | undefined;
   readonly logger: FastifyBaseLogger;
   /** Version of the program. */
   readonly version: string;
@@ -162,7 +164,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
   const { tickMs } = sources;
   const access = accessTo(engine, settings, tickMs);
   const values = new ValueValidator(options.valueThread ?? null);
-  const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes);
+  const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, options.acceptedSecrets);
   const rules = new Rules(engine, tickMs);
   const issuers = new TrustedIssuers({
     file: settings.trustedIssuersFile,
@@ -221,7 +223,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
       sessionMs: settings.sessionMs,
     },
     signIns: new SignInNotes(engine.nodeId, tickMs),
-    joinKey: joinKey(options.sessionSecret),
+    joinKeys: [options.sessionSecret, ...(options.acceptedSecrets ?? [])].map(joinKey),
     joinLimit: new SignInLimit(),
     statuses: new StatusFeed(engine, sources.tickMs),
     readers: new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex')),

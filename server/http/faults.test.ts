@@ -136,6 +136,7 @@ describe('a replica', () => {
     expect([answer.statusCode, codeOf(answer)]).toEqual([503, 'node-not-ready']);
     expect(answer.json<{ detail: string }>().detail).toContain('wiped-node');
     expect((await app.inject('/health')).statusCode).toBe(200);
+    expect((await app.inject('/health/readable')).statusCode).toBe(503);
     const ready = await app.inject('/health/ready');
     expect([ready.statusCode, ready.json<{ failing: string[] }>().failing]).toEqual([503, ['replica']]);
   });
@@ -151,6 +152,7 @@ describe('a replica', () => {
     cluster.newTerm();
     cluster.leader = null;
     expect((await behind.inject('/health/ready')).json()).toMatchObject({ status: 'not-ready', failing: ['leader', 'applied'] });
+    expect((await behind.inject('/health/readable')).statusCode).toBe(200);
   });
 
   test('without contact is marked stale and shows no lag', async () => {

@@ -40,8 +40,8 @@ export interface ApiRuntime {
   readonly people: PeopleTools;
   /** Sign-ins that have yet to be written to the audit. */
   readonly signIns: SignInNotes;
-  /** Key that joining nodes prove their knowledge of the cluster secret with, and the limit for failed proofs. */
-  readonly joinKey: Uint8Array;
+  /** Keys that joining nodes prove their knowledge of the cluster secret with, and the limit for failed proofs. */
+  readonly joinKeys: readonly Uint8Array[];
   readonly joinLimit: SignInLimit;
   readonly statuses: StatusFeed;
   /** Readers that follow namespaces on this node. */

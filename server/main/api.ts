@@ -44,6 +44,7 @@ export function nodeApi(
     engine,
     settings: apiSettings(settings),
     sessionSecret: secret,
+    acceptedSecrets: settings.acceptedSecrets,
     logger,
     version,
     drivesMoves,

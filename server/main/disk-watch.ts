@@ -1,5 +1,6 @@
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Logger } from '../node/runtime.ts';
 
 export interface DiskState {
   readonly freeBytes: number;
@@ -20,12 +21,14 @@ export class DiskWatch {
   readonly #dir: string;
   readonly #reserveBytes: number;
   readonly #stateBytesMax: number;
+  readonly #logger: Logger;
   readonly #states = new Map<string, () => number>();
   #state: DiskState = { freeBytes: Number.MAX_SAFE_INTEGER, dataBytes: 0, full: false };
   #looks = 0;
   #stopped = false;
 
-  constructor(dir: string, reserveBytes: number, stateBytesMax: number) {
+  constructor(dir: string, reserveBytes: number, stateBytesMax: number, logger: Logger) {
+    this.#logger = logger;
     this.#dir = dir;
     this.#reserveBytes = reserveBytes;
     this.#stateBytesMax = stateBytesMax;
@@ -68,11 +71,12 @@ export class DiskWatch {
       const isSized = this.#looks % SIZE_EVERY === 0;
       const dataBytes = isSized ? await treeBytes(this.#dir) : this.#state.dataBytes;
       this.#looks += 1;
-      this.#state = {
-        freeBytes,
-        dataBytes,
-        full: freeBytes < this.#reserveBytes || stateBytes > this.#stateBytesMax,
-      };
+      const full = freeBytes < this.#reserveBytes || stateBytes > this.#stateBytesMax;
+      if (full !== this.#state.full) {
+        const fields = { dir: this.#dir, freeBytes, reserveBytes: this.#reserveBytes, stateBytes, stateBytesMax: this.#stateBytesMax };
+        this.#logger(full ? 'error' : 'info', full ? 'storage-full' : 'storage-recovered', fields);
+      }
+      this.#state = { freeBytes, dataBytes, full };
     } catch {
       // A file may vanish between listing and looking, and a state may close in between. The next look then has the right sizes.
     }

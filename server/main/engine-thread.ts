@@ -54,6 +54,7 @@ export function transportOf({ settings, secret }: Pick<ConsensusThreadData, 'set
     name: settings.id,
     listen: formatHostPort(settings.peerListen),
     secret,
+    acceptedSecrets: settings.acceptedSecrets,
     handlers,
     log: logger,
     timers: {
@@ -81,7 +82,7 @@ export function openFiles({ settings, copyScript }: Pick<ConsensusThreadData, 's
   const directory = openDataDirectory(settings);
   const stateDir = join(settings.data, 'state');
   makeDirectory(stateDir, 0o700);
-  const disk = new DiskWatch(settings.data, settings.diskReserveBytes, settings.stateBytesMax);
+  const disk = new DiskWatch(settings.data, settings.diskReserveBytes, settings.stateBytesMax, logger);
   const storage = new FileStateStorage(stateDir, new WorkerCopyThread(pathToFileURL(copyScript)));
   const threads = new SideThreads(() => startSideThread(pathToFileURL(copyScript)));
   const hashing = new HashThreads(threads);

@@ -1,4 +1,5 @@
 /** Prometheus text of the consensus thread, and the metrics that every engine has. No keys or namespaces in labels. */
+import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { PeerTransport } from '../peers/types.ts';
 
 export interface Sample {
@@ -58,6 +59,32 @@ function comparisonSamples(groups: readonly string[], comparisons: NonNullable<L
     ];
   });
   return [total, ...ofGroups];
+}
+
+/** The cluster's status as this node sees it, its disk, and its last backup (wall time; 0 if there was none). */
+export function statusSamples({ cluster, nodes, node: self }: ClusterStatus, backupMs: number): readonly Sample[] {
+  const verdicts = { name: 'confman_cluster_verdict', type: 'gauge', help: '1 for the current verdict of the cluster status.' } as const;
+  const reasons = { name: 'confman_cluster_reason', type: 'gauge', help: '1 for each reason in the cluster status.', value: 1 } as const;
+  const disk = { name: 'confman_disk_free_bytes', type: 'gauge', help: 'Free space on the disk of the data directory.' } as const;
+  // Several groups or nodes may report the same reason, but a series must occur once.
+  const distinct = new Map(cluster.reasons.map(({ code, node = '' }) => [`${code} ${node}`, { code, member: node }]));
+  const freeBytes = nodes.find(({ id }) => id === self)?.diskFreeBytes ?? null;
+  return [
+    ...['healthy', 'degraded', 'unavailable'].map((verdict) => ({
+      ...verdicts,
+      labels: { verdict },
+      value: Number(verdict === cluster.verdict),
+    })),
+    ...[...distinct.values()].map((labels) => ({ ...reasons, labels })),
+    ...(freeBytes === null ? [] : [{ ...disk, value: freeBytes }]),
+    { name: 'confman_cluster_failure_tolerance', type: 'gauge', help: 'Node failures that the cluster tolerates.', value: cluster.canLose },
+    {
+      name: 'confman_backup_last_success_timestamp_seconds',
+      type: 'gauge',
+      help: 'When this node last sent a complete backup; 0 if it has sent none since it started.',
+      value: Math.floor(backupMs / 1000),
+    },
+  ];
 }
 
 export function peerSamples(transport: Pick<PeerTransport, 'stats' | 'states'>): readonly Sample[] {

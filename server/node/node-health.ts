@@ -29,15 +29,15 @@ export function nodeReasons({ node, groups, disk, clockAheadMs }: NodeFacts): re
       node,
       group,
       text: `The replica of group ${group} on ${node} is out of service: ${reason}.`,
-      help: 'Its data is damaged. The other replicas hold it; replace this member so that it starts with a fresh copy.',
+      help: 'Its data is corrupt. The other replicas hold it; replace this member so that it starts from a snapshot.',
     });
   }
   if (disk.full) {
     reasons.push({
       code: 'storage-full',
       node,
-      text: `Storage of ${node} is nearly full: while it leads, writes that take space are refused.`,
-      help: 'Free space on its disk, or delete entries; reads and deletes go on. A node with more space can lead until then.',
+      text: `Storage of ${node} is nearly full (${Math.floor(disk.freeBytes / 2 ** 20)} MiB of disk free): while it leads, writes that take space are refused.`,
+      help: 'Free disk space, delete entries, or adjust disk-reserve or state-bytes-max. Reads and deletes continue.',
     });
   }
   if (clockAheadMs > CLOCK_LIMITS.warnMs) {
@@ -65,6 +65,7 @@ export function healthChecks({ groups, view, disk, readyLagEntriesMax, detail }:
     {
       name: 'applied',
       ok: seeded && lag <= readyLagEntriesMax,
+      okForReads: seeded,
       detail: seeded ? behind : 'the first key of the cluster is not applied yet',
     },
     { name: 'disk', ok: !disk.full, detail: `${disk.freeBytes} bytes free` },

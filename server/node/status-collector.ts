@@ -6,6 +6,7 @@ import type { NodeGroups } from './node-groups.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { programBuild } from './program-build.ts';
 import type { Runtime } from './runtime.ts';
+import { StallWatch } from './stall-watch.ts';
 import { assembleStatus, type KnownReport, type NodeReport, type ReplicaReport, type StatusInput } from './status.ts';
 
 export const METHOD_STATUS = 'status';
@@ -37,15 +38,26 @@ export interface StatusCollectorOptions {
 const ASK_MS = 600;
 /** Time for which one status answers all questions. */
 const SHARE_MS = 100;
+const STALL_SAMPLE_MS = 1_000;
 
 export class StatusCollector {
   readonly #options: StatusCollectorOptions;
   readonly #build = programBuild();
+  readonly #stalls = new StallWatch();
+  #nextSampleMs = 0;
   readonly #last = new Map<string, { readonly report: NodeReport; readonly atMs: number }>();
   #shared: { readonly atMs: number; readonly status: Promise<ClusterStatus> } | null = null;
 
   constructor(options: StatusCollectorOptions) {
     this.#options = options;
+  }
+
+  /** Called at every tick of the node. */
+  tick(): void {
+    const { runtime, host, replica } = this.#options;
+    if (runtime.nowMs() < this.#nextSampleMs) return;
+    this.#nextSampleMs = runtime.nowMs() + STALL_SAMPLE_MS;
+    this.#stalls.sample(host.groups().map((group) => replica(group)));
   }
 
   collect(): Promise<ClusterStatus> {
@@ -113,7 +125,7 @@ export class StatusCollector {
       joining: replicas.some(({ row }) => row.role === 'learner'),
       level: host.machine(DEFAULT_GROUP)?.level() ?? 0,
       replicas,
-      reasons: this.#options.reasons(),
+      reasons: [...this.#options.reasons(), ...this.#stalls.reasons(self, replicas)],
     };
   }
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { PeerRefusal } from '../peers/types.ts';
+import { StallWatch } from './stall-watch.ts';
 import { assembleStatus, type KnownReport, type NodeReport, type StatusInput } from './status.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
@@ -111,4 +112,17 @@ describe('the status of a cluster', () => {
     expect(status.nodes.find(({ id }) => id === 'n3')).toMatchObject({ state: 'unreachable', version: null, lastContactMs: null });
     expect(status.groups[0]?.members.map(({ node }) => node)).toEqual(['n1', 'n2']);
   });
+});
+
+test('a leader is stalled only while entries wait and none is applied', () => {
+  const watch = new StallWatch();
+  const after = (...samples: readonly Told[]): readonly string[] => {
+    for (const told of samples) watch.sample(report('n1', told).replicas);
+    return watch.reasons('n1', report('n1', samples.at(-1) ?? {}).replicas).map(({ code }) => code);
+  };
+  const [idle, stuck] = [{ leads: true }, { leads: true, applied: 9 }];
+  expect(after(idle, idle, idle, idle, stuck)).toEqual([]);
+  expect(after(...[1, 2, 3, 4, 5].map((applied) => ({ leads: true, applied })))).toEqual([]);
+  expect(after(stuck, stuck, stuck, stuck)).toEqual(['writes-stalled']);
+  expect(watch.reasons('n1', report('n1', idle).replicas)).toEqual([]);
 });

@@ -65,17 +65,15 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   const reasons = [
     ...freshReports(input).flatMap(({ reasons: own }) => own),
     ...nodeReasons(nodes, input.known),
-    ...(store === undefined ? groups.flatMap((group) => groupReasons(group)) : []),
+    ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input.electionTimeoutMs)) : []),
   ];
   // Reasons that only inform do not change the verdict.
   const news = [...nodes.flatMap((node) => joiningReasons(node, groups)), ...groups.flatMap(changeReasons), ...(store?.warnings ?? [])];
   const live = nodes.filter(({ state }) => state === 'live').length;
   const canLose = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, live - 1);
-  const writable =
-    store === undefined
-      ? groups.every(({ leader }) => leader !== null)
-      : store.reachable && !reasons.some(({ code }) => code === 'store-refuses-writes');
-  const verdict: Verdict = !writable ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
+  const writable = store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable;
+  const verdict: Verdict =
+    !writable || reasons.some((reason) => stopsWrites(reason, groups)) ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
   // The level never falls, so the highest one is right.
   const level = Math.max(0, ...freshReports(input).map(({ level: one }) => one));
   return {
@@ -91,6 +89,15 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     nodes,
     groups,
   };
+}
+
+/** Whether a reason makes writes fail although there is a leader. */
+function stopsWrites({ code, node }: Reason, groups: readonly GroupStatus[]): boolean {
+  return (
+    code === 'writes-stalled' ||
+    code === 'store-refuses-writes' ||
+    (code === 'storage-full' && groups.some(({ leader }) => leader === node))
+  );
 }
 
 function freshReports(input: StatusInput): readonly NodeReport[] {
@@ -191,7 +198,7 @@ function joiningReasons({ id, state, replaces, version }: NodeRow, groups: reado
   if (state !== 'joining') return [];
   const behind = groups.map(({ members }) => members.find(({ node }) => node === id)?.lagEntries ?? null);
   const lag = behind.find((entries) => entries !== null) ?? null;
-  const place = replaces === undefined ? '' : `, and is to take the place of ${replaces}`;
+  const place = replaces === undefined ? '' : `, and will replace ${replaces}`;
   if (version === null)
     return [
       {
@@ -206,7 +213,7 @@ function joiningReasons({ id, state, replaces, version }: NodeRow, groups: reado
       code: 'member-joining',
       node: id,
       text: `Node ${id} is catching up${lag === null ? '' : `, ${lag} entries behind`}${place}.`,
-      help: 'It becomes a voter by itself, unless there are max-voters already.',
+      help: 'It is promoted to voter automatically, unless there are max-voters already.',
     },
   ];
 }
@@ -232,8 +239,8 @@ function nodeReasons(nodes: readonly NodeRow[], known: StatusInput['known']): re
 function silentReason(id: string): Omit<Reason, 'code'> {
   return {
     node: id,
-    text: `Node ${id} does not answer.`,
-    help: `Check that its process is running and that its peer port can be reached from the other nodes. It catches up by itself when it is back.`,
+    text: `Node ${id} does not respond.`,
+    help: `Check that its process is running and that its peer port can be reached from the other nodes. It catches up automatically when it is back.`,
   };
 }
 
@@ -244,14 +251,14 @@ function refusalReason(id: string, refused: PeerRefusal | null): Reason | null {
       return {
         code: 'wiped-node',
         node: id,
-        text: `Node ${id} has come back without its data: its disk is lost or empty.`,
+        text: `Node ${id} restarted without its data: its disk is lost or empty.`,
         help: `If the old disk still exists, start the node with that. If not, run "confman members replace ${id}": the node then joins by itself.`,
       };
     case 'stranger':
       return {
         code: 'node-refused',
         node: id,
-        text: `Node ${id} and the node that says this do not have the same cluster secret.`,
+        text: `Node ${id} and the reporting node do not have the same cluster secret.`,
         help: 'Start both with the cluster-secret of the other nodes.',
       };
     case 'wrong-cluster':
@@ -261,7 +268,7 @@ function refusalReason(id: string, refused: PeerRefusal | null): Reason | null {
       return {
         code: 'node-refused',
         node: id,
-        text: `Node ${id} has come with a disk that does not belong to this member.`,
+        text: `Node ${id} connected with a data directory that does not belong to this member.`,
         help: 'Start it with the data directory that it had when it was last a member. If that is lost, replace the member.',
       };
     default:
@@ -269,14 +276,27 @@ function refusalReason(id: string, refused: PeerRefusal | null): Reason | null {
   }
 }
 
-function groupReasons(group: GroupStatus): readonly Reason[] {
-  if (group.leader !== null) return [];
+/** Voters that respond to this node, but have lost the leader: a partial network partition. */
+function cutOffReasons({ id, leader, members }: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
+  return members
+    .filter(({ role, ageMs, lastContactMs }) => role === 'candidate' && ageMs === 0 && (lastContactMs ?? Infinity) > 2 * electionTimeoutMs)
+    .map(({ node }) => ({
+      code: 'leader-unreachable',
+      node,
+      group: id,
+      text: `Node ${node} has no contact with ${leader}, the leader of group ${id}: writes sent to ${node} fail.`,
+      help: 'Check the network between their peer ports, in both directions.',
+    }));
+}
+
+function groupReasons(group: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
+  if (group.leader !== null) return cutOffReasons(group, electionTimeoutMs);
   return [
     {
       code: 'no-leader',
       group: group.id,
       text: `Group ${group.id} has no leader: writes and linearizable reads wait.`,
-      help: 'An election takes one to two seconds. If it takes longer, a majority of the nodes is down or cut off: bring one of them back.',
+      help: 'An election takes one to two seconds. If it takes longer, a majority of the nodes is down or partitioned: bring one of them back.',
     },
   ];
 }

@@ -67,3 +67,24 @@ export function dial(options: DialOptions, done: (outcome: GreetingOutcome, sock
     stopGreeting?.();
   };
 }
+
+/** Like `dial`, but tries `fallback` if the first address fails. If both fail, `done` gets the outcome of the first. */
+export function dialEither(
+  options: DialOptions,
+  fallback: HostPort | null,
+  done: (outcome: GreetingOutcome, socket: Socket) => void,
+): () => void {
+  let giveUp = dial(options, (first, socket) => {
+    if (first.kind === 'established' || fallback === null) return done(first, socket);
+    giveUp = dial({ ...options, address: fallback }, (second, other) => done(second.kind === 'established' ? second : first, other));
+  });
+  return () => giveUp();
+}
+
+/** Whether the node `name` authenticates at an address. The handshake ends before either side adopts the connection. */
+export function probe(options: DialOptions, name: string): Promise<boolean> {
+  return new Promise((resolve) => {
+    const greeting = (): GreetingOptions => ({ ...options.greeting(), judge: () => 'cut' });
+    dial({ ...options, greeting }, (outcome) => resolve('name' in outcome && outcome.name === name));
+  });
+}

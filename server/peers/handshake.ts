@@ -77,6 +77,8 @@ export interface HandshakeOptions {
     | { readonly type: 'dialler'; readonly channel: Channel; /** Name of the node that should answer. */ readonly dialled: string }
     | { readonly type: 'acceptor' };
   readonly key: Uint8Array;
+  /** Further keys under which the other side's proofs are valid, while the secret is rotated. */
+  readonly acceptedKeys?: readonly Uint8Array[] | undefined;
   readonly session: string;
   readonly hello: Hello;
   readonly judge: (remote: Hello) => 'accept' | 'cut' | PeerRefusal;
@@ -261,8 +263,8 @@ export class Handshake {
     if (body.length !== OPENING_BYTES || !body.subarray(0, MAGIC.length).equals(MAGIC)) throw new WireError('not a Confman peer');
   }
 
-  #proof(type: number, content: readonly Uint8Array[]): Buffer {
-    const hmac = createHmac('sha256', this.#options.key).update(`confman ${type}\n`).update(this.#options.binding).update(this.#transcript);
+  #proof(key: Uint8Array, type: number, content: readonly Uint8Array[]): Buffer {
+    const hmac = createHmac('sha256', key).update(`confman ${type}\n`).update(this.#options.binding).update(this.#transcript);
     for (const part of content) hmac.update(part);
     return hmac.digest();
   }
@@ -271,11 +273,13 @@ export class Handshake {
   #verify(type: number, body: Buffer): Buffer | null {
     if (body.length < PROOF_BYTES) return null;
     const content = body.subarray(PROOF_BYTES);
-    return timingSafeEqual(body.subarray(0, PROOF_BYTES), this.#proof(type, [content])) ? content : null;
+    const { key, acceptedKeys = [] } = this.#options;
+    const proof = body.subarray(0, PROOF_BYTES);
+    return [key, ...acceptedKeys].some((one) => timingSafeEqual(proof, this.#proof(one, type, [content]))) ? content : null;
   }
 
   #sendProven(type: number, ...content: readonly Uint8Array[]): void {
-    this.#send(type, this.#proof(type, content), ...content);
+    this.#send(type, this.#proof(this.#options.key, type, content), ...content);
   }
 
   #send(type: number, ...parts: readonly Uint8Array[]): void {

@@ -33,6 +33,7 @@ export class Peer {
   readonly raftQueue: RaftQueue;
   /** Address to dial; null for a peer that only dials this node. */
   address: string | null = null;
+  fallback: string | null = null;
 
   readonly #options: PeerOptions;
   readonly #connections: Record<Channel, Connection | null> = { raft: null, bulk: null };

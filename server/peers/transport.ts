@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { assert } from '../../lib/kernel/assert.ts';
 import type { Message } from '../raft/types.ts';
-import { parseHostPort } from './address.ts';
+import { type HostPort, parseHostPort } from './address.ts';
 import type { ConnectionContext } from './connection.ts';
-import { dial } from './dial.ts';
+import { dialEither, type DialOptions, probe } from './dial.ts';
 import type { DialOutcome } from './dialler.ts';
 import { greet, type GreetingOptions, type GreetingOutcome } from './greeting.ts';
 import { type Channel, handshakeKey } from './handshake.ts';
@@ -38,6 +38,7 @@ class TcpPeerTransport implements PeerTransport {
   readonly #context: ConnectionContext;
   readonly #limiter: LogLimiter;
   readonly #key: Uint8Array;
+  readonly #acceptedKeys: readonly Uint8Array[];
   readonly #session = randomBytes(16).toString('hex');
   readonly #peers = new Map<string, Peer>();
   readonly #changed = new Set<Peer>();
@@ -57,6 +58,7 @@ class TcpPeerTransport implements PeerTransport {
     this.#options = options;
     this.#limits = { ...PEER_LIMITS, ...options.limits };
     this.#key = handshakeKey(secret);
+    this.#acceptedKeys = (options.acceptedSecrets ?? []).map(handshakeKey);
     this.#tls = options.tls ?? null;
     this.#limiter = new LogLimiter(log, timers, this.#limits.refusalLogMs);
     this.#context = {
@@ -100,21 +102,27 @@ class TcpPeerTransport implements PeerTransport {
   }
 
   setPeers(peers: readonly PeerAddress[]): void {
-    const listed = new Map(peers.filter(({ name }) => name !== this.#options.name).map((peer) => [peer.name, peer.address]));
+    const listed = new Map(peers.filter(({ name }) => name !== this.#options.name).map((peer) => [peer.name, peer]));
     for (const peer of this.#peers.values()) {
       if (peer.address === null || listed.has(peer.name)) continue;
       this.#peers.delete(peer.name);
       peer.halt('no longer a peer');
     }
-    for (const [name, address] of listed) {
+    for (const [name, { address, fallback = null }] of listed) {
       if (parseHostPort(address) === null)
         this.#limiter.log(`address ${name} ${address}`, 'error', 'peer-address-invalid', { peer: name, address });
       const peer = this.#peer(name);
       const moved = peer.address !== null && peer.address !== address;
       peer.address = address;
+      peer.fallback = fallback === address ? null : fallback;
       if (this.#running) this.#runUnlessDropped(peer);
       if (moved) peer.hurry();
     }
+  }
+
+  async probe({ name, address }: PeerAddress): Promise<boolean> {
+    const parsed = parseHostPort(address);
+    return parsed !== null && probe(this.#dialOptions(parsed, name, 'bulk'), name);
   }
 
   reconnect(names?: readonly string[]): void {
@@ -278,6 +286,7 @@ class TcpPeerTransport implements PeerTransport {
       hello,
       timers,
       key: this.#key,
+      acceptedKeys: this.#acceptedKeys,
       session: this.#session,
       bytesMax: this.#limits.handshakeBytesMax,
       timeoutMs: this.#limits.handshakeMsMax,
@@ -306,22 +315,20 @@ class TcpPeerTransport implements PeerTransport {
     });
   }
 
+  #dialOptions(address: HostPort, dialled: string, channel: Channel): DialOptions {
+    const greeting = (): GreetingOptions => this.#greeting({ type: 'dialler', channel, dialled });
+    return { address, timers: this.#options.timers, tls: this.#tls, timeoutMs: this.#limits.handshakeMsMax, greeting };
+  }
+
   #dial(peer: Peer, channel: Channel, done: (outcome: DialOutcome) => void): () => void {
     const address = peer.address === null ? null : parseHostPort(peer.address);
     if (address === null) {
       done('refused');
       return () => undefined;
     }
-    const { timers } = this.#options;
     const introduction = this.#introduction;
-    const options = {
-      address,
-      timers,
-      tls: this.#tls,
-      timeoutMs: this.#limits.handshakeMsMax,
-      greeting: () => this.#greeting({ type: 'dialler', channel, dialled: peer.name }),
-    };
-    return dial(options, (outcome, socket) => {
+    const fallback = peer.fallback === null ? null : parseHostPort(peer.fallback);
+    return dialEither(this.#dialOptions(address, peer.name, channel), fallback, (outcome, socket) => {
       if (outcome.kind !== 'established') {
         this.#noteFailure(peer.address ?? '?', outcome, peer);
         done(outcome.kind === 'refused' ? 'refused' : 'failed');

@@ -13,6 +13,8 @@ export interface PeerAddress {
   readonly name: string;
   /** `host:port` of its peer port, or `[::1]:6101` for IPv6. */
   readonly address: string;
+  /** Address to try when the peer is not at `address`. */
+  readonly fallback?: string | undefined;
 }
 
 /** A value of the hybrid logical clock. The header of every frame contains one. */
@@ -246,6 +248,8 @@ export interface PeerTransport {
    * dial this node and are accepted by `onHello` need not be listed.
    */
   setPeers(peers: readonly PeerAddress[]): void;
+  /** Whether the named node, which may be this one, authenticates at this address. No connection is kept. */
+  probe(peer: PeerAddress): Promise<boolean>;
   /**
    * Queues messages until `flush`. If the peer is not connected or its queue is full, they are dropped and reported to `onRaftDropped`.
    * Such a loss is normal.
@@ -293,6 +297,8 @@ export interface PeerTransportOptions {
   readonly listen: string;
   /** The cluster secret. It is never sent or logged. */
   readonly secret: string;
+  /** Further secrets with which peers may authenticate. */
+  readonly acceptedSecrets?: readonly string[] | undefined;
   readonly handlers: PeerHandlers;
   readonly log: Log;
   readonly timers: Timers;

@@ -11,6 +11,8 @@ import { LeaderSpread } from './cluster/leader-spread.ts';
 import { replicaReport } from './cluster/replica-report.ts';
 import { commonToMembers } from '../node/levels.ts';
 import { Maintenance } from '../node/maintenance.ts';
+import { MemberAddresses } from './cluster/member-addresses.ts';
+import { StorageHandover } from './cluster/storage-handover.ts';
 import { Members } from './cluster/members.ts';
 import type { NodeClock } from '../node/node-clock.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
@@ -37,6 +39,8 @@ export class Serving {
   readonly #keeper: GroupKeeper;
   readonly #maintenance = new Map<string, Maintenance>();
   readonly #spread: LeaderSpread;
+  readonly #handover: StorageHandover;
+  readonly #addresses: MemberAddresses;
   #members: Members | null = null;
 
   constructor(options: ServingOptions) {
@@ -49,6 +53,7 @@ export class Serving {
       reserve: clock.reserve,
       observer: this.#observer(),
       storageFull: () => disk().full,
+      awaitsHandover: (group) => this.#handover.isExpected(group),
       received: (group) => noteReceived(identity, group),
       firstMembers: members,
     });
@@ -66,14 +71,18 @@ export class Serving {
     });
     const parts = { ...options, self: options.name, host: this.host };
     this.comparisons = comparing === undefined ? null : new Comparisons({ ...parts, ...comparing });
-    this.#spread = new LeaderSpread({ ...parts, mainGroup: DEFAULT_GROUP });
+    const status: StatusCollector['collect'] = () => this.status.collect();
+    const electionTimeoutMs = timing.electionTicks * timing.tickMs;
+    this.#spread = new LeaderSpread({ ...parts, mainGroup: DEFAULT_GROUP, status });
+    this.#handover = new StorageHandover({ ...parts, isFull: () => disk().full, status, electionTimeoutMs });
+    this.#addresses = new MemberAddresses(parts);
     this.status = new StatusCollector({
       ...parts,
       groups: () => this.#keeper.listed(),
-      replica: (group) => replicaReport(this.host, group, timing.electionTicks * timing.tickMs),
+      replica: (group) => replicaReport(this.host, group, electionTimeoutMs),
       cluster: { id: clusterId ?? '', lineage: lineageId ?? '', name: clusterName },
-      electionTimeoutMs: timing.electionTicks * timing.tickMs,
-      reasons: () => [...options.reasons(), ...(this.comparisons?.reasons() ?? [])],
+      electionTimeoutMs,
+      reasons: () => [...options.reasons(), ...this.#addresses.reasons(), ...(this.comparisons?.reasons() ?? [])],
     });
   }
 
@@ -105,6 +114,9 @@ export class Serving {
     for (const maintenance of this.#maintenance.values()) maintenance.tick();
     this.comparisons?.tick();
     this.#spread.tick();
+    this.#handover.tick();
+    this.#addresses.tick();
+    this.status.tick();
   }
 
   #groupsChanged(): void {

@@ -80,6 +80,7 @@ export class LogReports {
 
   /** Records changes in the journal, and regularly asks the store for the facts that the status shows. */
   tick(): void {
+    this.#collector?.tick();
     const { group, options } = this.#parts;
     const { runtime } = options;
     this.journal.look(

@@ -74,6 +74,10 @@ export class SimTransport implements PeerTransport {
     this.#network.detach(this);
   }
 
+  probe({ name, address }: PeerAddress): Promise<boolean> {
+    return Promise.resolve(address === `${name}:1`);
+  }
+
   setPeers(peers: readonly PeerAddress[]): void {
     this.#listed = new Set(peers.map(({ name }) => name).filter((name) => name !== this.name));
   }

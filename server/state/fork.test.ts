@@ -33,8 +33,11 @@ test('a fork closes the lineage at the applied index, begins a new one of one me
     members: [member('1')],
     position: { term: 3, index: 40 },
   });
-  expect(forkState(path, { lineageId: '00000002', member: member('2'), message: 'for a test' })).toEqual({ term: 3, index: 40 });
-  expect(forkState(path, { lineageId: '00000003', member: member('3'), message: 'again' })).toEqual({ term: 3, index: 40 });
+  expect(forkState(path, { lineageId: '00000002', member: member('2'), message: 'for a test', atMs: 1000 })).toEqual({
+    term: 3,
+    index: 40,
+  });
+  expect(forkState(path, { lineageId: '00000003', member: member('3'), message: 'again', atMs: 2000 })).toEqual({ term: 3, index: 40 });
   const machine = SqliteStateMachine.open(path);
   try {
     expect(machine.identity.lineages).toEqual([
@@ -52,7 +55,7 @@ test('a fork closes the lineage at the applied index, begins a new one of one me
       actor: null,
       action: 'cluster.restored',
       search: null,
-      fromMs: null,
+      fromMs: 1000,
       toMs: null,
       before: null,
       asOf: null,
@@ -62,7 +65,7 @@ test('a fork closes the lineage at the applied index, begins a new one of one me
   } finally {
     machine.close();
   }
-  expect(() => forkState(path, { lineageId: '00000001', member: member('4'), message: '' })).toThrow(/was there before/);
+  expect(() => forkState(path, { lineageId: '00000001', member: member('4'), message: '', atMs: 0 })).toThrow(/was there before/);
 });
 
 test('after a fork every entry counts as changed, by a number that the lost history cannot have reached', () => {
@@ -78,7 +81,7 @@ test('after a fork every entry counts as changed, by a number that the lost hist
   const known = look(before);
   before.machine.close();
   const seen = ['00000002', '00000003'].map((lineageId) => {
-    forkState(path, { lineageId, member: member(lineageId), message: '' });
+    forkState(path, { lineageId, member: member(lineageId), message: '', atMs: 0 });
     const machine = SqliteStateMachine.open(path);
     const found = look(new Harness(machine));
     machine.close();

@@ -22,6 +22,8 @@ export interface Fork {
   readonly member: MemberInfo | null;
   /** Reason for the fork in words, for the audit. */
   readonly message: string;
+  /** Wall time of the fork. */
+  readonly atMs: number;
 }
 
 /**
@@ -41,7 +43,7 @@ export function forkState(path: string, fork: Fork): LogPosition {
   });
 }
 
-function writeFork(connection: Connection, { lineageId, member, message }: Fork): LogPosition {
+function writeFork(connection: Connection, { lineageId, member, message, atMs }: Fork): LogPosition {
   const { db } = connection;
   const applied = readApplied(connection);
   const { identity } = readCluster(connection);
@@ -58,7 +60,7 @@ function writeFork(connection: Connection, { lineageId, member, message }: Fork)
     .set({ confState: JSON.stringify(confState), members: JSON.stringify(members) })
     .run();
   forgetWhatIsOver(connection, identity.group, lineageId);
-  writeAudit(connection, applied, message);
+  writeAudit(connection, applied, message, atMs);
   return applied;
 }
 
@@ -79,7 +81,7 @@ function forgetWhatIsOver({ db }: Connection, group: string, lineageId: string):
 }
 
 /** Writes an event at the fork itself, after those of the entry there. Both lineages agree on everything before it. */
-function writeAudit({ db }: Connection, { term, index }: LogPosition, message: string): void {
+function writeAudit({ db }: Connection, { term, index }: LogPosition, message: string, atMs: number): void {
   const from = index * AUDIT_ORDINALS;
   const last = db
     .select({ id: audit.id })
@@ -92,11 +94,14 @@ function writeAudit({ db }: Connection, { term, index }: LogPosition, message: s
   // An entry with 256 events leaves no room for this one. The list of lineages says the same.
   if (id >= from + AUDIT_ORDINALS) return;
   const { stampMs, stampCounter, stampNode } = must(db.select().from(meta).get(), 'a state has its meta row');
+  // Stamps keep the order of the log: the event is not before the last command, and later commands are stamped above the event.
+  const stamp = atMs > (stampMs ?? 0) ? { ms: atMs, counter: 0 } : { ms: stampMs ?? 0, counter: stampCounter ?? 0 };
+  if (stampMs !== null) db.update(meta).set({ stampMs: stamp.ms, stampCounter: stamp.counter }).run();
   db.insert(audit)
     .values({
       id,
       term,
-      hlc: formatClock({ ms: stampMs ?? 0, counter: stampCounter ?? 0 }, stampNode ?? 'none'),
+      hlc: formatClock(stamp, stampNode ?? 'none'),
       action: 'cluster.restored',
       actor: 'system',
       message,

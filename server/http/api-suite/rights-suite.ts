@@ -20,7 +20,17 @@ function pathOf(route: AnyRoute): string {
 export function openRoutesSuite(api: SuiteApi): void {
   describe('rights over all routes', () => {
     test('open nothing that is not said to be open, whatever the method', async () => {
-      expect(OPEN.toSorted()).toEqual(['finishSignIn', 'health', 'join', 'readiness', 'recoverKey', 'signIn', 'signOut', 'startSignIn']);
+      expect(OPEN.toSorted()).toEqual([
+        'finishSignIn',
+        'health',
+        'join',
+        'readability',
+        'readiness',
+        'recoverKey',
+        'signIn',
+        'signOut',
+        'startSignIn',
+      ]);
       const closed: string[] = [];
       const answered: string[] = [];
       for (const path of new Set(ROUTES.map(pathOf))) {

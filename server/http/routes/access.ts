@@ -89,7 +89,7 @@ export const accessRoutes = [
     body: access.RecoverKeyRequest,
     answers: { 201: { description: 'Created', schema: access.RecoverKeyAnswer } },
     handle: async ({ api, write, body, request }) => {
-      const tools = { joinKey: api.joinKey, limit: api.joinLimit };
+      const tools = { joinKeys: api.joinKeys, limit: api.joinLimit };
       return wroteAnswer(await recoverKey(api.services, tools, write(), { body, address: request.ip }), 201);
     },
   }),

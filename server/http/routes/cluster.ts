@@ -4,7 +4,7 @@ import * as cluster from '../../../lib/contract/schemas/cluster.ts';
 import { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { JournalQuery } from '../../../lib/contract/schemas/queries.ts';
 import { clusterStatus, labState, replicaJournal, setLab, transferLeader } from '../../services/cluster/cluster.ts';
-import { readiness } from '../../services/cluster/readiness.ts';
+import { readability, readiness } from '../../services/cluster/readiness.ts';
 import { plainAnswer } from '../answer.ts';
 import { route } from '../route.ts';
 
@@ -109,6 +109,22 @@ export const probeRoutes = [
     handle: async ({ api }) => {
       const ready = await readiness(api.services);
       return plainAnswer(ready, ready.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
+    },
+  }),
+  route({
+    id: 'readability',
+    method: 'GET',
+    path: '/health/readable',
+    right: 'open',
+    kind: 'node',
+    summary: 'Check whether this node can serve reads',
+    answers: {
+      200: { description: 'It can, also without a quorum or free disk space', schema: cluster.Readiness },
+      503: { description: 'It has no usable replica', schema: cluster.Readiness },
+    },
+    handle: async ({ api }) => {
+      const readable = await readability(api.services);
+      return plainAnswer(readable, readable.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
     },
   }),
   route({

@@ -43,7 +43,7 @@ export const memberRoutes = [
     body: cluster.JoinRequest,
     answers: { 200: { description: 'The peers', schema: cluster.JoinAnswer } },
     handle: ({ api, body, request }) =>
-      plainAnswer(tellPeers(api.services, { joinKey: api.joinKey, limit: api.joinLimit }, body, request.ip), 200, {
+      plainAnswer(tellPeers(api.services, { joinKeys: api.joinKeys, limit: api.joinLimit }, body, request.ip), 200, {
         'cache-control': 'no-store',
       }),
   }),

@@ -142,7 +142,7 @@ export class Recovery {
         const path = statePath(stateDirOf(staging), opened.findings.group, 1);
         copyTo(opened.path, path);
         const oldTerm = replay(opened, path);
-        const fork = forkState(path, { lineageId, member, message });
+        const fork = forkState(path, { lineageId, member, message, atMs: Date.now() });
         makeDurable(path, opened.findings.group);
         writeStatePointer(stateDirOf(staging), opened.findings.group, { format: 1, generation: 1, installedAt: null });
         return { group: opened.findings.group, fork, term: raisedTerm(Math.max(oldTerm, fork.term)) };
@@ -182,6 +182,7 @@ export class Recovery {
     const fork = forkState(path, {
       lineageId,
       member: null,
+      atMs: Date.now(),
       message: `moved at ${new Date().toISOString()} from the disk of ${this.#identity.nodeId} to a log in a store`,
     });
     makeDurable(path, opened.findings.group);

@@ -61,7 +61,6 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     const states = await extract(file, stateDirOf(staging), (bytes, known) => progress((read.done += bytes), 2 * known));
     const lineageId = drawLineage(states.flatMap(({ identity }) => identity.lineages.map(({ id }) => id)));
     const member = drawMember(settings.id, settings.advertisePeer, settings.advertiseUrl);
-    // The event itself has the last time of the backup, because stamps never leave the order of the log.
     const message = `restored at ${new Date().toISOString()} from the backup that ${header.node} made at ${header.createdAt}`;
     const starts = header.groups.map((group) => startOf(group, stateDirOf(staging), { lineageId, member, message }));
     await writeLog(join(staging, 'log'), starts, member);
@@ -161,7 +160,7 @@ function startOf(
   fork: { readonly lineageId: string; readonly member: MemberInfo; readonly message: string },
 ): GroupStart {
   const path = statePath(dir, group, 1);
-  const position = forkState(path, fork);
+  const position = forkState(path, { ...fork, atMs: Date.now() });
   const machine = SqliteStateMachine.open(path);
   const durable = machine.checkpoint();
   machine.close();

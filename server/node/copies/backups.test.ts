@@ -149,7 +149,7 @@ describe('backups', () => {
     const bad = (group: string): Promise<BackupCopy> =>
       group === 'default' ? Promise.resolve(copyOf(group)) : Promise.reject(new StateCorruptionError('a value'));
     const { made, damaged } = backups({ copy: bad });
-    expect(await made.begin('a')).toEqual({ kind: 'not-ready' });
+    expect(await made.begin('a')).toEqual({ kind: 'failed', detail: expect.stringMatching(/^group payments: .*a value/) as unknown });
     expect(damaged).toEqual(['payments']);
     expect(await backups({ groups: () => [] }).made.begin('a')).toEqual({ kind: 'not-ready' });
   });

@@ -32,6 +32,7 @@ export type BackupBegun =
   /** Reasons without details. `moving`: a range is moving from one group to another, and its rows might be in no copy. */
   | { readonly kind: 'busy' | 'not-ready' | 'aborted' | 'moving' }
   | { readonly kind: 'incomplete'; readonly missing: readonly string[] }
+  | { readonly kind: 'failed'; readonly detail: string }
   | { readonly kind: 'no-space'; readonly neededBytes: number; readonly freeBytes: number };
 
 interface UnderWay {
@@ -45,9 +46,15 @@ export class Backups {
   readonly #options: BackupsOptions;
   /** The running backup, from `begin` to `end`; null if there is none. */
   #current: UnderWay | null = null;
+  #lastSuccessMs = 0;
 
   constructor(options: BackupsOptions) {
     this.#options = options;
+  }
+
+  /** Wall time at which a backup was last sent completely; 0 if none was. */
+  get lastSuccessMs(): number {
+    return this.#lastSuccessMs;
   }
 
   /** @param ticket id of this backup for `end`, which has to be called in every case */
@@ -86,8 +93,9 @@ export class Backups {
   }
 
   /** Ends the backup, because the client has received it or is gone. */
-  end(ticket: string): void {
+  end(ticket: string, complete = false): void {
     if (this.#current?.ticket !== ticket) return;
+    if (complete) this.#lastSuccessMs = this.#options.wallMs();
     // `begin` cleans up once the running copy has ended.
     if (this.#current.copying) this.#current.stop.abort();
     else this.#current = null;
@@ -104,7 +112,7 @@ export class Backups {
       if (error instanceof CopySpaceError) return { kind: 'no-space', neededBytes, freeBytes: this.#options.freeBytes() };
       // The copy is damaged because the live state is, so this replica must not serve it either.
       if (error instanceof StateCorruptionError) this.#options.damaged(group, error.message);
-      return { kind: 'not-ready' };
+      return { kind: 'failed', detail: `group ${group}: ${error instanceof Error ? error.message : String(error)}` };
     }
   }
 

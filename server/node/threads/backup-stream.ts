@@ -10,18 +10,18 @@ const CHUNK_BYTES = 256 * 1024;
 /** Requests to the consensus thread: make the copies, and release them. */
 export interface BackupRequests {
   readonly begin: (ticket: string) => Promise<BackupBegun>;
-  readonly end: (ticket: string) => void;
+  readonly end: (ticket: string, complete: boolean) => void;
 }
 
 /** Makes a backup of this node, or returns the reason why that is not possible now. */
 export async function startBackup({ begin, end }: BackupRequests, signal: AbortSignal): Promise<BackupOutcome> {
   if (signal.aborted) return { kind: 'aborted' };
   const ticket = randomUUID();
-  const cancel = (): void => end(ticket);
+  const cancel = (): void => end(ticket, false);
   signal.addEventListener('abort', cancel, { once: true });
   try {
     const begun = await begin(ticket);
-    if (begun.kind === 'ready') return { kind: 'ready', backup: await openBackup(begun, cancel) };
+    if (begun.kind === 'ready') return { kind: 'ready', backup: await openBackup(begun, (complete) => end(ticket, complete)) };
     cancel();
     return begun;
   } catch (error) {
@@ -39,15 +39,16 @@ export async function startBackup({ begin, end }: BackupRequests, signal: AbortS
  */
 async function openBackup(
   { header, paths }: Pick<Extract<BackupBegun, { kind: 'ready' }>, 'header' | 'paths'>,
-  ended: () => void,
+  ended: (complete: boolean) => void,
 ): Promise<Backup> {
   const files: FileHandle[] = [];
   let isOpen = true;
+  let isComplete = false;
   const close = async (): Promise<void> => {
     if (!isOpen) return;
     isOpen = false;
     await Promise.all(files.map((file) => file.close()));
-    ended();
+    ended(isComplete);
   };
   try {
     for (const path of paths) {
@@ -64,6 +65,7 @@ async function openBackup(
       const head = encodeHead(header);
       yield head;
       for (const file of files) yield* chunksOf(file);
+      isComplete = true;
       // The place for a backup is free before the last bytes are sent, so that the client can ask for another one at once.
       await close();
       yield encodeTail(head);

@@ -249,7 +249,7 @@ export class EngineClient implements Engine {
   }
 
   backup(signal: AbortSignal): Promise<BackupOutcome> {
-    const end = (ticket: string): void => this.#out.send({ type: 'backup-ended', ticket });
+    const end = (ticket: string, complete: boolean): void => this.#out.send({ type: 'backup-ended', ticket, complete });
     return startBackup({ begin: (ticket) => this.#ask('backup', { ticket }), end }, signal);
   }
 

@@ -3,6 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
 import type { Backups } from '../copies/backups.ts';
+import { metricsLines, statusSamples } from '../metrics-lines.ts';
 import type { Logger, Runtime } from '../runtime.ts';
 import { Board, GROUPS_MAX } from './board.ts';
 import type { NodeServices } from '../node-services.ts';
@@ -175,7 +176,7 @@ export class EngineHost {
         return;
       case 'backup-ended':
         client.backups.delete(message.ticket);
-        this.#options.backups.end(message.ticket);
+        this.#options.backups.end(message.ticket, message.complete);
         return;
       case 'damage':
         this.#options.services.damaged(message.group, message.detail);
@@ -210,7 +211,10 @@ export class EngineHost {
       case 'health':
         return void services.health().then(answer, failed);
       case 'metrics':
-        return answer(services.metrics());
+        return void services
+          .status()
+          .then((status) => services.metrics() + metricsLines(statusSamples(status, this.#options.backups.lastSuccessMs)))
+          .then(answer, failed);
       case 'relay':
         return void services
           .relay(message.node, message.request, message.timeoutMs)

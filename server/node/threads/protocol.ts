@@ -60,7 +60,7 @@ export type ClientMessage =
   /** Declares that this thread answers relayed requests from now on. */
   | { readonly type: 'serve-relays' }
   | { readonly type: 'relay-answer'; readonly id: number; readonly answer: RelayAnswer | null }
-  | { readonly type: 'backup-ended'; readonly ticket: string }
+  | { readonly type: 'backup-ended'; readonly ticket: string; readonly complete: boolean }
   /** Reports damage that a reader has found. */
   | { readonly type: 'damage'; readonly group: string; readonly detail: string };
 

@@ -2,6 +2,8 @@
  * Spreads the leaders of the groups evenly over the nodes. This happens slowly, because each transfer delays a group's writes for a moment,
  * and only if the difference is at least two.
  */
+import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import { fullNodes } from '../../../lib/contract/cluster-health.ts';
 import type { PeerTransport } from '../../peers/types.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 import type { ReplicaHost } from '../loop/host.ts';
@@ -13,6 +15,7 @@ export interface LeaderSpreadOptions {
   readonly host: ReplicaHost;
   readonly transport: Pick<PeerTransport, 'state'>;
   readonly mainGroup: string;
+  readonly status: () => Promise<ClusterStatus>;
   readonly runtime: Runtime;
   readonly logger: Logger;
 }
@@ -66,7 +69,7 @@ export class LeaderSpread {
 
   /** Called at every tick of the node. */
   tick(): void {
-    const { host, runtime, mainGroup, logger } = this.#options;
+    const { host, runtime, mainGroup } = this.#options;
     const now = runtime.nowMs();
     if (now < this.#nextMs) return;
     this.#nextMs = now + LOOK_MS;
@@ -76,15 +79,28 @@ export class LeaderSpread {
     const seen = JSON.stringify([...leaders]);
     if (seen !== this.#seen) [this.#seen, this.#quietSinceMs] = [seen, now];
     if (now - this.#quietSinceMs < PAUSE_MS) return;
-    const transfer = nextTransfer({
+    const view: LeadersView = {
       self: this.#options.name,
       leaders,
       movable: groups.filter((group) => group !== mainGroup),
       fit: (group, node) => this.#fit(group, node),
       nodes: host.members().map(({ name }) => name),
-    });
-    if (transfer === null) return;
+    };
+    if (nextTransfer(view) === null) return;
     this.#quietSinceMs = now;
+    void this.#transfer(view);
+  }
+
+  /** Makes the next transfer to a node with free space. A full one would hand the group back. */
+  async #transfer(view: LeadersView): Promise<void> {
+    const { host, status, logger } = this.#options;
+    // Asking takes a round trip, so fitness is that of the moment of the decision.
+    const fit = new Set(
+      view.movable.flatMap((group) => view.nodes.filter((node) => view.fit(group, node)).map((node) => `${group} ${node}`)),
+    );
+    const full = fullNodes((await status()).cluster.reasons);
+    const transfer = nextTransfer({ ...view, fit: (group, node) => !full.has(node) && fit.has(`${group} ${node}`) });
+    if (transfer === null || !host.leads(transfer.group)) return;
     const replica = host.replica(transfer.group);
     const to = replica?.raft.confState.voters.find((id) => nameOfPeer(id) === transfer.to);
     if (to === undefined) return;

@@ -322,13 +322,13 @@ export class GroupReplica {
     return this.serving && ((this.applying.due && !this.#pace.resting) || this.#core.hasReady());
   }
 
-  /** Passes queued proposals and reads to the core, or to the leader's node. */
-  drain(storageFull: boolean): void {
+  /** Passes queued proposals and reads to the core, or to the leader's node. A leader that `awaitsHandover` keeps its proposals queued. */
+  drain(storageFull: boolean, awaitsHandover = false): void {
     if (!this.serving) return;
     const { role, leader } = this.#core;
     if (this.proposals.queued > 0) {
-      if (role === 'leader') this.#proposeQueued(storageFull);
-      else this.#forwardQueued(leader);
+      if (role !== 'leader') this.#forwardQueued(leader);
+      else if (!awaitsHandover) this.#proposeQueued(storageFull);
     }
     if (leader !== null) {
       const request = this.reads.startRound(this.#runtime.nowMs());

@@ -72,6 +72,10 @@ export interface HostOptions {
   readonly observer: HostObserver;
   /** Whether writes that need space are refused at present. */
   readonly storageFull: () => boolean;
+  /** Whether a group's writes wait for a leader with free space, instead of being refused. */
+  readonly awaitsHandover?: ((group: string) => boolean) | undefined;
+  /** Peer addresses from this node's settings. They are tried when a member is not at its recorded address. */
+  readonly initialMembers?: readonly Pick<MemberInfo, 'name' | 'peer'>[] | undefined;
   readonly checkpoints?: (CheckpointLimits & LogTailLimits) | undefined;
   /** Copies most of a large checkpoint on another thread. */
   readonly copyAhead?: CopyAhead | undefined;
@@ -321,9 +325,11 @@ export class ReplicaHost implements NodeGroups {
 
   /** Keeps connections to all members. If a connected peer has another disk than the member of the same name, a new handshake is made. */
   keepPeers(): void {
-    const { name: self, transport } = this.#options;
+    const { name: self, transport, initialMembers = [] } = this.#options;
     const others = this.members().filter(({ name }) => name !== self);
-    transport.setPeers(others.map(({ name, peer }) => ({ name, address: peer })));
+    transport.setPeers(
+      others.map(({ name, peer }) => ({ name, address: peer, fallback: initialMembers.find((one) => one.name === name)?.peer })),
+    );
     const strangers = others.filter(({ name, incarnation }) => {
       const hello = transport.state(name)?.hello ?? null;
       return hello?.formed === true && hello.incarnation !== incarnation;
@@ -417,7 +423,7 @@ export class ReplicaHost implements NodeGroups {
     this.#due.clear();
     for (const replica of due) {
       this.#guard(replica.group, () => {
-        replica.drain(full);
+        replica.drain(full, full && this.#options.awaitsHandover?.(replica.group));
         replica.collect();
       });
     }

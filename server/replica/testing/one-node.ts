@@ -56,6 +56,7 @@ function transportInto(told: string[]): PeerTransport {
     },
     stop: turn('stop'),
     setPeers: note('setPeers'),
+    probe: () => Promise.resolve(false),
     reconnect: note('reconnect'),
     sendRaft: () => undefined,
     flush: () => undefined,

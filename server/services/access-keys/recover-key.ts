@@ -24,7 +24,7 @@ export async function recoverKey(
   const waitMs = tools.limit.waitMs(address, sources.nowMs());
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
   const { name, secretHash, proof } = body;
-  if (!isProof(proof, recoveryProof(tools.joinKey, body))) {
+  if (!tools.joinKeys.some((key) => isProof(proof, recoveryProof(key, body)))) {
     tools.limit.failed(address, sources.nowMs());
     throw new ServiceError('wrong-cluster-secret', 'this was not made with the secret of this cluster');
   }

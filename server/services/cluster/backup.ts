@@ -52,7 +52,16 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
         { node: engine.nodeId },
       );
     case 'not-ready':
-      throw new ServiceError('node-not-ready', `${engine.nodeId} has no state that could be copied now: ask another node`, {
+      throw new ServiceError(
+        'node-not-ready',
+        `${engine.nodeId} has no replica in service (${engine.view(CLUSTER_GROUP).condition}): ask another node`,
+        {
+          node: engine.nodeId,
+          retryAfterMs: BUSY_RETRY_MS,
+        },
+      );
+    case 'failed':
+      throw new ServiceError('node-not-ready', `${engine.nodeId} could not take a snapshot of ${outcome.detail}`, {
         node: engine.nodeId,
         retryAfterMs: BUSY_RETRY_MS,
       });

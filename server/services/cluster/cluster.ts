@@ -1,5 +1,6 @@
 /** Cluster status, transfers of leadership, and fault injection. */
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import { fullNodes } from '../../../lib/contract/cluster-health.ts';
 import type { LabRequest, LabState, TransferLeaderAnswer } from '../../../lib/contract/schemas/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { Engine } from '../../engine/types.ts';
@@ -34,6 +35,12 @@ export async function transferLeader(
 ): Promise<TransferLeaderAnswer> {
   requireCluster(call.principal);
   if (!engine.groups().includes(group)) throw new ServiceError('group-not-found', `there is no group ${group}`);
+  if (engine.view(group).leader?.node !== node && fullNodes((await engine.status()).cluster.reasons).has(node))
+    throw new ServiceError(
+      'storage-full',
+      `${node} cannot lead while its storage is nearly full: free some space, or choose another node`,
+      { node },
+    );
   const outcome = await engine.transferLeadership(group, node, { timeoutMs: call.consistency.maxWaitMs ?? TRANSFER_MS_MAX });
   switch (outcome.kind) {
     case 'done':

@@ -87,7 +87,7 @@ async function changed(services: Services, call: WriteCall, change: MemberChange
 
 export interface JoinTools {
   /** Key derived from the cluster secret, with which joining nodes prove that they know it. */
-  readonly joinKey: Uint8Array;
+  readonly joinKeys: readonly Uint8Array[];
   readonly limit: SignInLimit;
 }
 
@@ -101,7 +101,8 @@ export function tellPeers(services: Services, tools: JoinTools, body: JoinReques
   const nowMs = sources.nowMs();
   const waitMs = tools.limit.waitMs(address, nowMs);
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
-  if (!isProof(body.proof, questionProof(tools.joinKey, body))) {
+  const key = tools.joinKeys.find((one) => isProof(body.proof, questionProof(one, body)));
+  if (key === undefined) {
     tools.limit.failed(address, nowMs);
     throw new ServiceError(
       'wrong-cluster-secret',
@@ -115,5 +116,5 @@ export function tellPeers(services: Services, tools: JoinTools, body: JoinReques
       retryAfterMs: 1000,
     });
   const answer = { cluster, peers: members.map(({ node, peer }) => ({ id: node, peer })) };
-  return { ...answer, proof: answerProof(tools.joinKey, body.nonce, answer) };
+  return { ...answer, proof: answerProof(key, body.nonce, answer) };
 }

@@ -10,8 +10,24 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
       ? { name, ok: false, detail: `${lag} committed entries are not applied yet; ready at ${settings.readyLagEntriesMax}` }
       : { name, ok, detail };
   });
+  return summary(engine.nodeId, checks);
+}
+
+/** Checks that reads depend on. Reads need neither a leader, nor an external log, nor free disk space. */
+const READ_CHECKS: ReadonlySet<string> = new Set(['replica', 'member', 'applied']);
+
+/** Whether this node can serve reads from its replica, which may be stale. */
+export async function readability({ engine }: Services): Promise<Readiness> {
+  const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
+  return summary(
+    engine.nodeId,
+    checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
+  );
+}
+
+function summary(node: string, checks: Readiness['checks']): Readiness {
   const failing = checks.filter((check) => !check.ok).map((check) => check.name);
-  return { status: failing.length === 0 ? 'ready' : 'not-ready', node: engine.nodeId, checks, failing };
+  return { status: failing.length === 0 ? 'ready' : 'not-ready', node, checks, failing };
 }
 
 function lagOf(view: { readonly commitIndex: number; readonly appliedIndex: number }): number {

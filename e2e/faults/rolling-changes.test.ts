@@ -1,0 +1,140 @@
+/** Settings that change by rolling restart: addresses, TLS on the public port, and the cluster secret. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { joinKey, questionProof, recoveryProof } from '../../server/auth/join-proof.ts';
+import { hashSecret } from '../../server/auth/secret.ts';
+import { TestAuthority } from '../../server/peers/testing-certificates.ts';
+import { expectAllWritten } from '../cluster/agree.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import { Load } from '../cluster/load.ts';
+import type { NodeProcess, NodeSpec } from '../cluster/node-process.ts';
+import { freePorts } from '../cluster/ports.ts';
+import { until } from '../cluster/until.ts';
+
+const [OLD, NEW] = ['the secret before the rotation', 'the secret after the rotation'];
+type Change = (spec: NodeSpec) => NodeSpec;
+
+let cluster: RealCluster;
+
+beforeAll(async () => {
+  cluster = await RealCluster.start({ env: { CONFMAN_CLUSTER_SECRET: OLD }, flags: ['--history-keep', '100000/1d'] });
+});
+afterAll(async () => {
+  await cluster.stop();
+});
+
+function secrets(own: string, accepted?: string): Change {
+  return (spec) => ({
+    ...spec,
+    env: {
+      ...Object.fromEntries(Object.entries(spec.env).filter(([name]) => !name.startsWith('CONFMAN_CLUSTER_SECRET'))),
+      CONFMAN_CLUSTER_SECRET: own,
+      ...(accepted === undefined ? {} : { CONFMAN_CLUSTER_SECRET_ACCEPTED: accepted }),
+    },
+  });
+}
+
+async function newAddresses(): Promise<Change> {
+  const ports = await freePorts(6);
+  const address = (id: string, offset: number): string => `127.0.0.1:${ports[2 * cluster.nodes.indexOf(cluster.node(id)) + offset]}`;
+  const list = cluster.nodes.map(({ id }) => `${id}=${address(id, 1)}`).join(',');
+  return (spec) => {
+    const [listen, peer] = [address(spec.id, 0), address(spec.id, 1)];
+    const flags = [...spec.flags, '--listen', listen, '--peer-listen', peer, '--initial-cluster', list];
+    return { ...spec, flags, peer, url: `${new URL(spec.url).protocol}//${listen}` };
+  };
+}
+
+function tls(): Change {
+  const { cert, key, ca } = new TestAuthority().issue('nodes');
+  const [certFile, keyFile] = [join(cluster.folder, 'tls.crt'), join(cluster.folder, 'tls.key')];
+  writeFileSync(certFile, cert);
+  writeFileSync(keyFile, key, { mode: 0o600 });
+  return (spec) => ({
+    ...spec,
+    ca,
+    url: spec.url.replace('http:', 'https:'),
+    flags: [...spec.flags, '--tls-cert', certFile, '--tls-key', keyFile],
+  });
+}
+
+/** Waits until every node reports a healthy cluster, with the addresses that the nodes really have. */
+async function settled(): Promise<void> {
+  await cluster.ready();
+  for (const node of cluster.nodes) {
+    await until(`${node.id} knows all addresses`, async () => {
+      const addresses = cluster.nodes.map(({ spec: { id, peer, url } }) => ({ id, peer, url }));
+      expect(await cluster.status(node)).toMatchObject({ cluster: { verdict: 'healthy', reasons: [], canLose: 1 }, nodes: addresses });
+      return true;
+    });
+  }
+}
+
+async function roll(load: Load, ...changes: readonly Change[]): Promise<void> {
+  for (const node of cluster.nodes) {
+    expect((await node.terminate()).code).toBe(0);
+    const before = load.acknowledged;
+    await until(`writes continue without ${node.id}`, () => load.acknowledged > before + 1);
+    for (const change of changes) node.spec = change(node.spec);
+    node.start();
+    await settled();
+  }
+}
+
+async function signIn(node: NodeProcess): Promise<string> {
+  const { headers } = await cluster.api(node, '/session', {
+    method: 'POST',
+    key: null,
+    body: { key: cluster.adminKey },
+    headers: { origin: node.url },
+  });
+  return headers['set-cookie']?.split(';')[0] ?? '';
+}
+
+/** Response statuses for everything that derives from a secret: a session, a join, a key recovery. */
+async function uses(node: NodeProcess, secret: string, cookie: string): Promise<readonly number[]> {
+  const question = { id: 'n4', nonce: 'ab'.repeat(32) };
+  const key = { name: `recovered-${node.id}`, secretHash: hashSecret(`${node.id} ${secret}`) };
+  const post = async (path: string, body: object): Promise<number> =>
+    (await cluster.api(node, path, { method: 'POST', key: null, body })).status;
+  return [
+    (await cluster.api(node, '/session', { key: null, headers: { cookie } })).status,
+    await post('/cluster/join', { ...question, proof: questionProof(joinKey(secret), question) }),
+    await post('/keys/recover', { ...key, proof: recoveryProof(joinKey(secret), key) }),
+  ];
+}
+
+test('addresses, TLS and the cluster secret change by rolling restart under load', async () => {
+  const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  const oldCookie = await signIn(n1);
+  const load = Load.begin(cluster, 1);
+  try {
+    await roll(load, secrets(OLD, NEW), await newAddresses());
+    await roll(load, secrets(NEW, OLD), tls());
+    const newCookie = await signIn(n1);
+    expect(await uses(n2, OLD, oldCookie)).toEqual([200, 200, 201]);
+    await roll(load, secrets(NEW));
+    expect(await uses(n1, OLD, oldCookie)).toEqual([401, 403, 403]);
+    expect(await uses(n3, NEW, newCookie)).toEqual([200, 200, 201]);
+  } finally {
+    await load.end();
+  }
+  await expectAllWritten(cluster, load);
+});
+
+test('nodes that all move at once find each other by initial-cluster, and an unreachable peer address is not recorded', async () => {
+  const [n1, , n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  const [move, recorded] = [await newAddresses(), n3.spec.peer];
+  await Promise.all(cluster.nodes.map(async (node) => node.kill()));
+  for (const node of cluster.nodes) node.spec = move(node.spec);
+  // A node responds at this address, but not the one that advertises it.
+  for (const node of cluster.nodes) node.start(node === n3 ? { '--advertise-peer': n1.spec.peer } : {});
+  const status = await until('all URLs are recorded', async () => {
+    const seen = await cluster.status(n3);
+    return seen.nodes.every(({ id, url }) => url === cluster.node(id).url) && seen;
+  });
+  expect(status.nodes.map(({ peer }) => peer)).toEqual(cluster.nodes.map((node) => (node === n3 ? recorded : node.spec.peer)));
+  const reason = status.cluster.reasons.find(({ code, node }) => code === 'address-not-recorded' && node === n3.id);
+  expect(reason?.text).toMatch(new RegExp(`${n1.spec.peer}.*${recorded}`));
+});
