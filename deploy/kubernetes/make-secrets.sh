@@ -1,7 +1,13 @@
 #!/bin/sh
 # Makes what the nodes need to trust each other, in secrets/: a cluster secret, the first key, an authority and one certificate for all
 # nodes. What is there already stays. With certificates of your own, put them there first, as ca.crt, tls.crt and tls.key.
+#
+# Usage: sh make-secrets.sh [NAMESPACE [CLUSTER_DOMAIN]]
 set -eu
+namespace=${1:-default}
+domain=${2:-cluster.local}
+case $namespace$domain in *[!a-z0-9.-]*) echo 'Namespace and cluster domain consist of a-z, 0-9, "." and "-".' >&2; exit 2 ;; esac
+svc=$namespace.svc
 cd "$(dirname "$0")"
 mkdir -p secrets
 chmod 700 secrets
@@ -10,13 +16,17 @@ umask 077
 [ -s cluster-secret ] || openssl rand -hex 32 > cluster-secret
 [ -s admin-key ] || printf 'confman_%s\n' "$(openssl rand -hex 24)" > admin-key
 if [ ! -s tls.crt ]; then
-  openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj '/CN=Confman authority' -keyout ca.key -out ca.crt 2>/dev/null
+  [ -s ca.key ] || openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj '/CN=Confman authority' -keyout ca.key -out ca.crt 2>/dev/null
   openssl req -newkey rsa:3072 -nodes -subj '/CN=confman' -keyout tls.key -out tls.csr 2>/dev/null
   cat > tls.ext <<NAMES
-subjectAltName=DNS:confman,DNS:*.confman-nodes,DNS:localhost,IP:127.0.0.1
+subjectAltName=DNS:confman,DNS:confman.$namespace,DNS:confman.$svc,DNS:confman.$svc.$domain,DNS:*.confman-nodes.$svc,DNS:*.confman-nodes.$svc.$domain,DNS:*.$namespace.pod,DNS:localhost,IP:127.0.0.1
 extendedKeyUsage=serverAuth,clientAuth
 NAMES
   openssl x509 -req -in tls.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 730 -extfile tls.ext -out tls.crt 2>/dev/null
   rm -f tls.csr tls.ext ca.srl
 fi
-echo "secrets/ is complete. The key to sign in with: $(cat admin-key)"
+if ! openssl x509 -in tls.crt -noout -text | grep -qF ".confman-nodes.$svc"; then
+  echo "secrets/tls.crt is not valid for *.confman-nodes.$svc. Replace it, or delete it and run this again." >&2
+  exit 1
+fi
+echo "secrets/ is complete, for the namespace $namespace. The key to sign in with: $(cat admin-key)"

@@ -18,7 +18,8 @@ spec:
     metadata: { labels: { app.kubernetes.io/name: confman } }
     spec:
       terminationGracePeriodSeconds: 30
-      automountServiceAccountToken: false
+      # Nodes fetch the API server's signing keys with this token, to verify workload tokens. The account needs no role.
+      automountServiceAccountToken: true
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -42,17 +43,22 @@ spec:
             - |
               case $CONFMAN_ID in
                 confman-[012])
-                  export CONFMAN_INITIAL_CLUSTER=confman-0=confman-0.confman-nodes:6101,confman-1=confman-1.confman-nodes:6101,confman-2=confman-2.confman-nodes:6101 ;;
+                  export CONFMAN_INITIAL_CLUSTER=confman-0=confman-0.$NODES_DOMAIN:6101,confman-1=confman-1.$NODES_DOMAIN:6101,confman-2=confman-2.$NODES_DOMAIN:6101 ;;
                 *) export CONFMAN_JOIN=https://confman:6100 ;;
               esac
+              # This file exists only while the cluster secret is rotated.
+              accepted=/etc/confman/cluster-secret-accepted
+              if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
               exec confman node
           env:
             - { name: CONFMAN_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: NODES_DOMAIN, value: 'confman-nodes.$(POD_NAMESPACE).svc' }
             - { name: CONFMAN_LISTEN, value: '0.0.0.0:6100' }
             - { name: CONFMAN_PEER_LISTEN, value: '0.0.0.0:6101' }
             # The names of the pods in DNS: they outlive a pod, its address does not.
-            - { name: CONFMAN_ADVERTISE_URL, value: 'https://$(CONFMAN_ID).confman-nodes:6100' }
-            - { name: CONFMAN_ADVERTISE_PEER, value: '$(CONFMAN_ID).confman-nodes:6101' }
+            - { name: CONFMAN_ADVERTISE_URL, value: 'https://$(CONFMAN_ID).$(NODES_DOMAIN):6100' }
+            - { name: CONFMAN_ADVERTISE_PEER, value: '$(CONFMAN_ID).$(NODES_DOMAIN):6101' }
             # Where browsers reach the console: by `kubectl port-forward service/confman 6100`, until there is another way in.
             - { name: CONFMAN_PUBLIC_URL, value: 'https://localhost:6100' }
             - { name: CONFMAN_CLUSTER_SECRET_FILE, value: /etc/confman/cluster-secret }
@@ -65,11 +71,14 @@ spec:
           ports:
             - { name: api, containerPort: 6100 }
             - { name: peers, containerPort: 6101 }
-          startupProbe: { httpGet: { path: /health, port: api, scheme: HTTPS }, periodSeconds: 2, failureThreshold: 150 }
+          # An update continues only when the new pod has caught up. A pod may wait a day for that, or for an operator, before it is restarted.
+          startupProbe:
+            { httpGet: { path: /health/ready, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 43200 }
           # Whether the process answers. Readiness is no ground to kill it: without a quorum no node is ready, and none would survive.
           livenessProbe: { httpGet: { path: /health, port: api, scheme: HTTPS }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+          # Once started, a pod stays in the service while it can serve reads: also without a quorum, or with a full disk.
           readinessProbe:
-            { httpGet: { path: /health/ready, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
+            { httpGet: { path: /health/readable, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
           # The service has forgotten the pod before its port closes.
           lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
           resources:

@@ -10,7 +10,7 @@ spec:
     - { name: api, port: 6100, targetPort: api }
     - { name: peers, port: 6101, targetPort: peers }
 ---
-# For clients: the nodes that are ready.
+# For clients: the nodes that can serve reads.
 apiVersion: v1
 kind: Service
 metadata: { name: confman }

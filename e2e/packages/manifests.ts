@@ -40,7 +40,9 @@ export function podProcess(name: string): { readonly command: readonly string[];
   const set = (documents('kubernetes/nodes.yaml') as readonly StatefulSet[]).find(({ kind }) => kind === 'StatefulSet')!;
   const [{ command, args, env }] = set.spec.template.spec.containers;
   const values: Record<string, string> = {};
-  // `$(NAME)` stands for a variable that is defined earlier in the list. The name of the pod is the only value from outside.
-  for (const { name: variable, value } of env) values[variable] = value?.replaceAll(/\$\((\w+)\)/g, (_, of: string) => values[of]!) ?? name;
+  // `$(NAME)` stands for a variable that is defined earlier in the list. Only the pod's name and namespace come from outside.
+  for (const { name: variable, value } of env)
+    values[variable] =
+      value?.replaceAll(/\$\((\w+)\)/g, (_, of: string) => values[of]!) ?? (variable === 'POD_NAMESPACE' ? 'default' : name);
   return { command: [...command.slice(2), ...args], env: values };
 }

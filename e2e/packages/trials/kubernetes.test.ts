@@ -5,14 +5,14 @@
 import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createNodeClient } from '../../../lib/client/node/create-node-client.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { until } from '../../cluster/until.ts';
-import { DEPLOY, podProcess } from '../manifests.ts';
+import { DEPLOY, documents, podProcess } from '../manifests.ts';
 import type { NodeClient } from '../../../lib/client/node/create-node-client.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
@@ -35,7 +35,7 @@ function here(text: string): string {
       before
         .replaceAll(`${pod}.confman-nodes:6100`, `localhost:${ports[at * 2]}`)
         .replaceAll(`${pod}.confman-nodes:6101`, `localhost:${ports[at * 2 + 1]}`),
-    text,
+    text.replaceAll(/\$NODES_DOMAIN|confman-nodes\.default\.svc/g, 'confman-nodes'),
   );
   return named.replaceAll('https://confman:6100', url('confman-0')).replaceAll('/etc/confman', join(folder, 'kubernetes', 'secrets'));
 }
@@ -69,7 +69,7 @@ async function stopPod(pod: string, signal: NodeJS.Signals = 'SIGTERM'): Promise
   return (await ended)[0];
 }
 
-/** Sends the request of the readiness probe. It uses HTTPS and does not check the certificate. */
+/** Sends the request of the startup probe. It uses HTTPS and does not check the certificate. */
 async function readiness(pod: string): Promise<string> {
   const curl = spawnSync('curl', ['-sk', '--max-time', '2', `${url(pod)}/health/ready`], { encoding: 'utf8' });
   return Promise.resolve(curl.stdout);
@@ -122,6 +122,32 @@ test('a rolling update costs no write', async () => {
   await load;
   const { data } = await client.client.config.get('load', 'counter', { consistency: 'linearizable' });
   expect(Number(data.value)).toBe(written);
+});
+
+test('the CronJob saves a backup with a backup-only key, and the metric shows it', () => {
+  interface Job {
+    spec: { jobTemplate: { spec: { template: { spec: { containers: [{ args: string[]; env: { name: string; value: string }[] }] } } } } };
+  }
+  const [{ args, env }] = (documents('kubernetes-backup/backup.yaml')[1] as Job).spec.jobTemplate.spec.template.spec.containers;
+  writeFileSync(here('/etc/confman/backup-key'), confman('keys', 'create', 'backups', '--backup-only').stdout, { mode: 0o440 });
+  const backups = volume('backups');
+  mkdirSync(backups);
+  const lastBackup = (): number => {
+    const curl = ['-s', '--cacert', here('/etc/confman/ca.crt'), '-H', `X-Api-Key: ${key}`, `${url('confman-0')}/metrics`];
+    return Number(/^confman_backup_last_success_timestamp_seconds (\d+)$/m.exec(spawnSync('curl', curl, { encoding: 'utf8' }).stdout)?.[1]);
+  };
+  expect(lastBackup()).toBe(0);
+  const job = spawnSync(
+    join(folder, 'bin', 'confman'),
+    args.map((arg) => (arg === '/backups' ? backups : arg)),
+    {
+      env: Object.fromEntries(env.map(({ name, value }) => [name, value === '/tmp' ? folder : here(value)])) as NodeJS.ProcessEnv,
+      encoding: 'utf8',
+    },
+  );
+  expect(job).toMatchObject({ status: 0, stderr: '' });
+  expect(readdirSync(backups).map((name) => confman('verify-backup', join(backups, name)).status)).toEqual([0]);
+  expect(lastBackup()).toBeGreaterThan(0);
 });
 
 test('a pod whose volume is lost says so, and comes back once it is replaced', async () => {

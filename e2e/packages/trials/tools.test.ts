@@ -7,14 +7,15 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { condaForge, ensureTool, type Tool } from '../../../scripts/tools.mjs';
+import { condaForge, debian, ensureTool, type Tool } from '../../../scripts/tools.mjs';
 import { endChild } from '../../../server/shared-log/testing/end-child.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { until } from '../../cluster/until.ts';
+import { DEPLOY } from '../manifests.ts';
 
-async function programOf(name: string, version: string): Promise<string | null> {
+async function programOf(name: string, version: string, source: Partial<Tool> = {}): Promise<string | null> {
   const tool: Tool = {
     name,
     version,
@@ -24,6 +25,7 @@ async function programOf(name: string, version: string): Promise<string | null> 
     folders: () => [],
     ways: condaForge,
     advice: 'install micromamba',
+    ...source,
   };
   const folder = await ensureTool(tool);
   return folder === null ? null : join(folder, name);
@@ -33,6 +35,11 @@ const consul = await programOf('consul', '1.7.3');
 const traefik = await programOf('traefik', '3.7.1');
 const vault = await programOf('vault', '2.0.1');
 const prometheus = await programOf('prometheus', '2.34.0');
+// The package of conda-forge lacks promtool. Debian has it in a package of its own, or in that of the server.
+const promtool = await programOf('promtool', 'debian', {
+  ways: () => [...debian('promtool'), ...debian('prometheus')],
+  advice: 'install promtool',
+});
 
 const children: ChildProcess[] = [];
 let folder: string;
@@ -185,7 +192,14 @@ describe.runIf(vault !== null)('Vault', () => {
   });
 });
 
-test.runIf(prometheus !== null)('Prometheus reads the metrics of every node', async () => {
+const ALERTS = join(DEPLOY, 'prometheus', 'alerts.yaml');
+
+test.runIf(promtool !== null)('promtool accepts the alert rules, and their unit tests pass', () => {
+  expect(run(promtool!, ['check', 'rules', ALERTS], {})).toContain('SUCCESS');
+  expect(run(promtool!, ['test', 'rules', join(DEPLOY, 'prometheus', 'alerts.test.yaml')], {})).toContain('SUCCESS');
+});
+
+test.runIf(prometheus !== null)('Prometheus reads the metrics of every node, and alerts when the quorum is lost', async () => {
   const [port] = await freePorts(1);
   const job = {
     job_name: 'confman',
@@ -193,7 +207,10 @@ test.runIf(prometheus !== null)('Prometheus reads the metrics of every node', as
     authorization: { credentials_file: put('key', cluster.adminKey) },
     static_configs: [{ targets: cluster.nodes.map((_, at) => addressOf(at)) }],
   };
-  const config = put('prometheus.yaml', JSON.stringify({ scrape_configs: [job] }));
+  const config = put(
+    'prometheus.yaml',
+    JSON.stringify({ global: { evaluation_interval: '1s' }, rule_files: [ALERTS], scrape_configs: [job] }),
+  );
   const own = [`--config.file=${config}`, `--storage.tsdb.path=${join(folder, 'metrics')}`, `--web.listen-address=127.0.0.1:${port}`];
   start(prometheus!, 'prometheus', own);
   const led = async (): Promise<boolean> => {
@@ -202,4 +219,19 @@ test.runIf(prometheus !== null)('Prometheus reads the metrics of every node', as
     return data.result[0]?.value[1] === '3';
   };
   expect(await until('Prometheus sees a leader at three nodes', led)).toBe(true);
+  const alerts = async (...names: readonly string[]): Promise<boolean> =>
+    until(`the alerts are ${names.join(', ')}`, async () => {
+      const { data } = (await (await fetch(`http://127.0.0.1:${port}/api/v1/alerts`)).json()) as {
+        data: { alerts: { labels: { alertname: string } }[] };
+      };
+      // Free disk space depends on the machine.
+      const active = data.alerts.map(({ labels }) => labels.alertname.replace('Confman', '')).filter((name) => name !== 'DiskLow');
+      expect(new Set(active)).toEqual(new Set(names));
+      return true;
+    });
+  await alerts('BackupMissing');
+  await cluster.api(cluster.nodes[1]!, '/backup', { method: 'POST' });
+  await alerts();
+  for (const node of cluster.nodes.slice(1)) await node.kill();
+  await alerts('Unavailable', 'Degraded', 'NodeDown', 'NoLeader', 'PeerUnreachable');
 });

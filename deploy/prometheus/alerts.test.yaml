@@ -1,0 +1,30 @@
+# Unit tests of the rules that aggregate over nodes or time: promtool test rules alerts.test.yaml
+rule_files: [alerts.yaml]
+tests:
+  # One partitioned node is no outage. From minute 10 on, all nodes are unavailable.
+  - interval: 1m
+    input_series:
+      - { series: 'confman_cluster_verdict{job="confman",instance="a",verdict="unavailable"}', values: 1+0x20 }
+      - { series: 'confman_cluster_verdict{job="confman",instance="b",verdict="unavailable"}', values: 0+0x9 1+0x10 }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: ConfmanUnavailable }
+      - eval_time: 12m
+        alertname: ConfmanUnavailable
+        exp_alerts:
+          - exp_labels: { job: confman, severity: critical }
+            exp_annotations:
+              summary: Writes fail on every node.
+              runbook_url: docs/operating/troubleshooting.md#writes-fail
+  # A node sends a backup after five hours, and restarts an hour later.
+  - interval: 1h
+    input_series:
+      - { series: 'confman_backup_last_success_timestamp_seconds{job="confman",instance="a"}', values: 0+0x4 18000 0+0x20 }
+    alert_rule_test:
+      - { eval_time: 17h, alertname: ConfmanBackupMissing }
+      - eval_time: 19h
+        alertname: ConfmanBackupMissing
+        exp_alerts:
+          - exp_labels: { job: confman, severity: warning }
+            exp_annotations:
+              summary: No backup has completed for 13 hours.
+              runbook_url: docs/operating/troubleshooting.md#backups-fail
