@@ -106,6 +106,15 @@ describe('documents', () => {
     expect(new Set(told)).toEqual(new Set(exported));
   });
 
+  test('have a section for every alert, and describe the metrics that it uses', () => {
+    const rules = textOf('deploy/prometheus/alerts.yaml').split('- alert: ').slice(1);
+    const links = rules.map((rule) => /runbook_url: (\S+#\S+)/.exec(rule)?.[1] ?? 'missing');
+    expect(links.flatMap((link) => brokenLink('README.md', link) ?? [])).toEqual([]);
+    const metrics = rules.flatMap((rule) => rule.match(/confman_[a-z_]+/g) ?? []);
+    expect(metrics.filter((name) => !documents.some(([, text]) => text.includes(`\`${name}\``)))).toEqual([]);
+    expect(rules.length).toBeGreaterThan(10);
+  });
+
   test('list every decision record', () => {
     const records = [...tree.keys()].filter((path) => /^docs\/internals\/adr\/\d{4}-/.test(path)).map((path) => posix.basename(path));
     const listed = [...textOf('docs/internals/adr/README.md').matchAll(/\]\((\d{4}-[^)]+)\)/g)].map(([, name]) => name);
