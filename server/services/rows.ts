@@ -14,9 +14,9 @@ let lastMs = 0;
 let lastText = new Date(0).toISOString();
 
 export function toEntry(group: string, row: EntryRow): Entry {
-  const state = stateToEntry(group, row.namespace, row);
-  const entry = row.description === undefined ? state : { ...state, description: row.description };
-  return row.value === undefined ? entry : { ...entry, value: row.value };
+  const entry = stateToEntry(group, row.namespace, row);
+  if (row.description !== undefined) Object.assign(entry, { description: row.description });
+  return row.value === undefined ? entry : Object.assign(entry, { value: row.value });
 }
 
 /** An entry without its value. */

@@ -69,7 +69,7 @@ export async function writeCommand(
     const { group } = place;
     const timeoutMs = Math.max(1, deadlineMs - sources.tickMs());
     const options = { timeoutMs, forward: call.write.forward, frees, after };
-    const outcome = await propose(services, place, { ...command, epoch, body: inTermsOf(group, body) }, options, call, deadlineMs);
+    const outcome = await propose(services, place, { epoch, body: inTermsOf(group, body), ...command }, options, call, deadlineMs);
     if (outcome.kind !== 'applied') throw lostFate(outcome, key);
     const written = writtenOf(group, outcome.applied, after, deadlineMs);
     const { data } = written;

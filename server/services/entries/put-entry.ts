@@ -35,12 +35,11 @@ export async function putEntry(services: Services, call: WriteCall, input: PutEn
 export function writeAnswer(group: string, namespace: string, changes: readonly Change[], namespaceCreated: boolean): WriteAnswer {
   const [change] = changes;
   if (change === undefined || change.op === 'delete') throw new TypeError('a put was answered without its change');
-  return {
-    ...stateToEntry(group, namespace, change.entry),
+  return Object.assign(stateToEntry(group, namespace, change.entry), {
     created: change.created,
     previousRevision: change.previousRevision,
     namespaceCreated,
-  };
+  });
 }
 
 /** Validates a put, and writes nothing. */

@@ -98,7 +98,7 @@ export function entryRow(row: Omit<RevisionHeader, 'id' | 'bytes' | 'deleted'>, 
     message: row.message,
     ...(typeof row.description === 'string' ? { description: row.description } : {}),
   };
-  return value === undefined ? entry : { ...entry, value };
+  return value === undefined ? entry : Object.assign(entry, { value });
 }
 
 /** @param value null for a deletion */
