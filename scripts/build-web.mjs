@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
@@ -12,11 +12,11 @@ import { placedFiles, stampFile } from './build.mjs';
 import { ROOT, WORK_DIR } from './install.mjs';
 import { withLock } from './lock.mjs';
 import { whenOrphaned } from './orphan.mjs';
-import { dropStamp, writeStamp } from './stamp.mjs';
+import { contentHashOf, dropStamp, writeStamp } from './stamp.mjs';
 
 /** Files that affect the app but are not imported by a route. */
 const SETTINGS = [
-  'next.config.mjs',
+  'next.config.ts',
   'postcss.config.mjs',
   'package.json',
   'package-lock.json',
@@ -79,7 +79,10 @@ await withLock(
     const startedAtMs = Date.now();
     dropStamp(stampFile('web'));
     process.exitCode = await buildWithNext();
-    if (process.exitCode === 0)
-      writeStamp(ROOT, stampFile('web'), { inputs: await inputsOfApp(), outputs: ['.next/BUILD_ID'], startedAtMs });
+    if (process.exitCode !== 0) return;
+    const inputs = await inputsOfApp();
+    // Unlike Next's own build id, this one is the same for equal sources.
+    writeFileSync(join(ROOT, '.next', 'server', 'build-id'), contentHashOf(ROOT, inputs).slice(0, 8));
+    writeStamp(ROOT, stampFile('web'), { inputs, outputs: ['.next/BUILD_ID'], startedAtMs });
   },
 );

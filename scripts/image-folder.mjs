@@ -46,7 +46,6 @@ const isOfThisPlatform = (/** @type {string} */ file) =>
   !file.endsWith('.node') || !file.includes('/prebuilds/') || file.includes(`/${process.platform}-${process.arch}.`);
 const whole = [
   'package.json',
-  'next.config.mjs',
   'LICENSE',
   'THIRD-PARTY-NOTICES',
   'scripts/installed.mjs',

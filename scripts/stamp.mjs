@@ -16,7 +16,7 @@ import { dirname, join } from 'node:path';
  * @param {string} root
  * @param {readonly string[]} inputs
  */
-function contentHashOf(root, inputs) {
+export function contentHashOf(root, inputs) {
   const hash = createHash('sha256');
   for (const input of inputs.toSorted()) {
     hash.update(`${input}\0`);

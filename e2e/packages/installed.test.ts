@@ -53,7 +53,7 @@ describe('the installed product', () => {
 
   test('holds what it says and nothing else: no sources, no cache, the licences of what it brings', () => {
     const folder = installed();
-    const shipped = ['.next', 'LICENSE', 'README.md', 'THIRD-PARTY-NOTICES', 'dist', 'next.config.mjs', 'package.json', 'scripts'];
+    const shipped = ['.next', 'LICENSE', 'README.md', 'THIRD-PARTY-NOTICES', 'dist', 'package.json', 'scripts'];
     expect(readdirSync(folder).toSorted()).toEqual(shipped);
     expect(readdirSync(join(folder, '.next'))).not.toContain('cache');
     const notices = readFileSync(join(folder, 'THIRD-PARTY-NOTICES'), 'utf8');

@@ -1,5 +1,7 @@
 /** Entry of the web thread. It runs Next.js behind a socket that only the main thread of this process uses. */
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import next from 'next';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
@@ -30,6 +32,9 @@ async function run(): Promise<void> {
   };
   const api = settings.apiDoor === 'next' ? await load() : lazyApi(load, fail);
   publishHandle(engine, api, settings, REMOTE_HEADER);
+  // Like Next's standalone server, use the configuration that the build has resolved: loading next.config.ts would need a compiler.
+  const built = JSON.parse(readFileSync(join(root, '.next', 'required-server-files.json'), 'utf8')) as { readonly config: unknown };
+  process.env['__NEXT_PRIVATE_STANDALONE_CONFIG'] = JSON.stringify(built.config);
   const app = next({ dev: false, dir: root, quiet: true });
   await app.prepare();
   const handle = app.getRequestHandler();

@@ -1,9 +1,9 @@
-// JavaScript, because an installed Confman reads it, too, and there is no compiler then.
+// Nodes do not load this file, which would need a compiler: they use the configuration that the build has resolved from it.
 
 import { existsSync } from 'node:fs';
+import type { NextConfig } from 'next';
 
-/** @type {import('next').NextConfig} */
-const nextConfig = {
+const nextConfig: NextConfig = {
   poweredByHeader: false,
   // A trailing slash in an API path is the API's to judge, not Next's to redirect away.
   skipTrailingSlashRedirect: true,
@@ -13,7 +13,7 @@ const nextConfig = {
   typescript: { ignoreBuildErrors: true },
   experimental: {
     // To write the build's cache takes as long as half of a build, and most checkouts are built once. Whoever builds again gets one.
-    turbopackFileSystemCacheForBuild: existsSync(new URL('.next/BUILD_ID', import.meta.url)),
+    turbopackFileSystemCacheForBuild: existsSync('.next/BUILD_ID'),
     // TypeScript 7 has no JavaScript API: the build runs its command line instead.
     useTypeScriptCli: true,
     // Small chunks compress badly, and the first load of a page has a budget: what belongs together comes as one.
