@@ -4,6 +4,7 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { buildFolder } from './build-folder.mjs';
 import { ensureBuilt, isBuilt } from './build.mjs';
 import { checkNode, isInstalled, ROOT, say, SetupError } from './install.mjs';
 
@@ -34,7 +35,8 @@ async function main() {
     say(error.message);
     process.exit(1);
   }
-  const program = join(ROOT, 'dist', 'cli.mjs');
+  const startsNodes = parts.includes('web') || process.argv.includes('--no-web');
+  const program = join(startsNodes ? await buildFolder(parts) : ROOT, 'dist', 'cli.mjs');
   process.argv[1] = program;
   await import(pathToFileURL(program).href);
 }

@@ -21,6 +21,7 @@ const PROGRAM = `
     process.on('SIGTERM', () => process.exit(7));
     setInterval(() => {}, 1_000);
   }
+  if (args[0] === 'node') process.stdin.once('data', () => import(import.meta.url + '?thread').then(() => process.exit()));
   console.log(JSON.stringify({ greeting, args }));
   if (args[0] === 'fail') process.exitCode = Number(args[1]);
 `;
@@ -77,6 +78,18 @@ describe('./confman', () => {
     expect(changed.stdout).toBe('{"greeting":"howdy","args":["ls"]}\n');
     put('server/cli/unused.ts', 'export const unused = 1;\n');
     expect((await run(['ls'])).stderr).toBe('');
+  });
+
+  test('keeps the build of a running node through later builds, and removes unused ones', async () => {
+    const node = spawn(confman, ['node', '--no-web'], { stdio: ['pipe', 'pipe', 'ignore'] });
+    await once(node.stdout, 'data');
+    for (const greeting of ['second', 'third']) {
+      put('server/cli/greeting.ts', `export const greeting = '${greeting}';\n`);
+      expect((await run(['node', '--no-web'])).stdout).toContain(greeting);
+    }
+    expect(readdirSync(join(root, '.build', 'builds'))).toHaveLength(2);
+    node.stdin.end('load the program again');
+    expect(await text(node.stdout)).toContain('hello');
   });
 
   test('works through a link, from anywhere, with a home that cannot be written', async () => {

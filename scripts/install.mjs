@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { withLock } from './lock.mjs';
 
 export const ROOT = fileURLToPath(new URL('..', import.meta.url));
-/** Folder for locks, stamps and reports. It can be deleted at any time. */
+/** Folder for locks, stamps, reports and the builds that nodes run from. It can be deleted while no node runs. */
 export const WORK_DIR = join(ROOT, '.build');
 
 const NODE_MIN = /** @type {const} */ ([20, 20]);

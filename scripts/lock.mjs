@@ -29,7 +29,7 @@ export function startOf(pid) {
 }
 
 /** @param {Holder} holder */
-function isAlive(holder) {
+export function isAlive(holder) {
   try {
     process.kill(holder.pid, 0);
   } catch (error) {

@@ -1,5 +1,5 @@
 /** Runs one command, and returns its exit code. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
@@ -13,7 +13,7 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
   const outcome = { exitCode: EXIT.ok as number };
   try {
     if (argv[0] === '--version') {
-      await io.stdout.write(`${versionOf(io)}\n`);
+      await io.stdout.write(`${versionOf(io)}${buildOf(io)}\n`);
       return EXIT.ok;
     }
     // `node` and `restore-backup` take the settings of a node, which have their own parser.
@@ -44,6 +44,13 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
 function versionOf(io: Io): string {
   const manifest: unknown = JSON.parse(readFileSync(join(io.programs, '..', 'package.json'), 'utf8'));
   return typeof manifest === 'object' && manifest !== null && 'version' in manifest ? String(manifest.version) : 'unknown';
+}
+
+/** Names the builds of the server and of the console, which tell programs with the same version apart. */
+function buildOf(io: Io): string {
+  const files = { build: join(io.programs, 'build-id'), console: join(io.programs, '..', '.next', 'server', 'build-id') };
+  const ids = Object.entries(files).flatMap(([part, file]) => (existsSync(file) ? [`${part} ${readFileSync(file, 'utf8')}`] : []));
+  return ids.length === 0 ? '' : ` (${ids.join(', ')})`;
 }
 
 function isHelp(argv: readonly string[]): boolean {
