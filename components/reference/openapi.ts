@@ -64,6 +64,7 @@ export interface ApiDocument {
 interface RawOperation {
   readonly operationId?: string;
   readonly summary?: string;
+  readonly description?: string;
   readonly 'x-confman-right'?: string;
   readonly parameters?: readonly (Partial<Parameter> & { readonly name: string })[];
   readonly requestBody?: { readonly content?: Readonly<Record<string, { readonly schema?: Schema }>> };
@@ -102,7 +103,7 @@ export function readDocument(document: unknown): ApiDocument {
         method: method.toUpperCase(),
         path,
         group: groupOf(path),
-        summary: raw.summary ?? '',
+        summary: [raw.summary, raw.description].filter((text) => text !== undefined).join('. '),
         right: raw['x-confman-right'] ?? 'read',
         parameters: (raw.parameters ?? []).map((parameter) => ({
           name: parameter.name,

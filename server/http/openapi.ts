@@ -8,19 +8,19 @@ import { parametersOf } from './route.ts';
 type Json = Record<string, unknown>;
 
 const READ_HEADERS = {
-  'X-Confman-Min-Version': 'Version token: do not answer from an older state',
+  'X-Confman-Min-Version': 'Version token: do not respond from an older state',
   'X-Confman-Consistency': 'eventual, read-your-writes or linearizable',
   'X-Confman-On-Timeout': 'fail, redirect or forward',
 };
 const WAIT_HEADERS = {
   'X-Confman-Max-Wait': 'How long the request may take, as 5s or 750ms; at most 30s',
-  'X-Confman-Node': 'The node that should answer',
+  'X-Confman-Node': 'The node that should respond',
 };
 const WRITE_HEADERS = {
   'X-Confman-Min-Version': 'Version token: check the preconditions only when this version has been applied',
   'Idempotency-Key': 'The same request with the same key is done once; at most 128 characters',
-  'X-Confman-Forward': 'never: 307 to the leader instead of handing the write on',
-  'X-Confman-Clock': 'As an earlier answer gave it: the audit trail orders this write after that one, in whatever group',
+  'X-Confman-Forward': 'never: 307 to the leader instead of forwarding the write',
+  'X-Confman-Clock': 'From an earlier response: the audit trail orders this write after that one, in whatever group',
 };
 
 const HEADERS_OF: Readonly<Record<RouteKind, Readonly<Record<string, string>>>> = {
@@ -33,7 +33,7 @@ const HEADERS_OF: Readonly<Record<RouteKind, Readonly<Record<string, string>>>> 
 const ANSWER_HEADERS = {
   'X-Confman-Version': 'Token of the change, or of the state that was read',
   'X-Confman-Token': 'The same with its history: send this one back',
-  'X-Confman-Replica': 'Which replica answered, and how fresh it is (RFC 9651)',
+  'X-Confman-Replica': 'Which replica responded, and how fresh it is (RFC 9651)',
   'X-Request-Id': 'The id of the request',
 };
 
@@ -154,7 +154,7 @@ export function openapiDocument(routes: readonly AnyRoute[], version: string): J
     info: {
       title: 'Confman',
       version,
-      description: `A distributed configuration service in which every write returns a version token that a read on any node may demand. Problem codes: ${Object.keys(PROBLEMS).join(', ')}.`,
+      description: `A distributed configuration service in which every write returns a version token that a read on any node can require. Problem codes: ${Object.keys(PROBLEMS).join(', ')}.`,
     },
     security: [{ bearer: [] }, { apiKey: [] }, { session: [] }],
     paths,

@@ -13,7 +13,8 @@ export const backupRoutes = [
     path: '/api/v1/backup',
     right: 'admin',
     kind: 'stream',
-    summary: 'Everything that the cluster keeps, as one file; linearizable unless the caller says otherwise',
+    summary: 'Download a backup',
+    description: 'Streams the whole state as one file. Linearizable unless the request names another mode.',
     answers: { 200: { description: 'The file. It is complete only if its last line is there', media: [BACKUP_TYPE] } },
     handle: async ({ api, call }) => {
       const { signal } = linkedSignal(call.gone(), api.stopping);

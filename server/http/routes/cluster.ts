@@ -15,7 +15,8 @@ export const clusterRoutes = [
     path: '/api/v1/cluster',
     right: 'read',
     kind: 'node',
-    summary: 'Verdict, nodes, groups and replicas as this node sees them',
+    summary: 'Get the cluster status',
+    description: 'Health, nodes, groups and replicas as this node sees them.',
     answers: { 200: { description: 'The cluster', schema: cluster.ClusterStatus } },
     handle: async ({ api, call }) => plainAnswer(await clusterStatus(api.services, call)),
   }),
@@ -25,7 +26,8 @@ export const clusterRoutes = [
     path: '/api/v1/cluster/groups/:group/leader',
     right: 'admin',
     kind: 'node',
-    summary: 'Hands the leadership of a group to a node',
+    summary: 'Transfer leadership',
+    description: 'Makes another voter the leader of a group.',
     body: cluster.TransferLeaderRequest,
     answers: { 200: { description: 'The node leads', schema: cluster.TransferLeaderAnswer } },
     handle: async ({ api, call, params, body }) =>
@@ -37,7 +39,9 @@ export const clusterRoutes = [
     path: '/api/v1/cluster/groups/:group/journal',
     right: 'read',
     kind: 'node',
-    summary: 'What has happened to the replica of this node lately, and when an entry went through each step',
+    summary: 'Get the journal of a replica',
+    description:
+      'Elections, leaders, configurations and snapshots since the node started. With `index`: how long ago that entry was received, durable, committed and applied.',
     query: JournalQuery,
     answers: { 200: { description: 'Events since the node started, the newest 200', schema: ReplicaJournal } },
     handle: async ({ api, call, params, query }) =>
@@ -49,7 +53,8 @@ export const clusterRoutes = [
     path: '/api/v1/openapi.json',
     right: 'read',
     kind: 'node',
-    summary: 'This API as OpenAPI 3.1',
+    summary: 'Get the OpenAPI document',
+    description: 'OpenAPI 3.1, generated from the schemas that validate requests.',
     answers: { 200: { description: 'The document', schema: z.looseObject({ openapi: z.string() }) } },
     handle: ({ api }) => ({
       status: 200,
@@ -69,7 +74,8 @@ export const labRoutes = [
     path: '/api/v1/lab',
     right: 'admin',
     kind: 'node',
-    summary: 'Which faults are injected into this node',
+    summary: 'Get the injected faults',
+    description: 'Exists only with `CONFMAN_LAB=1`.',
     answers: { 200: { description: 'The faults', schema: cluster.LabState } },
     handle: async ({ api, call }) => plainAnswer(await labState(api.services, call)),
   }),
@@ -79,7 +85,8 @@ export const labRoutes = [
     path: '/api/v1/lab',
     right: 'admin',
     kind: 'node',
-    summary: 'Injects faults into this node',
+    summary: 'Inject faults',
+    description: 'Holds apply, drops peers or shifts the clock of this node. Exists only with `CONFMAN_LAB=1`.',
     body: cluster.LabRequest,
     answers: { 200: { description: 'The faults from now on', schema: cluster.LabState } },
     handle: async ({ api, call, body }) => plainAnswer(await setLab(api.services, call, { body })),
@@ -93,7 +100,8 @@ export const probeRoutes = [
     path: '/health',
     right: 'open',
     kind: 'node',
-    summary: 'Whether the process answers',
+    summary: 'Check liveness',
+    description: 'Succeeds whenever the process responds.',
     answers: { 200: { description: 'It does', schema: cluster.Health } },
     handle: ({ api }) =>
       plainAnswer({ status: 'ok', node: api.services.engine.nodeId, version: api.services.version }, 200, { 'cache-control': 'no-store' }),
@@ -104,7 +112,8 @@ export const probeRoutes = [
     path: '/health/ready',
     right: 'open',
     kind: 'node',
-    summary: 'Whether this node can take requests, and if not, why',
+    summary: 'Check readiness',
+    description: 'Fails with the reasons if this node is not fully in service.',
     answers: { 200: { description: 'Ready', schema: cluster.Readiness }, 503: { description: 'Not ready', schema: cluster.Readiness } },
     handle: async ({ api }) => {
       const ready = await readiness(api.services);
@@ -118,6 +127,7 @@ export const probeRoutes = [
     right: 'open',
     kind: 'node',
     summary: 'Check whether this node can serve reads',
+    description: 'For load balancers: succeeds during a loss of quorum or an outage of the external log too.',
     answers: {
       200: { description: 'It can, also without a quorum or free disk space', schema: cluster.Readiness },
       503: { description: 'It has no usable replica', schema: cluster.Readiness },
@@ -133,7 +143,8 @@ export const probeRoutes = [
     path: '/metrics',
     right: 'read',
     kind: 'node',
-    summary: 'Metrics for Prometheus',
+    summary: 'Get metrics',
+    description: 'In the text format of Prometheus.',
     answers: { 200: { description: 'Metrics', media: ['text/plain'] } },
     handle: async ({ api }) => {
       const text = `${await api.metrics.text()}${await api.services.engine.metrics()}`;

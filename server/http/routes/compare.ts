@@ -11,7 +11,9 @@ export const compareRoutes = [
     path: '/api/v1/compare',
     right: 'read',
     kind: 'read',
-    summary: 'Up to six namespaces side by side: states, types and revisions of their keys',
+    summary: 'Compare namespaces',
+    description:
+      'Up to six, of 100,000 entries each. Each key is missing somewhere (with its deletion or a likely new name), of another type, different or equal. `previews=true` adds the first 200 characters of values. Different values of environment-specific keys are not counted.',
     query: CompareQuery,
     queryLists: ['namespace'],
     answers: { 200: { description: 'A page of keys, and how many there are of each state', schema: Comparison } },

@@ -11,7 +11,9 @@ export const memberRoutes = [
     path: '/api/v1/cluster/members',
     right: 'admin',
     kind: 'write',
-    summary: 'Adds a node, as a learner that becomes a voter when it has caught up; or lets it take the place of a member',
+    summary: 'Add or replace a member',
+    description:
+      'The node joins as a learner and becomes a voter when it has caught up. `replaces` with its own id gives it a new disk. Responds after the commit; a retry during catch-up is 200.',
     body: cluster.AddMemberRequest,
     answers: {
       201: { description: 'Added: start it with --join', schema: cluster.AddMemberAnswer },
@@ -28,7 +30,8 @@ export const memberRoutes = [
     path: '/api/v1/cluster/members/:id',
     right: 'admin',
     kind: 'write',
-    summary: 'Removes a member for good; its process stops by itself',
+    summary: 'Remove a member permanently',
+    description: 'Responds after the commit. The process of the member stops by itself.',
     answers: { 200: { description: 'Removed', schema: cluster.RemoveMemberAnswer } },
     handle: async ({ api, write, params }) => wroteAnswer(await removeMember(api.services, write(), { id: params.id })),
   }),
@@ -39,7 +42,8 @@ export const memberRoutes = [
     // The caller has no API key, and proves instead that it knows the cluster secret.
     right: 'open',
     kind: 'node',
-    summary: 'Where the peer ports are, for a joining node that proves that it knows the cluster secret',
+    summary: 'Get the peer addresses',
+    description: 'For a joining node, in exchange for a proof of the cluster secret.',
     body: cluster.JoinRequest,
     answers: { 200: { description: 'The peers', schema: cluster.JoinAnswer } },
     handle: ({ api, body, request }) =>

@@ -24,6 +24,7 @@ export const readerRoutes = [
     right: 'read',
     kind: 'node',
     summary: 'List watchers and whether they are up to date',
+    description: 'Refers to `key`, or to the latest change in the namespace.',
     query: schemas.ReadersQuery,
     answers: { 200: { description: 'The readers on all nodes that answer', schema: schemas.ReaderList } },
     handle: async ({ api, call, query }) => {
@@ -42,7 +43,8 @@ export const readerRoutes = [
     path: '/api/v1/readers',
     right: 'read',
     kind: 'node',
-    summary: 'Report the version of a namespace that a reader uses',
+    summary: 'Report the version that a watcher uses',
+    description: 'Until then, a watcher that was sent a change counts as unconfirmed.',
     body: schemas.ReportReaderRequest,
     headers: { 'X-Confman-Client': 'Name of the reader; by default that of its API key' },
     answers: { 200: { description: 'Noted, in memory only', schema: schemas.ReportReaderAnswer } },
