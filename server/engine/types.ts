@@ -41,7 +41,12 @@ export type ProposeOutcome =
   /** Nobody knows whether the command was, or will be, carried out. */
   | { readonly kind: 'unknown'; readonly reason: 'leadership-lost' | 'connection-lost' | 'deadline' | 'stopping' }
   /** The command was certainly not carried out, because the node that had to propose it refused. */
-  | { readonly kind: 'refused'; readonly code: 'storage-full' | 'too-busy' | 'too-large' | 'stopping' | 'not-ready' };
+  | {
+      readonly kind: 'refused';
+      readonly code: 'storage-full' | 'too-busy' | 'too-large' | 'stopping' | 'not-ready';
+      /** Whether the store of an external log refused, not a node. */
+      readonly byStore?: true;
+    };
 
 export type ReadIndexOutcome =
   /** Everything that was acknowledged before the question has an index of at most `index`. */

@@ -160,6 +160,13 @@ describe('a replica of a shared log', () => {
     expect(answer.outcome?.kind).toBe('unknown');
   });
 
+  test('tells a full store from a full node, on which deletes would still work', async () => {
+    const { replica, settle } = await replicaOver({ append: async () => ({ kind: 'refused', code: 'full', detail: 'quota' }) });
+    const answer = propose(replica);
+    await settle();
+    expect(answer.outcome).toEqual({ kind: 'refused', code: 'storage-full', byStore: true });
+  });
+
   test('refuses a command that no record can hold, and goes on', async () => {
     const { replica, settle } = await replicaOver({});
     const large = propose(replica, Buffer.concat([command, Buffer.alloc(5 * 1024 * 1024)]));

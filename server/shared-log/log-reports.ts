@@ -121,7 +121,7 @@ export class LogReports {
     const isInContact = this.#isInContact();
     return healthChecks(this.#facts()).map((check) =>
       check.name === 'leader'
-        ? { name: 'log', ok: isInContact, detail: isInContact ? 'the store answers' : 'the store does not answer' }
+        ? { name: 'log', ok: isInContact, detail: isInContact ? 'the store responds' : 'the store does not respond' }
         : check,
     );
   }

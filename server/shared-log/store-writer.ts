@@ -216,7 +216,8 @@ export class StoreWriter {
   /** Answers the proposals of a record that the store refuses. */
   #refuse(record: LogRecord, { code }: Extract<Append, { kind: 'refused' }>): void {
     if (record === this.#inDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
-    else this.endAll({ kind: 'refused', code: code === 'too-large' ? code : code === 'full' ? 'storage-full' : 'not-ready' });
+    else if (code === 'too-large') this.endAll({ kind: 'refused', code });
+    else this.endAll({ kind: 'refused', code: code === 'full' ? 'storage-full' : 'not-ready', byStore: true });
     this.#notBeforeMs = this.#options.runtime.nowMs() + REFUSED_MS;
   }
 

@@ -196,7 +196,7 @@ function lostFate(outcome: Exclude<ProposeOutcome, { kind: 'applied' }>, idempot
         },
       );
     case 'refused':
-      return refusedByNode(outcome.code);
+      return outcome.byStore === true ? refusedByStore(outcome.code === 'storage-full') : refusedByNode(outcome.code);
   }
 }
 
@@ -206,6 +206,12 @@ const LOST = {
   deadline: 'the write was not confirmed in time',
   stopping: 'a node stopped before the write was confirmed',
 } as const;
+
+function refusedByStore(isFull: boolean): ServiceError {
+  return isFull
+    ? new ServiceError('storage-full', 'the log store is full: all writes fail, deletes included, until it has space again')
+    : new ServiceError('node-not-ready', 'the log store refused the write; the cluster status has the cause', { retryAfterMs: 1000 });
+}
 
 function refusedByNode(code: Extract<ProposeOutcome, { kind: 'refused' }>['code']): ServiceError {
   switch (code) {
