@@ -5,7 +5,7 @@ import { freePorts } from '../cluster/ports.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
-const BUTTON = 'Sign in with your account';
+const BUTTON = 'Sign in with SSO';
 const ANN = { name: 'Ann', email: 'ann@example.com', email_verified: true, groups: ['platform-team'] };
 
 let cluster: RealCluster;

@@ -158,4 +158,10 @@ export interface ApiKey {
   readonly expiresAt: string | null;
   readonly lastUsedAt: string | null;
   readonly revokedAt: string | null;
+  /** Whether the key may only download backups. */
+  readonly backupOnly?: boolean | undefined;
+  /** Owner of a personal access token. */
+  readonly owner?: { readonly id: string; readonly name: string } | undefined;
+  /** Effective permissions of a personal access token, which `role` and `scope` summarise. */
+  readonly grants?: readonly { readonly role: Role; readonly scope: readonly string[] | null }[] | undefined;
 }

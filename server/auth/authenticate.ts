@@ -1,13 +1,12 @@
 /** Finds out who sends a request: an API key, a workload with a token, or a person or key with a session. */
 import type { LogPosition } from '../../lib/contract/model.ts';
-import { SECRET_PREFIX } from '../../lib/contract/headers.ts';
 import type { ApiKeyRow } from '../state/types.ts';
 import type { KeyTable } from './key-table.ts';
 import type { People, PersonFound } from './people.ts';
 import { limitedTo, summaryOf } from './principal.ts';
 import type { Grant, Principal } from './principal.ts';
 import type { RuleTable } from './rule-table.ts';
-import { hashSecret, sameHash } from './secret.ts';
+import { hashSecret, isBackupOnly, isKeySecret, sameHash } from './secret.ts';
 import { cookieValue, sessionCookieName } from './session-cookie.ts';
 import type { SessionSealer } from './session-cookie.ts';
 import { isToken } from './workload-tokens.ts';
@@ -35,6 +34,8 @@ export type Settled =
   | { readonly kind: 'known'; readonly principal: Principal; readonly applied: LogPosition }
   /** `invalid`: the credentials give no access. `no-access`: the caller is known, but no rule gives access. `detail` is for the caller. */
   | { readonly kind: 'missing' | 'invalid' | 'contradictory' | 'no-access'; readonly detail: string }
+  /** The signing keys of the token's issuer cannot be fetched, so the token may well be valid. */
+  | { readonly kind: 'issuer-unavailable'; readonly detail: string }
   /** The cluster is being formed and this node has no keys yet, so it cannot judge any credentials. */
   | { readonly kind: 'unseeded'; readonly detail: string };
 
@@ -60,7 +61,7 @@ export interface AuthenticatorOptions {
 }
 
 const SECRET_CHARS_MAX = 300;
-const OVER = { kind: 'invalid', detail: 'this session is over: sign in again' } as const;
+const OVER = { kind: 'invalid', detail: 'this session has ended: sign in again' } as const;
 
 export class Authenticator {
   readonly #options: AuthenticatorOptions;
@@ -90,7 +91,7 @@ export class Authenticator {
   /** Finds the holder of an API key. */
   bySecret(secret: string, connection?: object): Settled {
     const unknown = { kind: 'invalid', detail: 'this API key is unknown, revoked or expired' } as const;
-    if (!secret.startsWith(SECRET_PREFIX) || secret.length > SECRET_CHARS_MAX) return unknown;
+    if (!isKeySecret(secret) || secret.length > SECRET_CHARS_MAX) return unknown;
     const key = this.#lastKey(secret, connection);
     const { row, applied } = this.#options.keys.bySecretHash(key.hash);
     if (row === null && !this.#options.keys.seeded()) {
@@ -114,6 +115,7 @@ export class Authenticator {
   refresh(principal: Principal): Principal | null {
     const { keyId, via, expiresAtMs, vouched, by } = principal;
     if (expiresAtMs !== null && expiresAtMs <= this.#options.nowMs()) return null;
+    if (principal.isTrusted?.() === false) return null;
     if (vouched !== undefined) return allowed(principal, this.#options.rules.grants(vouched.issuer, vouched.claims));
     if (by !== undefined && 'signedInIndex' in by) {
       const found = this.#options.people.inSession(keyId, by.signedInIndex);
@@ -129,7 +131,11 @@ export class Authenticator {
   #holderOf(row: ApiKeyRow, via: Principal['via'], expiresAtMs: number | null, applied: LogPosition): Settled {
     const { id, name, role, scope, person } = row;
     if (person === null)
-      return { kind: 'known', principal: { keyId: id, name, grants: [{ role, scope }], role, scope, via, expiresAtMs }, applied };
+      return {
+        kind: 'known',
+        principal: { keyId: id, name, grants: [{ role, scope }], role, scope, via, expiresAtMs, backupOnly: isBackupOnly(row) },
+        applied,
+      };
     const found = this.#options.people.lately(person);
     if (found === null)
       return {
@@ -147,7 +153,7 @@ export class Authenticator {
   #admit(who: Omit<Principal, 'grants' | 'role' | 'scope'>, grants: readonly Grant[], applied: LogPosition): Settled {
     const principal = allowed(who, grants);
     if (principal !== null) return { kind: 'known', principal, applied };
-    return { kind: 'no-access', detail: `no access rule lets ${who.name} in: ask an administrator for one` };
+    return { kind: 'no-access', detail: `no access rule matches ${who.name}: ask an administrator for one` };
   }
 
   #byToken(token: string): Authentication {
@@ -157,13 +163,13 @@ export class Authenticator {
       kind: 'unverified',
       verify: async () => {
         const outcome = await this.#options.tokens.verify(token);
-        return 'detail' in outcome ? { kind: 'invalid', detail: outcome.detail } : this.#byVerified(outcome);
+        return 'detail' in outcome ? outcome : this.#byVerified(outcome);
       },
     };
   }
 
-  #byVerified({ id, name, issuer, claims, expiresAtMs }: VerifiedToken): Settled {
-    const who = { keyId: id, name, via: 'bearer', expiresAtMs, vouched: { issuer, claims } } as const;
+  #byVerified({ id, name, issuer, claims, expiresAtMs, isTrusted }: VerifiedToken): Settled {
+    const who = { keyId: id, name, via: 'bearer', expiresAtMs, vouched: { issuer, claims }, isTrusted } as const;
     return this.#admit(who, this.#options.rules.grants(issuer, claims), this.#options.applied());
   }
 

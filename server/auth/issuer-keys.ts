@@ -4,8 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createLocalJWKSet, errors } from 'jose';
-import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
-import { httpFetch } from '../../lib/client/node/http-fetch.ts';
+import type { CryptoKey, JSONWebKeySet, JWK, JWSHeaderParameters } from 'jose';
 import type { TrustedIssuer } from './trusted-issuers.ts';
 import { isTrustworthyUrl } from './trustworthy-url.ts';
 
@@ -13,95 +12,115 @@ import { isTrustworthyUrl } from './trustworthy-url.ts';
 const FRESH_MS = 10 * 60_000;
 /** Age up to which keys are used if the issuer does not answer. */
 const GOOD_MS = 24 * 3_600_000;
-/** Minimum time between two fetches, successful or not, so that tokens with unknown key ids cannot cause more. */
+/** Minimum time between two fetches, so that tokens with unknown key ids cannot cause more. */
 const AGAIN_MS = 30_000;
+/** The same after a failed fetch. */
+const RETRY_MS = 1_000;
+
 const ANSWER_MS_MAX = 10_000;
-const ANSWER_CHARS_MAX = 1024 * 1024;
 
 type Source = Pick<TrustedIssuer, 'issuer' | 'keys' | 'keysToken' | 'ca'>;
+
+/** The keys of an issuer cannot be fetched at the moment. */
+export class KeysUnavailable extends Error {}
+
+export interface SigningKey {
+  readonly key: CryptoKey;
+  /** Whether the issuer still publishes this key. */
+  readonly isPublished: () => boolean;
+}
+
+function fingerprint({ kid, n, e, x, y }: JWK): string {
+  return JSON.stringify([kid, n, e, x, y]);
+}
 
 export class IssuerKeys {
   readonly #source: Source;
   readonly #tickMs: () => number;
-  #keys: JWTVerifyGetKey | null = null;
+  #resolve = createLocalJWKSet({ keys: [] });
+  /** Key ids by the fingerprint of each published key. */
+  #published: ReadonlyMap<string, string | undefined> = new Map();
   #fetchedAtMs = -Infinity;
-  #askedAtMs = -Infinity;
-  #asking: Promise<void> | null = null;
+  #nextFetchMs = -Infinity;
+  #fetching: Promise<void> | null = null;
+  #failure: KeysUnavailable | null = null;
 
   constructor(source: Source, tickMs: () => number) {
     this.#source = source;
     this.#tickMs = tickMs;
   }
 
-  /** Finds the key that a token names, for `jwtVerify`. @throws errors of jose, or Error if no keys can be fetched */
-  readonly find: JWTVerifyGetKey = async (header, token) => {
-    const ageMs = this.#tickMs() - this.#fetchedAtMs;
-    if (this.#keys === null || ageMs > GOOD_MS) await this.#ask();
-    else if (ageMs > FRESH_MS && this.#mayAsk()) void this.#ask().catch(() => undefined);
-    const keys = this.#keys;
-    if (keys === null) throw new Error('its keys have not been loaded yet');
+  /** Finds the key that a token names. @throws KeysUnavailable, or errors of jose */
+  async find(header: JWSHeaderParameters): Promise<SigningKey> {
     try {
-      return await keys(header, token);
+      if (this.#isUsable()) return await this.#lookUp(header);
     } catch (error) {
-      if (!(error instanceof errors.JWKSNoMatchingKey) || !this.#mayAsk()) throw error;
-      await this.#ask();
-      return (this.#keys ?? keys)(header, token);
+      if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
     }
-  };
-
-  #mayAsk(): boolean {
-    return this.#asking !== null || this.#tickMs() - this.#askedAtMs >= AGAIN_MS;
+    await this.#refresh();
+    if (this.#failure !== null) throw this.#failure;
+    return this.#lookUp(header);
   }
 
-  async #ask(): Promise<void> {
-    if (this.#asking === null) {
-      if (!this.#mayAsk()) throw new Error('its keys could not be loaded; the next attempt is in a moment');
-      this.#askedAtMs = this.#tickMs();
-      this.#asking = this.#fetch().finally(() => {
-        this.#asking = null;
-      });
-    }
-    return this.#asking;
+  async #lookUp(header: JWSHeaderParameters): Promise<SigningKey> {
+    const candidates = [...this.#published].flatMap(([print, kid]) =>
+      typeof header.kid !== 'string' || kid === header.kid ? [print] : [],
+    );
+    return {
+      key: await this.#resolve(header),
+      isPublished: () => this.#isUsable() && candidates.every((print) => this.#published.has(print)),
+    };
   }
 
-  async #fetch(): Promise<void> {
-    const { keys } = this.#source;
-    const set: unknown = keys !== undefined && !/^https?:/.test(keys) ? JSON.parse(readFileSync(keys, 'utf8')) : await this.#fetchSet(keys);
-    this.#keys = createLocalJWKSet(set as JSONWebKeySet);
-    this.#fetchedAtMs = this.#tickMs();
+  /** Whether the keys are recent enough to be used. Starts a refresh when one is due. */
+  #isUsable(): boolean {
+    const ageMs = this.#tickMs() - this.#fetchedAtMs;
+    if (ageMs > FRESH_MS) void this.#refresh();
+    return ageMs <= GOOD_MS;
   }
 
-  async #fetchSet(keys: string | undefined): Promise<unknown> {
-    const { issuer, ca } = this.#source;
-    const { fetch, close } = httpFetch({ ca: ca === undefined ? undefined : readFileSync(ca, 'utf8') });
-    try {
-      if (keys !== undefined) return await this.#get(fetch, keys);
-      const document = (await this.#get(fetch, `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`)) as {
-        readonly issuer?: unknown;
-        readonly jwks_uri?: unknown;
-      };
-      if (document.issuer !== issuer) throw new Error(`it calls itself ${JSON.stringify(document.issuer)}`);
-      if (typeof document.jwks_uri !== 'string') throw new Error('it does not say where its keys are');
-      return await this.#get(fetch, document.jwks_uri);
-    } finally {
-      await close();
-    }
-  }
-
-  async #get(fetch: ReturnType<typeof httpFetch>['fetch'], url: string): Promise<unknown> {
-    if (!isTrustworthyUrl(url)) throw new Error(`its keys are not loaded from ${url}, which is not encrypted`);
-    const { keysToken } = this.#source;
-    const authorization = keysToken === undefined ? {} : { authorization: `Bearer ${readFileSync(keysToken, 'utf8').trim()}` };
-    const answer = await fetch(url, {
-      method: 'GET',
-      headers: { accept: 'application/json', ...authorization },
-      signal: AbortSignal.timeout(ANSWER_MS_MAX),
-      redirect: 'manual',
-      credentials: 'same-origin',
-      cache: 'no-store',
+  async #refresh(): Promise<void> {
+    if (this.#tickMs() < this.#nextFetchMs) return;
+    this.#fetching ??= this.#load().finally(() => {
+      this.#fetching = null;
+      this.#nextFetchMs = this.#tickMs() + (this.#failure === null ? AGAIN_MS : RETRY_MS);
     });
-    const text = await answer.text();
-    if (answer.status !== 200 || text.length > ANSWER_CHARS_MAX) throw new Error(`${url} answers with ${answer.status}`);
-    return JSON.parse(text) as unknown;
+    await this.#fetching;
+  }
+
+  async #load(): Promise<void> {
+    try {
+      const set = (await this.#fetchSet()) as JSONWebKeySet;
+      this.#resolve = createLocalJWKSet(set);
+      this.#published = new Map(set.keys.map((key) => [fingerprint(key), key.kid]));
+      this.#fetchedAtMs = this.#tickMs();
+      this.#failure = null;
+    } catch (cause) {
+      this.#failure = new KeysUnavailable('the signing keys of its issuer cannot be loaded', { cause });
+    }
+  }
+
+  async #fetchSet(): Promise<unknown> {
+    const { issuer, keys } = this.#source;
+    if (keys !== undefined) return /^https?:/.test(keys) ? this.#get(keys) : JSON.parse(readFileSync(keys, 'utf8'));
+    const document = (await this.#get(`${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`)) as {
+      readonly issuer?: unknown;
+      readonly jwks_uri?: unknown;
+    };
+    if (document.issuer !== issuer) throw new Error(`discovery names the issuer ${JSON.stringify(document.issuer)}`);
+    if (typeof document.jwks_uri !== 'string') throw new Error('discovery returns no jwks_uri');
+    return this.#get(document.jwks_uri);
+  }
+
+  async #get(url: string): Promise<unknown> {
+    if (!isTrustworthyUrl(url)) throw new Error(`${url} is not encrypted`);
+    const { keysToken, ca = null } = this.#source;
+    const authorization = keysToken === undefined ? {} : { authorization: `Bearer ${readFileSync(keysToken, 'utf8').trim()}` };
+    // Kubernetes serves its keys only as a JWK Set, and its discovery document only as JSON.
+    const headers = { accept: 'application/json, application/jwk-set+json', ...authorization };
+    const { fetchFromIssuer } = await import('./outbound.ts');
+    const response = await fetchFromIssuer(url, { headers, signal: AbortSignal.timeout(ANSWER_MS_MAX), redirect: 'manual' }, ca);
+    if (response.status !== 200) throw new Error(`${url} responds with ${response.status}`);
+    return response.json();
   }
 }

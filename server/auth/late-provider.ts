@@ -9,8 +9,8 @@ export function lateProvider(settings: OidcSettings, tickMs: () => number): Sign
   // A failure is reported to the people who try to sign in.
   loaded.catch(() => undefined);
   return {
-    begin: async (redirectUrl, secrets) => (await loaded).begin(redirectUrl, secrets),
-    finish: async (callback, secrets) => (await loaded).finish(callback, secrets),
-    signOutUrl: async (returnUrl) => (await loaded).signOutUrl(returnUrl),
+    begin: async (...args) => (await loaded).begin(...args),
+    finish: async (...args) => (await loaded).finish(...args),
+    signOutUrl: async (...args) => (await loaded).signOutUrl(...args),
   };
 }

@@ -4,6 +4,8 @@ export interface OidcSettings {
   readonly clientId: string;
   /** Null for a public client. */
   readonly clientSecret: string | null;
+  /** How the secret is sent to the token endpoint; `client_secret_basic` by default. */
+  readonly clientAuth?: 'client_secret_basic' | 'client_secret_post' | undefined;
   readonly scopes: string;
   /** Name of the claim that access rules see as `groups`. */
   readonly groupsClaim: string;

@@ -1,6 +1,6 @@
 /** The authenticated caller of a request (an API key, a person or a workload), and what it may do. */
 import type { Role } from '../../lib/contract/model.ts';
-import { isWithin } from '../../lib/contract/names.ts';
+import { covers, overlap } from '../../lib/contract/scope.ts';
 import type { Claims } from './access-rules.ts';
 
 /** A role, and the namespaces where it applies. */
@@ -23,6 +23,12 @@ export interface Principal {
   readonly via: 'bearer' | 'cookie';
   /** Issuer and claims of a workload, so that it can be judged again when the rules change. */
   readonly vouched?: { readonly issuer: string; readonly claims: Claims } | undefined;
+  /** Whether the issuer and signing key of a workload token are still trusted. Only the node that verified the token has it. */
+  readonly isTrusted?: (() => boolean) | undefined;
+  /** Whether this is an API key that may only download backups. */
+  readonly backupOnly?: boolean | undefined;
+  /** In a relayed request, the index of `default` that the relaying node had applied. */
+  readonly authenticatedIndex?: number | undefined;
   /** What a person uses: a session that began with the sign-in at this log index, or one of their keys. */
   readonly by?: { readonly signedInIndex: number } | { readonly key: string } | undefined;
   /** Time at which the key, token or session ends, in milliseconds; null for never. */
@@ -40,10 +46,7 @@ export function hasRight(role: Role, right: Right): boolean {
   return RANK[role] >= NEEDED[right];
 }
 
-/** Whether the scope covers the namespace. */
-export function covers(scope: readonly string[] | null, namespace: string): boolean {
-  return scope === null || scope.some((prefix) => isWithin(namespace, prefix));
-}
+export { covers };
 
 /** Limits the grants, so that none of them allows more than `limit` does. */
 export function limitedTo(grants: readonly Grant[], limit: Grant): readonly Grant[] {
@@ -53,9 +56,17 @@ export function limitedTo(grants: readonly Grant[], limit: Grant): readonly Gran
   });
 }
 
-/** Prefixes of namespaces that both lists cover. If one prefix contains the other, the longer one counts. */
+/** The scope that both scopes cover. */
 function inBoth(a: readonly string[], b: readonly string[]): readonly string[] {
-  return [...new Set([...a.filter((prefix) => covers(b, prefix)), ...b.filter((prefix) => covers(a, prefix))])];
+  return [...new Set(a.flatMap((one) => b.flatMap((other) => overlap(one, other) ?? [])))];
+}
+
+/** Whether `grants` allow everything that `earlier` allowed. */
+export function includesGrants(grants: readonly Grant[], earlier: readonly Grant[]): boolean {
+  return earlier.every(({ role, scope }) => {
+    const scopes = grants.filter((grant) => RANK[grant.role] >= RANK[role]).map((grant) => grant.scope);
+    return scopes.includes(null) || scopes.includes(scope) || scope?.every((path) => scopes.some((one) => covers(one, path))) === true;
+  });
 }
 
 /** Whether one of the grants has the right in the namespace. */

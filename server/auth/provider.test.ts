@@ -49,7 +49,12 @@ const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).to
 
 test('takes an ID token whose times are off by what clocks differ in', async () => {
   for (const more of [{}, { exp: seconds() - 50 }, { iat: seconds() + 50, nbf: seconds() + 50 }])
-    expect(await signIn(await issuer.token(claims(more)))).toEqual({ issuer: issuer.url, subject: 'ann', claims: { sub: 'ann' } });
+    expect(await signIn(await issuer.token(claims(more)))).toEqual({
+      issuer: issuer.url,
+      subject: 'ann',
+      claims: { sub: 'ann' },
+      idToken: issuer.idToken,
+    });
 });
 
 test('finds the keys that the provider has exchanged, at once', async () => {
@@ -85,4 +90,31 @@ test('refuses an ID token that was altered', async () => {
   const [head = '', , signature = ''] = (await issuer.token(claims())).split('.');
   const altered = `${head}.${encode({ iss: issuer.url, ...claims({ sub: 'eve' }) })}.${signature}`;
   await expect(signIn(altered)).rejects.toMatchObject({ kind: 'refused' });
+});
+
+test('sends client credentials that a provider need not decode, in the header or in the body', async () => {
+  const settings = {
+    issuer: issuer.url,
+    clientId: '1-a.apps',
+    clientSecret: 'x-._~y',
+    scopes: 'openid',
+    groupsClaim: 'groups',
+    label: '',
+    caFile: null,
+  };
+  const token = await issuer.token(claims({ aud: settings.clientId }));
+  provider = new Provider(settings, () => 0);
+  await signIn(token);
+  expect(issuer.tokenRequest?.authorization).toBe(`Basic ${btoa('1-a.apps:x-._~y')}`);
+  provider = new Provider({ ...settings, clientAuth: 'client_secret_post' }, () => 0);
+  await signIn(token);
+  expect(issuer.tokenRequest?.authorization).toBeUndefined();
+  expect(new URLSearchParams(issuer.tokenRequest?.body).get('client_secret')).toBe('x-._~y');
+});
+
+test('uses the ID token alone if UserInfo rejects the access token, but not if UserInfo is down', async () => {
+  issuer.userInfoStatus = 401;
+  expect(await signIn(await issuer.token(claims()))).toMatchObject({ subject: 'ann' });
+  issuer.userInfoStatus = 502;
+  await expect(signIn(await issuer.token(claims()))).rejects.toMatchObject({ kind: 'unavailable' });
 });

@@ -2,14 +2,12 @@
  * Client of the OpenID Connect provider that people sign in with: authorization code with PKCE, state and nonce (OpenID Connect Core 1.0).
  * The caller keeps the secrets of a sign-in until the browser comes back.
  */
-import { readFileSync } from 'node:fs';
 import * as oidc from 'openid-client';
-import { Agent, fetch as undiciFetch } from 'undici';
-import { trustOf } from '../../lib/client/node/authorities.ts';
 import type { OidcSettings } from './oidc-settings.ts';
 import { claimOf } from './access-rules.ts';
 import type { Claims } from './access-rules.ts';
 import { ProviderError } from './provider-error.ts';
+import { fetchFromIssuer } from './outbound.ts';
 
 /** Time after which a provider without an answer counts as down. */
 const ANSWER_SECONDS_MAX = 10;
@@ -48,12 +46,12 @@ export interface Vouched {
   readonly issuer: string;
   readonly subject: string;
   readonly claims: Claims;
+  readonly idToken: string;
 }
 
 export class Provider {
   readonly #settings: OidcSettings;
   readonly #tickMs: () => number;
-  #agent: Agent | null = null;
   #discovered: { readonly metadata: oidc.ServerMetadata; readonly atMs: number } | null = null;
 
   constructor(settings: OidcSettings, tickMs: () => number) {
@@ -62,9 +60,11 @@ export class Provider {
   }
 
   /** URL to which the browser is sent to sign in. @throws ProviderError */
-  async begin(redirectUrl: string, { state, nonce, verifier }: SignInSecrets): Promise<string> {
+  async begin(redirectUrl: string, { state, nonce, verifier }: SignInSecrets, switchAccount = false): Promise<string> {
     return this.#guarded(async () => {
-      const url = oidc.buildAuthorizationUrl(await this.#configuration(FRESH_AT_START_MS), {
+      const configuration = await this.#configuration(FRESH_AT_START_MS);
+      const url = oidc.buildAuthorizationUrl(configuration, {
+        ...(switchAccount ? { prompt: switchPrompt(configuration.serverMetadata()) } : {}),
         redirect_uri: redirectUrl,
         scope: this.#settings.scopes,
         state,
@@ -85,16 +85,19 @@ export class Provider {
       const ofToken = tokens.claims();
       if (ofToken === undefined) throw new ProviderError('refused', 'the provider has sent no ID token');
       const more = await this.#userInfo(configuration, tokens.access_token, ofToken.sub);
-      return { issuer: ofToken.iss, subject: ofToken.sub, claims: this.#ofPerson({ ...more, ...ofToken }) };
+      return { issuer: ofToken.iss, subject: ofToken.sub, claims: this.#ofPerson({ ...more, ...ofToken }), idToken: tokens.id_token ?? '' };
     });
   }
 
   /** URL to which the browser is sent to sign out at the provider as well; null if there is none, or the provider does not answer. */
-  async signOutUrl(returnUrl: string): Promise<string | null> {
+  async signOutUrl(returnUrl: string, idToken: string | null): Promise<string | null> {
     try {
       const configuration = await this.#configuration();
       if (configuration.serverMetadata().end_session_endpoint === undefined) return null;
-      return oidc.buildEndSessionUrl(configuration, { post_logout_redirect_uri: returnUrl }).href;
+      return oidc.buildEndSessionUrl(configuration, {
+        post_logout_redirect_uri: returnUrl,
+        ...(idToken === null ? {} : { id_token_hint: idToken }),
+      }).href;
     } catch {
       return null;
     }
@@ -103,7 +106,13 @@ export class Provider {
   /** Asks the provider for more claims. Many providers put only a few into the ID token. */
   async #userInfo(configuration: oidc.Configuration, accessToken: string, subject: string): Promise<Claims> {
     if (configuration.serverMetadata().userinfo_endpoint === undefined) return {};
-    return oidc.fetchUserInfo(configuration, accessToken, subject);
+    try {
+      return await oidc.fetchUserInfo(configuration, accessToken, subject);
+    } catch (error) {
+      // AD FS, and Entra ID with an API scope, issue access tokens that UserInfo rejects. An outage is not ignored: it would drop groups.
+      if ([400, 401, 403, 404].includes(statusOf(error))) return {};
+      throw error;
+    }
   }
 
   #ofPerson(claims: Claims): Claims {
@@ -115,12 +124,10 @@ export class Provider {
 
   /** Builds the configuration. Each step of a sign-in has its own, so that new keys of the provider are found at once. */
   async #configuration(freshMs = FRESH_MS): Promise<oidc.Configuration> {
-    const { issuer, clientId, clientSecret, caFile } = this.#settings;
-    const authentication = clientSecret === null ? oidc.None() : oidc.ClientSecretBasic(clientSecret);
+    const { issuer, clientId, caFile } = this.#settings;
+    const authentication = clientAuthentication(this.#settings);
     const metadata = { client_id: clientId, [oidc.clockTolerance]: TOLERANCE_SECONDS };
-    this.#agent ??= new Agent({ connect: { secureContext: trustOf(caFile === null ? undefined : readFileSync(caFile, 'utf8')) } });
-    const dispatcher = this.#agent;
-    const fetch = ((url: string, init: object) => undiciFetch(url, { ...init, dispatcher })) as unknown as oidc.CustomFetch;
+    const fetch: oidc.CustomFetch = async (url, init: object) => fetchFromIssuer(url, init, caFile);
     // oxlint-disable-next-line typescript/no-deprecated -- marked so to stand out: settings allow it for a provider on this machine only
     const insecure: ((configuration: oidc.Configuration) => void) | null = issuer.startsWith('http:') ? oidc.allowInsecureRequests : null;
     const execute = insecure === null ? [] : [insecure];
@@ -145,14 +152,28 @@ export class Provider {
   }
 }
 
+function clientAuthentication({ clientId, clientSecret, clientAuth }: OidcSettings): oidc.ClientAuth {
+  if (clientSecret === null) return oidc.None();
+  if (clientAuth === 'client_secret_post') return oidc.ClientSecretPost(clientSecret);
+  // The library also escapes "-._~". Google and GitLab do not decode the credentials, and have those characters in theirs.
+  const credentials = btoa(`${encodeURIComponent(clientId)}:${encodeURIComponent(clientSecret)}`);
+  return (_server, _client, _body, headers) => headers.set('authorization', `Basic ${credentials}`);
+}
+
+/** The `prompt` that lets a user choose another account. Many providers reject `select_account`; Google documents only that. */
+function switchPrompt({ issuer, prompt_values_supported: supported }: oidc.ServerMetadata): string {
+  const canSelect = issuer === 'https://accounts.google.com' || (Array.isArray(supported) && supported.includes('select_account'));
+  return canSelect ? 'select_account' : 'login';
+}
+
 function toProviderError(cause: unknown): ProviderError {
   if (cause instanceof ProviderError) return cause;
   if (cause instanceof oidc.AuthorizationResponseError || cause instanceof oidc.ResponseBodyError)
     return new ProviderError('refused', `the provider says: ${cause.error_description ?? cause.error}`, { cause });
-  const isSilent = cause instanceof TypeError || isCode(cause, 'OAUTH_TIMEOUT') || isDown(cause);
+  const isSilent = cause instanceof TypeError || isCode(cause, 'OAUTH_TIMEOUT') || statusOf(cause) >= 500;
   const message = cause instanceof Error ? cause.message : String(cause);
   return isSilent
-    ? new ProviderError('unavailable', `the provider does not answer: ${message}`, { cause })
+    ? new ProviderError('unavailable', `the identity provider is not responding: ${message}`, { cause })
     : new ProviderError('refused', `what the provider has sent is not valid: ${message}`, { cause });
 }
 
@@ -160,8 +181,8 @@ function isCode(error: unknown, code: string): boolean {
   return error instanceof Error && 'code' in error && error.code === code;
 }
 
-/** Whether the provider, or a proxy before it, answered with status 500 or above. */
-function isDown(error: unknown): boolean {
-  const answer = error instanceof Error ? error.cause : null;
-  return typeof answer === 'object' && answer !== null && 'status' in answer && Number(answer.status) >= 500;
+/** HTTP status of the response that caused an error; 0 if there was none. */
+function statusOf(error: unknown): number {
+  if (typeof error !== 'object' || error === null) return 0;
+  return 'status' in error ? Number(error.status) : statusOf(error instanceof Error ? error.cause : null);
 }

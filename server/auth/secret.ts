@@ -5,9 +5,21 @@ import { SECRET_PREFIX } from '../../lib/contract/headers.ts';
 const SECRET_BYTES = 32;
 const ID_BYTES = 8;
 
-/** Makes a secret: `confman_` and 43 characters, with 256 random bits. */
-export function mintSecret(randomBytes: (count: number) => Uint8Array): string {
-  return `${SECRET_PREFIX}${Buffer.from(randomBytes(SECRET_BYTES)).toString('base64url')}`;
+/** Prefix of backup-only keys. It differs from that of other keys, so versions that cannot enforce the restriction reject them. */
+export const BACKUP_SECRET_PREFIX = 'confman-backup_';
+
+export function isKeySecret(secret: string): boolean {
+  return secret.startsWith(SECRET_PREFIX) || secret.startsWith(BACKUP_SECRET_PREFIX);
+}
+
+/** Whether a key may only download backups. Such a key is stored with an empty scope, which no other key can have. */
+export function isBackupOnly({ scope }: { readonly scope: readonly string[] | null }): boolean {
+  return scope?.length === 0;
+}
+
+/** Makes a secret: the prefix and 43 characters, with 256 random bits. */
+export function mintSecret(randomBytes: (count: number) => Uint8Array, prefix = SECRET_PREFIX): string {
+  return `${prefix}${Buffer.from(randomBytes(SECRET_BYTES)).toString('base64url')}`;
 }
 
 /** Makes the id of an API key. It reveals nothing about the secret. */

@@ -101,6 +101,6 @@ export function cookieValue(header: string | undefined, name: string): string | 
 }
 
 /** Makes the value of a `Set-Cookie` header. With `maxAgeSeconds` 0 the browser deletes the cookie. */
-export function setCookie(name: string, value: string, maxAgeSeconds: number, secure: boolean): string {
-  return `${name}=${value}; Path=/; Max-Age=${maxAgeSeconds}; HttpOnly; SameSite=Lax${secure ? '; Secure' : ''}`;
+export function setCookie(name: string, value: string, maxAgeSeconds: number, secure: boolean, path = '/'): string {
+  return `${name}=${value}; Path=${path}; Max-Age=${maxAgeSeconds}; HttpOnly; SameSite=Lax${secure ? '; Secure' : ''}`;
 }

@@ -6,7 +6,9 @@ const FAILURES_MAX = 200;
 const ADDRESSES_MAX = 10_000;
 
 /** Source that an address counts for. For IPv6 this is the /64 network, because one caller can use any address in it. */
-export function sourceOf(address: string): string {
+export function sourceOf(given: string): string {
+  // Some proxies add the client's port in X-Forwarded-For.
+  const address = given.replace(/^(?:\[(.+)\](?::\d+)?|([\d.]+):\d+)$/, '$1$2');
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1];
   if (mapped !== undefined || !address.includes(':')) return mapped ?? address;
   const [head = '', tail] = (address.split('%')[0] ?? '').split('::');

@@ -4,10 +4,10 @@
  */
 import { createHash } from 'node:crypto';
 import { decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose';
-import type { JWTPayload } from 'jose';
+import type { JWTPayload, JWTVerifyGetKey } from 'jose';
 import { claimOf, isSame } from './access-rules.ts';
 import type { Claims } from './access-rules.ts';
-import { IssuerKeys } from './issuer-keys.ts';
+import { IssuerKeys, KeysUnavailable } from './issuer-keys.ts';
 import { subjectId } from './subject-id.ts';
 import type { TrustedIssuer, TrustedIssuers } from './trusted-issuers.ts';
 
@@ -26,10 +26,13 @@ export interface VerifiedToken {
   readonly issuer: string;
   readonly claims: Claims;
   readonly expiresAtMs: number;
+  /** Whether the issuers file still accepts the token, and its signing key is still published. */
+  readonly isTrusted: () => boolean;
 }
 
 /** Reason why a token is refused. `detail` is for the caller. */
 export interface RefusedToken {
+  readonly kind: 'invalid' | 'issuer-unavailable';
   readonly detail: string;
 }
 
@@ -55,7 +58,8 @@ export function isToken(secret: string): boolean {
 
 export class WorkloadTokens {
   readonly #options: WorkloadTokensOptions;
-  readonly #keys = new Map<TrustedIssuer, IssuerKeys>();
+  /** Signing keys by `sourceOf` their issuer. */
+  readonly #keys = new Map<string, IssuerKeys>();
   readonly #known = new Map<string, VerifiedToken>();
   /** Time at which each refusal was last logged. */
   readonly #told = new Map<string, number>();
@@ -71,7 +75,7 @@ export class WorkloadTokens {
     const hash = hashOf(token);
     const found = this.#known.get(hash);
     if (found === undefined) return null;
-    if (found.expiresAtMs > this.#options.nowMs()) return found;
+    if (found.expiresAtMs > this.#options.nowMs() && found.isTrusted()) return found;
     this.#known.delete(hash);
     return null;
   }
@@ -86,19 +90,27 @@ export class WorkloadTokens {
       return verified;
     } catch (error) {
       this.#tell(token, error);
+      if (error instanceof KeysUnavailable)
+        return {
+          kind: 'issuer-unavailable',
+          detail: `this token cannot be verified now, because ${error.message}: retry, or see the log of this node`,
+        };
       // Only the owner of a token with a valid signature learns the reason; a stranger learns nothing.
       const isSigned = error instanceof errors.JWTExpired || error instanceof errors.JWTClaimValidationFailed;
-      return { detail: isSigned ? `this token is refused: ${reasonOf(error)}` : 'this token is refused; the log of this node says why' };
+      return {
+        kind: 'invalid',
+        detail: isSigned ? `this token is refused: ${reasonOf(error)}` : 'this token is refused; the log of this node says why',
+      };
     }
   }
 
-  /** Follows the list of trusted issuers. When it changes, all tokens are verified again. */
+  /** Follows the list of trusted issuers. Signing keys are kept as long as their source is listed. */
   #follow(): void {
     const issuers = this.#options.issuers.current();
     if (issuers === this.#issuers) return;
     this.#issuers = issuers;
-    this.#known.clear();
-    this.#keys.clear();
+    const sources = new Set(issuers.map(sourceOf));
+    for (const source of this.#keys.keys()) if (!sources.has(source)) this.#keys.delete(source);
   }
 
   async #verify(token: string): Promise<VerifiedToken> {
@@ -111,7 +123,7 @@ export class WorkloadTokens {
       try {
         return await this.#verifyBy(issuer, token);
       } catch (error) {
-        refusal = error;
+        if (!(refusal instanceof KeysUnavailable)) refusal = error;
       }
     }
     throw refusal;
@@ -119,12 +131,16 @@ export class WorkloadTokens {
 
   async #verifyBy(trusted: TrustedIssuer, token: string): Promise<VerifiedToken> {
     const { nowMs, tickMs } = this.#options;
-    let keys = this.#keys.get(trusted);
-    if (keys === undefined) {
-      keys = new IssuerKeys(trusted, tickMs);
-      this.#keys.set(trusted, keys);
-    }
-    const { payload } = await jwtVerify(token, keys.find, {
+    const source = sourceOf(trusted);
+    const keys = this.#keys.get(source) ?? new IssuerKeys(trusted, tickMs);
+    this.#keys.set(source, keys);
+    let isPublished: (() => boolean) | undefined;
+    const keyOf: JWTVerifyGetKey = async (header) => {
+      const found = await keys.find(header);
+      ({ isPublished } = found);
+      return found.key;
+    };
+    const { payload } = await jwtVerify(token, keyOf, {
       issuer: trusted.issuer,
       audience: trusted.audience,
       algorithms: ALGORITHMS,
@@ -134,14 +150,21 @@ export class WorkloadTokens {
     });
     const { sub = '', exp = 0, iat = nowMs() / 1000 } = payload;
     if (exp - iat > LIFETIME_SECONDS_MAX) throw claimError(payload, 'exp', 'it would be valid for more than 7 days');
-    for (const [claim, value] of Object.entries(trusted.require ?? {}))
-      if (!isSame(claimOf(payload, claim), value)) throw claimError(payload, claim, `its claim ${claim} is not what "require" says`);
+    const unmet = unmetClaim(trusted, payload);
+    if (unmet !== undefined) throw claimError(payload, unmet, `its claim ${unmet} does not match "require"`);
+    let listed: TrustedIssuer | undefined = trusted;
     return {
       id: subjectId('workload', trusted.issuer, sub),
       name: sub,
       issuer: trusted.issuer,
       claims: payload,
       expiresAtMs: (exp + TOLERANCE_SECONDS) * 1000,
+      isTrusted: () => {
+        this.#follow();
+        if (listed !== undefined && !this.#issuers.includes(listed))
+          listed = this.#issuers.find((entry) => sourceOf(entry) === source && accepts(entry, payload));
+        return listed !== undefined && isPublished?.() === true;
+      },
     };
   }
 
@@ -166,11 +189,24 @@ function hashOf(token: string): string {
   return createHash('sha256').update(token).digest('base64');
 }
 
+/** Identifies where the signing keys of an issuer come from. */
+function sourceOf({ issuer, keys, keysToken, ca }: TrustedIssuer): string {
+  return JSON.stringify([issuer, keys, keysToken, ca]);
+}
+
+function unmetClaim({ require = {} }: TrustedIssuer, payload: JWTPayload): string | undefined {
+  return Object.entries(require).find(([claim, value]) => !isSame(claimOf(payload, claim), value))?.[0];
+}
+
+function accepts(entry: TrustedIssuer, payload: JWTPayload): boolean {
+  return [entry.audience].flat().some((one) => [payload.aud].flat().includes(one)) && unmetClaim(entry, payload) === undefined;
+}
+
 function claimError(payload: JWTPayload, claim: string, message: string): Error {
   return new errors.JWTClaimValidationFailed(message, payload, claim, 'check_failed');
 }
 
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message;
+  return error.cause instanceof Error ? `${error.message}: ${reasonOf(error.cause)}` : error.message;
 }

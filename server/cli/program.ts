@@ -242,7 +242,8 @@ function addOperationCommands(command: Register, program: Command): void {
     'make an API key; its secret is shown once',
     async () => (await import('./commands/keys.ts')).createKey,
     [
-      new Option('--role <role>', 'what it may do').choices(ROLES).makeOptionMandatory(),
+      new Option('--role <role>', 'what it may do').choices(ROLES),
+      new Option('--backup-only', 'allow nothing but downloading backups').conflicts(['role', 'scope']),
       ['--scope <namespaces>', 'only these namespaces and those below them, separated by commas'],
       ['--expires <time>', 'when it expires (RFC 3339)'],
     ],

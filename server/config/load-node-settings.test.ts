@@ -225,6 +225,7 @@ const samples: Readonly<Record<string, string>> = {
   'oidc-client-secret': 'secret',
   'oidc-ca': 'ca.pem',
   'cluster-secret-accepted': 'another secret of the cluster',
+  'trusted-proxies': '10.0.0.0/8',
   'cluster-secret': secret,
   'admin-key': 'confman_0123456789abcdef',
 };

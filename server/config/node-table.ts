@@ -16,6 +16,7 @@ import {
 } from './units.ts';
 import type { Parse, Setting } from './setting.ts';
 import type { HostPort } from './units.ts';
+import { parseNetwork } from './network.ts';
 
 const MiB = 2 ** 20;
 const GiB = 2 ** 30;
@@ -197,6 +198,13 @@ export const nodeTable = {
   },
   'admin-key': adminKeySetting,
   'trusted-issuers': file('Issuers whose JWTs are accepted in place of an API key (JSON); reloaded when it changes.'),
+  'trusted-proxies': list({
+    placeholder: 'CIDR,…',
+    element: parseNetwork,
+    fallback: [],
+    doc: 'Addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for rate limits.',
+  }),
+  'trusted-issuers': file('Issuers whose tokens are accepted in place of an API key (JSON); read again when it changes.'),
   'oidc-issuer': optional({
     placeholder: 'URL',
     parse: parseIssuer,
@@ -208,6 +216,11 @@ export const nodeTable = {
     parse: nonEmpty,
     secret: true,
     doc: 'Client secret registered with the SSO provider; none for a public client.',
+  }),
+  'oidc-client-auth': choice({
+    words: ['client_secret_basic', 'client_secret_post'],
+    fallback: 'client_secret_basic',
+    doc: 'How the client secret is sent to the identity provider.',
   }),
   'oidc-scopes': value({
     placeholder: 'SCOPES',
@@ -224,7 +237,7 @@ export const nodeTable = {
   'oidc-label': value({
     placeholder: 'TEXT',
     parse: nonEmpty,
-    fallback: 'Sign in with your account',
+    fallback: 'Sign in with SSO',
     doc: 'Text of the button on the sign-in page.',
   }),
   'oidc-ca': file('Certificate authority of the provider (PEM), if it is not one that the system trusts.'),

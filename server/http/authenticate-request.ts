@@ -65,7 +65,8 @@ export function authenticateRequest(api: ApiRuntime): Hook {
 function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Right): Promise<void> | null {
   const enter = (found?: Authentication): void => {
     request.caller = callerOf(api, request, found);
-    if (!hasRight(request.caller.principal.role, right)) requireRight(request.caller.principal, right);
+    if (request.caller.principal.backupOnly === true) requireBackupRoute(request);
+    else if (!hasRight(request.caller.principal.role, right)) requireRight(request.caller.principal, right);
   };
   try {
     enter();
@@ -76,6 +77,11 @@ function admit(api: ApiRuntime, request: ApiRequest, reply: ApiReply, right: Rig
     if (waited === null) throw error;
     return again(waited, enter, error);
   }
+}
+
+function requireBackupRoute({ method, routeOptions }: ApiRequest): void {
+  if (method === 'POST' && routeOptions.url === '/api/v1/backup') return;
+  throw new ServiceError('forbidden', 'this is a backup-only key: it allows nothing but POST /api/v1/backup');
 }
 
 /** The caller is not known yet: a signature has to be verified, or a sign-in to be applied first. */
@@ -161,6 +167,8 @@ function callerOf(api: ApiRuntime, request: ApiRequest, settledAs: Authenticatio
       throw new ServiceError('invalid-parameter', found.detail, { errors: [{ parameter: 'X-Api-Key', detail: found.detail }] });
     case 'unseeded':
       throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
+    case 'issuer-unavailable':
+      throw new ServiceError('provider-unavailable', found.detail, { retryAfterMs: 1000 });
     case 'unverified':
     case 'late':
       throw new Unsettled(api, found);

@@ -2,7 +2,7 @@
 import type { Call } from '../services/call.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import type { Answer } from './answer.ts';
+import type { Answer, Body } from './answer.ts';
 import { relayTo, unreachable } from './relay.ts';
 import { checkParams, consistencyOf, goneSignal, queryOf, toWriteCall } from './request-context.ts';
 import type { Caller } from './request-context.ts';
@@ -12,6 +12,7 @@ import { sendAnswer, sendProblem, sendRedirect } from './respond.ts';
 import type { AnyRoute, ParameterName, RouteContext } from './route.ts';
 import { parametersOf } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
+import { narrowedCaller, whileAuthorized } from '../services/access-keys/recheck.ts';
 
 type Handler = (request: ApiRequest, reply: ApiReply) => void;
 
@@ -25,7 +26,7 @@ export function handlerOf(api: ApiRuntime, route: AnyRoute): Handler {
       call = callOf(request, reply, caller, route);
       const answered = answerOf(api, route, names, request, reply, call);
       // Reads on the hot path return their answer without a promise.
-      if (answered instanceof Promise) void finish(api, request, reply, call, caller, answered);
+      if (answered instanceof Promise) void finish(api, route, request, reply, call, caller, answered);
       else sendAnswer(api, request, reply, call, caller, answered);
     } catch (error) {
       void fail(api, request, reply, call, caller, error);
@@ -35,6 +36,7 @@ export function handlerOf(api: ApiRuntime, route: AnyRoute): Handler {
 
 async function finish(
   api: ApiRuntime,
+  route: AnyRoute,
   request: ApiRequest,
   reply: ApiReply,
   call: Call,
@@ -43,10 +45,23 @@ async function finish(
 ): Promise<void> {
   try {
     const answer = await answered;
-    if (answer !== null) sendAnswer(api, request, reply, call, caller, answer);
+    if (answer === null) return;
+    const principal = caller !== null && answer.read !== null && route.kind !== 'stream' ? narrowedCaller(api.services, call) : null;
+    if (caller !== null && principal !== null) {
+      // The read waited, and the caller lost permissions meanwhile: it runs again with those that remain.
+      request.caller = { ...caller, principal };
+      handlerOf(api, route)(request, reply);
+    } else sendAnswer(api, request, reply, call, caller, { ...answer, body: guarded(api, call, answer.body) });
   } catch (error) {
     await fail(api, request, reply, call, caller, error);
   }
+}
+
+/** Makes a streamed body stop when the caller loses access. */
+function guarded({ services }: ApiRuntime, { principal }: Call, body: Body): Body {
+  if (body.kind === 'events') return { ...body, events: whileAuthorized(services, principal, body.events, 'end') };
+  if (body.kind === 'lines') return { ...body, lines: whileAuthorized(services, principal, body.lines, 'fail') };
+  return body.kind === 'bytes' ? { ...body, chunks: whileAuthorized(services, principal, body.chunks, 'fail') } : body;
 }
 
 /** Principal of open routes, without any right. */

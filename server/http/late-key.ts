@@ -5,7 +5,7 @@
  * The caller is not authenticated yet, so little is spent on it: the version has to belong to this cluster, and the leader has to confirm
  * that it is committed. Few requests may wait at a time, fewer from one address, and each wait ends when its client leaves.
  */
-import { SECRET_PREFIX } from '../../lib/contract/headers.ts';
+import { isKeySecret } from '../auth/secret.ts';
 import { historyOf } from '../consistency/judge.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
 import { sourceOf } from '../auth/sign-in-limit.ts';
@@ -38,7 +38,7 @@ export class LateKeys {
   #awaited({ secret, consistency }: LateKeyRequest): number | null {
     const identity = this.#engine.identity(CLUSTER_GROUP);
     const { appliedIndex, condition } = this.#engine.view(CLUSTER_GROUP);
-    if (identity === null || condition !== 'ok' || !secret.startsWith(SECRET_PREFIX)) return null;
+    if (identity === null || condition !== 'ok' || !isKeySecret(secret)) return null;
     const history = historyOf(this.#engine, CLUSTER_GROUP);
     const element = consistency.token.find((one) => one.group === CLUSTER_GROUP && (one.history === null || one.history === history));
     const index = Number(element?.index ?? 0n);

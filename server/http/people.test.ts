@@ -104,7 +104,14 @@ test('two tabs do not disturb each other, and more than five begin anew', async 
   expect([...browser.cookies(urls[0] ?? '').keys()].filter((name) => name.startsWith('confman_sign_in_'))).toHaveLength(5);
 });
 
-test.each(['https://evil.example/x', '//evil.example', '/\\evil.example', 'javascript:alert(1)'])('never returns to %s', async (place) => {
+test.each([
+  'https://evil.example/x',
+  '//evil.example',
+  '/.//evil.example/x',
+  '/a/..//evil.example',
+  '/\\evil.example',
+  'javascript:alert(1)',
+])('never returns to %s', async (place) => {
   const browser = new TestBrowser();
   const back = await browser.passProvider(await start(browser, `?return=${encodeURIComponent(place)}`), 'ann');
   expect(location(await browser.send(back))).toBe('/');
@@ -176,10 +183,13 @@ test('refuses what was altered, replayed, or begun elsewhere', async () => {
 });
 
 test('shows whom no rule lets in what a rule could go by, and keeps nothing of them', async () => {
-  provider.know({ bob: { name: 'Bob', hasgroups: true } });
+  provider.know({ bob: { name: 'Bob', hasgroups: true, preferred_username: `"><b>${'long'.repeat(2000)}` } });
   const browser = new TestBrowser();
-  const page = location(await browser.send(await browser.passProvider(await start(browser), 'bob')));
-  expect(page).toMatch(/^\/sign-in\?problem=groups-left-out#/);
+  const response = await browser.send(await browser.passProvider(await start(browser, '?return=/audit'), 'bob'));
+  expect(JSON.stringify([...response.headers]).length).toBeLessThan(1000);
+  const page = /content="0;url=([^"<>]+)">/.exec(await response.text())?.[1] ?? '';
+  expect(page).toMatch(/^\/sign-in\?problem=groups-left-out&amp;next=%2Faudit#/);
+  expect(page).not.toContain('idToken');
   const shown = JSON.parse(decodeURIComponent(page.split('#')[1] ?? '')) as { issuer: string; claims: unknown };
   expect(shown).toMatchObject({ issuer: provider.issuer, subject: 'bob', claims: { name: 'Bob' } });
   const tried = (await (await asAdmin('POST', '/access-rules/try', { issuer: shown.issuer, claims: shown.claims })).json()) as {
@@ -205,7 +215,7 @@ test('an administrator ends all sessions of a person, who ends one', async () =>
     expect.objectContaining({ name: 'Ann', email: 'ann@example.com', grants: [{ role: 'editor', scope: ['shop'] }] }),
   ]);
   const out = await one.send(`${urls[0]}/api/v1/session`, { method: 'DELETE', headers: { origin: urls[0] ?? '' } });
-  expect(await out.json()).toEqual({ signedOut: true, provider: expect.stringContaining(`${provider.issuer}/session/end`) as unknown });
+  expect(await out.json()).toEqual({ signedOut: true, provider: expect.stringMatching(/\/session\/end\?.*id_token_hint=ey/) as unknown });
   expect([await whoAmI(one), await whoAmI(two)]).toEqual([
     expect.objectContaining({ code: 'unauthenticated' }),
     expect.objectContaining({ role: 'editor' }),

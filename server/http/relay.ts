@@ -10,6 +10,8 @@ import { answerRemote } from '../services/access/remote-answers.ts';
 import { GROUP_METHOD } from '../services/access/remote.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { ApiRuntime } from './runtime.ts';
+import { CLUSTER_GROUP } from '../services/access/place.ts';
+import { narrowedCaller } from '../services/access-keys/recheck.ts';
 
 /** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */
 export const RELAY_HEADER = 'x-confman-relayed';
@@ -65,11 +67,13 @@ export async function relayTo(api: ApiRuntime, node: string, { request, reply, c
     url: withoutRelayParameters(request.raw.url ?? '/'),
     headers,
     body,
-    principal: encodePrincipal(call.principal),
+    principal: encodePrincipal({ ...call.principal, authenticatedIndex: api.services.engine.view(CLUSTER_GROUP).appliedIndex }),
   };
   const outcome = await api.services.engine.relay(node, relayed, { timeoutMs: waitMs + RELAY_SLACK_MS, signal: call.gone() });
   if (outcome.kind !== 'answered')
     throw outcome.kind === 'timeout' && isWrite(request) ? outcomeUnknown(node, headers['idempotency-key'] ?? '') : instead;
+  // Only this node knows whether it still trusts the issuer of a workload token.
+  if (!isWrite(request) && call.principal.vouched !== undefined && narrowedCaller(api.services, call) !== null) throw instead;
   const { answer } = outcome;
   const answered: string[] = ['x-request-id', call.requestId];
   for (const [name, value] of Object.entries(answer.headers)) {

@@ -25,6 +25,8 @@ export interface ApiSettings extends ServiceSettings {
   readonly trustedIssuersFile: string | null;
   /** Provider at which people sign in; null if they can only use API keys. */
   readonly oidc: OidcSettings | null;
+  /** Addresses and networks of proxies whose `X-Forwarded-For` is trusted. */
+  readonly trustedProxies: readonly string[];
   /** Most blocking queries of Consul's protocol that may wait at the same time. */
   readonly blockingQueriesMax: number;
   /** Lifetime of a session of the console. */

@@ -156,7 +156,7 @@ test('nobody notices when the issuer is away for hours, and new keys are found w
   issuer.isDown = true;
   for (laterMs = HOUR_MS; laterMs <= 23 * HOUR_MS; laterMs += 11 * HOUR_MS) expect(await list(await issuer.token(pod()))).toBe(200);
   laterMs = 25 * HOUR_MS;
-  expect(await list(await issuer.token(pod()))).toBe(401);
+  expect(await list(await issuer.token(pod()))).toBe(503);
   issuer.isDown = false;
   await issuer.rotate();
   laterMs += HOUR_MS;
@@ -202,4 +202,20 @@ test('the file of issuers is read again when it changes, and stays in force when
   expect(await rewritten('[{')).toBe(200);
   expect(logged.join('\n')).toContain('trusted-issuers-not-read');
   expect(await rewritten('[]')).toBe(401);
+});
+
+test('an unreachable issuer is a retryable 503, is retried after a second, and its keys survive an edit of the file', async () => {
+  const app = startTrusting();
+  await rule(app, 'pods', '/kubernetes.io/namespace', 'shop');
+  const session = async (): Promise<unknown> =>
+    (await ask(app, 'GET', '/api/v1/session', undefined, by(await issuer.token(pod({ jti: String(laterMs) }))))).json();
+  issuer.isDown = true;
+  expect(await session()).toMatchObject({ status: 503, code: 'provider-unavailable', retryable: true });
+  issuer.isDown = false;
+  laterMs += 1_000;
+  expect(await session()).toMatchObject({ role: 'editor' });
+  issuer.isDown = true;
+  writeFileSync(join(folder, 'issuers.json'), JSON.stringify([{ issuer: issuer.url, audience: [AUDIENCE, 'another'] }]));
+  laterMs += 6_000;
+  expect(await session()).toMatchObject({ role: 'editor' });
 });

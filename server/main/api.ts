@@ -23,6 +23,7 @@ function apiSettings(settings: NodeSettings): ApiSettings {
     allowedOrigins: settings.publicUrls,
     trustedIssuersFile: settings.trustedIssuersFile,
     oidc: settings.oidc,
+    trustedProxies: settings.trustedProxies,
     sessionMs: SESSION_MS,
   };
 }

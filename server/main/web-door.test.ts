@@ -32,7 +32,7 @@ beforeEach(async () => {
   attempts.length = 0;
   door = new WebDoor({
     root: dir,
-    settings: {} as NodeSettings,
+    settings: { trustedProxies: [] } as unknown as NodeSettings,
     secret: 's',
     version: '0',
     script: pathToFileURL(join(dir, 'thread.mjs')),

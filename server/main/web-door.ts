@@ -130,6 +130,8 @@ export class WebDoor {
     if (this.#state === 'starting' && this.#waiting.size < CONNECTIONS_MAX) return this.#hold(request, response);
     if (this.#state !== 'open') return refuse(response);
     const kept = Object.entries(request.headers).filter(([name]) => !HOP_HEADERS.has(name) && !FORGEABLE_HEADERS.has(name));
+    // The API reads this header only if the caller is a trusted proxy.
+    if (this.#options.settings.trustedProxies.length > 0) kept.push(['x-forwarded-for', request.headers['x-forwarded-for'] ?? '']);
     // The web thread trusts this header with the address of the caller, because only this thread can reach its socket.
     const headers = { ...Object.fromEntries(kept), [REMOTE_HEADER]: request.socket.remoteAddress ?? '' };
     const upstream = httpRequest(

@@ -5,11 +5,13 @@ import type { Rules } from './rules/rules.ts';
 import type { ServiceSettings, Sources } from './settings.ts';
 import type { TypeGuess } from './values/type-guess.ts';
 import type { ValueValidator } from './values/validator.ts';
+import type { RuleTable } from '../auth/rule-table.ts';
 
 export interface Services extends Access {
   readonly settings: ServiceSettings;
   readonly sources: Sources;
   readonly rules: Rules;
+  readonly accessRules: RuleTable;
   /** Returns the principal with its rights as they are now, or null if it has lost access. */
   readonly refresh: (principal: Principal) => Principal | null;
   readonly values: ValueValidator;

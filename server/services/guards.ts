@@ -22,7 +22,7 @@ export function requireNamespace(principal: Principal, right: Right, namespace: 
   const places = principal.grants.flatMap(({ role, scope }) => (hasRight(role, right) ? (scope ?? []) : []));
   throw new ServiceError(
     'forbidden',
-    `${callerOf(principal)} is limited to ${[...new Set(places)].join(', ')}: it may not touch ${namespace}`,
+    `You do not have ${right === 'read' ? '' : `${right} `}access to ${namespace}: ${callerOf(principal)} is limited to ${[...new Set(places)].join(', ')}`,
   );
 }
 

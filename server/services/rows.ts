@@ -1,7 +1,7 @@
 /** Converts rows of the state to objects of the API. */
-import type { ApiKey, Entry, Namespace, Revision } from '../../lib/contract/model.ts';
+import type { Entry, Namespace, Revision } from '../../lib/contract/model.ts';
 import { formatVersion } from '../../lib/contract/token.ts';
-import type { ApiKeyRow, EntryRow, EntryState, NamespaceRow, RevisionRow } from '../state/types.ts';
+import type { EntryRow, EntryState, NamespaceRow, RevisionRow } from '../state/types.ts';
 
 /** A time as RFC 3339 text in UTC with milliseconds. */
 export function timeOf(ms: number): string {
@@ -60,9 +60,4 @@ export function toNamespace(group: string, row: NamespaceRow): Namespace {
     entries: row.entries,
     changedAt: timeOf(Math.max(row.updatedAtMs, row.changedMs ?? 0)),
   };
-}
-
-/** An API key without the hash of its secret, which never leaves the server. */
-export function toApiKey({ secretHash: _secretHash, person: _person, ...key }: ApiKeyRow): ApiKey {
-  return key;
 }

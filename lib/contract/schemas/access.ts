@@ -15,6 +15,9 @@ const keyFields = {
   expiresAt: Time.nullable(),
   lastUsedAt: Time.nullable().meta({ description: 'Approximate: updated only now and then' }),
   revokedAt: Time.nullable(),
+  backupOnly: z.boolean().optional().meta({ description: 'The key may only download backups' }),
+  owner: z.object({ id: z.string(), name: z.string() }).optional().meta({ description: 'Owner of a personal access token' }),
+  grants: z.array(Grant).optional().meta({ description: 'Effective permissions of a personal access token' }),
 };
 
 export const ApiKey = z.object(keyFields).meta({ id: 'ApiKey' }) satisfies z.ZodType<model.ApiKey>;
@@ -27,6 +30,7 @@ export const CreateKeyRequest = z
   .strictObject({
     name: KeyLabel,
     role: Role,
+    backupOnly: z.boolean().optional().meta({ description: 'Allow only `POST /backup`. Requires the role `viewer` and no scope' }),
     scope: z
       .array(NamespaceName)
       .min(1, 'a scope names at least one namespace; leave it out for all')
@@ -85,7 +89,7 @@ export const SignOutAnswer = z
   .meta({ id: 'SignOutAnswer' });
 export type SignOutAnswer = z.infer<typeof SignOutAnswer>;
 
-export const CreateOwnKeyRequest = CreateKeyRequest.partial({ role: true }).meta({
+export const CreateOwnKeyRequest = CreateKeyRequest.omit({ backupOnly: true }).partial({ role: true }).meta({
   id: 'CreateOwnKeyRequest',
   description:
     'A key that acts as its owner, and may never do more than they may. `role`: an upper limit; without it the key may do all that its owner may',

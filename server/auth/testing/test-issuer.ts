@@ -1,6 +1,6 @@
 /** A token issuer on loopback, whose keys a test can replace. It can also act as a provider that sends any ID token. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { type IncomingMessage, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { SignJWT, exportJWK, generateKeyPair } from 'jose';
 import type { CryptoKey, JWK } from 'jose';
@@ -9,9 +9,20 @@ export class TestIssuer {
   readonly #server = createServer((request, response) => {
     this.asked.push(request.url ?? '');
     const isKnown = this.keysToken === '' || request.headers.authorization === `Bearer ${this.keysToken}`;
-    const status = this.isDown ? 503 : isKnown ? 200 : 401;
-    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(status === 200 ? this.#answer(request.url) : {}));
+    const status = this.isDown ? 503 : isKnown ? this.#statusOf(request) : 401;
+    let body = '';
+    request.on('data', (chunk: Buffer) => (body += chunk.toString()));
+    request.on('end', () => {
+      if (request.url === '/token') this.tokenRequest = { authorization: request.headers.authorization, body };
+      response
+        .writeHead(status, { 'content-type': 'application/json' })
+        .end(JSON.stringify(status === 200 ? this.#answer(request.url) : {}));
+    });
   });
+  /** The last request to the token endpoint. */
+  tokenRequest: { readonly authorization: string | undefined; readonly body: string } | null = null;
+  /** Error status of the UserInfo endpoint; null if there is no such endpoint. */
+  userInfoStatus: number | null = null;
   /** Paths that were requested. */
   readonly asked: string[] = [];
   isDown = false;
@@ -36,6 +47,12 @@ export class TestIssuer {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
+  #statusOf({ url, headers }: IncomingMessage): number {
+    if (url === '/userinfo') return this.userInfoStatus ?? 404;
+    // Like Kubernetes, it serves its keys only as a JWK Set.
+    return url === '/jwks' && !/jwk-set\+json|\*\/\*/.test(headers.accept ?? '') ? 406 : 200;
+  }
+
   #answer(path: string | undefined): object {
     if (path === '/jwks') return { keys: this.#published };
     if (path === '/token') return { access_token: 'of no use', token_type: 'bearer', id_token: this.idToken };
@@ -44,6 +61,7 @@ export class TestIssuer {
       jwks_uri: `${this.url}/jwks`,
       authorization_endpoint: `${this.url}/authorize`,
       token_endpoint: `${this.url}/token`,
+      ...(this.userInfoStatus === null ? {} : { userinfo_endpoint: `${this.url}/userinfo` }),
       // Many providers list `none`, which means no signature.
       id_token_signing_alg_values_supported: [this.#algorithm, 'none'],
     };

@@ -14,9 +14,9 @@ export async function listKeys(run: Run): Promise<undefined> {
       header: ['ID', 'NAME', 'ROLE', 'SCOPE', 'CREATED', 'EXPIRES', 'LAST USED', 'REVOKED'],
       rows: keys.map((key) => [
         key.id,
-        key.name,
-        key.role,
-        key.scope?.join(',') ?? 'all',
+        key.owner === undefined ? key.name : `${key.name} (personal token of ${key.owner.name})`,
+        key.backupOnly === true ? 'backup-only' : key.role,
+        key.scope === null ? 'all' : key.scope.join(',') || '-',
         key.createdAt,
         key.expiresAt ?? 'never',
         key.lastUsedAt ?? 'never',
@@ -30,7 +30,11 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
   const expires = textOption(run, 'expires');
   if (expires !== undefined && Number.isNaN(Date.parse(expires))) throw new UsageError('--expires is a time such as 2027-01-31T00:00:00Z');
   // The parser has checked that the option is a role.
-  const body = { name, role: textOption(run, 'role') as Role, scope: textOption(run, 'scope')?.split(','), expiresAt: expires };
+  const role = textOption(run, 'role') as Role | undefined;
+  const backupOnly = flagOption(run, 'backupOnly');
+  if (role === undefined && !backupOnly) throw new UsageError('give the key a --role (viewer, editor or admin), or --backup-only');
+  const scope = textOption(run, 'scope')?.split(',');
+  const body = { name, role: role ?? 'viewer', scope, expiresAt: expires, ...(backupOnly ? { backupOnly } : {}) };
   await withClient(run, async ({ client, write, output }) => {
     const { data } = await client.keys.create(body, write);
     if (data.secret === null)
@@ -40,7 +44,9 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
     const { secret } = data;
     await print(run.io, output, data, () => `${secret}\n`);
     if (output === null || output === 'table')
-      await run.io.stderr.write(`confman: key ${data.id} (${data.name}, ${data.role}); its secret is shown only this once\n`);
+      await run.io.stderr.write(
+        `confman: key ${data.id} (${data.name}, ${backupOnly ? 'backup-only' : data.role}); its secret is shown only this once\n`,
+      );
   });
 }
 

@@ -3,7 +3,7 @@ import * as access from '../../../lib/contract/schemas/access.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { isOwnOrigin } from '../../auth/origin.ts';
 import type { Principal } from '../../auth/principal.ts';
-import { sessionCookieName, setCookie } from '../../auth/session-cookie.ts';
+import { cookieValue, sessionCookieName, setCookie } from '../../auth/session-cookie.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { createKey, listKeys, revokeKey } from '../../services/access-keys/keys.ts';
 import { clusterIdOf, signIn, whoAmI } from '../../services/access-keys/session.ts';
@@ -16,6 +16,7 @@ import { publicUrlOf } from '../public-url.ts';
 import { route } from '../route.ts';
 import type { RouteContext } from '../route.ts';
 import type { ApiRuntime } from '../runtime.ts';
+import { idTokenCookie } from '../../services/people/sign-in.ts';
 
 /** Refuses to sign anybody in or out from a page of another site. Programs send no `Origin` and pass. */
 function checkOrigin({ api, request }: RouteContext<never, never>): void {
@@ -149,13 +150,16 @@ export const accessRoutes = [
       const { api, request, write } = context;
       checkOrigin(context as never);
       const signInPage = `${publicUrlOf(api.settings, request)}/sign-in`;
-      const provider = await signOutPerson(api.services, api.people, write(), { found: whoSignsOut(api, request), signInPage });
       const clusterId = clusterIdOf(api.services);
-      const headers = {
-        'cache-control': 'private, no-store',
-        ...(clusterId === null ? {} : { 'set-cookie': setCookie(sessionCookieName(clusterId), '', 0, isSecure(context as never)) }),
-      };
-      return plainAnswer({ signedOut: true, ...provider }, 200, headers);
+      const hint = idTokenCookie(clusterId ?? '');
+      const idToken = cookieValue(request.headers.cookie, hint.name);
+      const provider = await signOutPerson(api.services, api.people, write(), { found: whoSignsOut(api, request), signInPage, idToken });
+      const secure = isSecure(context as never);
+      const cookies = [
+        ...(clusterId === null ? [] : [setCookie(sessionCookieName(clusterId), '', 0, secure)]),
+        ...(idToken === null ? [] : [setCookie(hint.name, '', 0, secure, hint.path)]),
+      ];
+      return { ...plainAnswer({ signedOut: true, ...provider }, 200, { 'cache-control': 'private, no-store' }), cookies };
     },
   }),
 ];

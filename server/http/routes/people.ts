@@ -6,7 +6,7 @@ import { PageQuery } from '../../../lib/contract/schemas/queries.ts';
 import { setCookie } from '../../auth/session-cookie.ts';
 import { createOwnKey, listOwnKeys, revokeOwnKey } from '../../services/people/own-keys.ts';
 import { endSessions, listPeople } from '../../services/people/people.ts';
-import { FLOW_PREFIX, NoAccess, beginSignIn, finishSignIn } from '../../services/people/sign-in.ts';
+import { FLOW_PREFIX, NoAccess, beginSignIn, finishSignIn, returnPathOf } from '../../services/people/sign-in.ts';
 import type { Step } from '../../services/people/sign-in.ts';
 import { readAnswer, wroteAnswer } from '../answer.ts';
 import type { Answer } from '../answer.ts';
@@ -17,10 +17,13 @@ import type { RouteContext } from '../route.ts';
 
 const CALLBACK = '/api/v1/session/callback';
 const SIGN_IN_PAGE = '/sign-in';
-/** Most characters of claims in the address of the sign-in page. Some proxies refuse longer addresses. */
-const SHOWN_CHARS_MAX = 3_000;
+/** Longest return path. It travels in response headers, which proxies limit. */
+const RETURN_CHARS_MAX = 1_500;
 
-const StartQuery = z.strictObject({ return: z.string().max(2000).optional().meta({ description: 'Path to return to' }) });
+const StartQuery = z.strictObject({
+  return: z.string().max(2000).optional().meta({ description: 'Path to return to' }),
+  switch: z.literal('true').optional().meta({ description: 'Ask the provider for another account' }),
+});
 type StartQuery = z.infer<typeof StartQuery>;
 /** Query that the provider sends the browser back with. It may have more parameters, which the library checks. */
 const CallbackQuery = z.looseObject({ state: z.string().optional(), code: z.string().optional() });
@@ -30,7 +33,9 @@ type CallbackQuery = z.infer<typeof CallbackQuery>;
 function safeReturn(path: string | undefined, origin: string): string {
   if (path === undefined || !URL.canParse(path, origin)) return '/';
   const url = new URL(path, origin);
-  return url.origin === origin ? `${url.pathname}${url.search}` : '/';
+  // "/.//host" has the path "//host", which a browser would take for another site.
+  if (url.origin !== origin || !/^\/(?![/\\])/.test(url.pathname)) return '/';
+  return [`${url.pathname}${url.search}`, url.pathname].find((one) => one.length <= RETURN_CHARS_MAX) ?? '/';
 }
 
 /** Cookies of this browser's unfinished sign-ins, by name. */
@@ -45,23 +50,28 @@ function goTo({ location, cookies }: Step, secure: boolean): Answer {
     status: 303,
     body: { kind: 'none' },
     headers: { location, 'cache-control': 'private, no-store' },
-    cookies: cookies.map(({ name, value, maxAgeSeconds }) => setCookie(name, value, maxAgeSeconds, secure)),
+    cookies: cookies.map(({ name, value, maxAgeSeconds, path }) => setCookie(name, value, maxAgeSeconds, secure, path)),
     read: null,
     wrote: null,
   };
 }
 
 /** Returns to the sign-in page, which explains the problem and offers a form for API keys. */
-function goBack({ api, request }: RouteContext<never, never>, cause: unknown): Answer {
+function goBack({ api, request }: RouteContext<never, never>, cause: unknown, returnTo: string): Answer {
   const error = toServiceError(cause);
   api.metrics.signIn('refused');
   api.signIns.refused(`by account, ${error.code}`);
   api.logger.warn({ requestId: request.id, code: error.code, reason: error.message }, 'sign-in-failed');
   // Only the code is in the address, because anybody could write a text there. The page has words for each code.
   const problem = cause instanceof NoAccess && cause.groupsLeftOut ? 'groups-left-out' : error.code;
-  // Claims are in the fragment, which browsers send to no server.
-  const shown = cause instanceof NoAccess ? JSON.stringify(cause.vouched, null, 2).slice(0, SHOWN_CHARS_MAX) : '';
-  return goTo({ location: `${SIGN_IN_PAGE}?problem=${problem}${shown === '' ? '' : `#${encodeURIComponent(shown)}`}`, cookies: [] }, false);
+  const next = encodeURIComponent(returnTo);
+  const page = `${SIGN_IN_PAGE}?problem=${problem}${returnTo === '/' || next.length > 2 * RETURN_CHARS_MAX ? '' : `&next=${next}`}`;
+  if (!(cause instanceof NoAccess)) return goTo({ location: page, cookies: [] }, false);
+  // Claims go into the fragment, which browsers send to no server. They may be too long for a header, so the body redirects.
+  const target = `${page}#${encodeURIComponent(JSON.stringify(cause.vouched))}`.replaceAll('&', '&amp;');
+  const text = `<!doctype html><html lang="en"><title>Sign in</title><meta http-equiv="refresh" content="0;url=${target}"><a href="${target}">Continue</a>`;
+  const body = { kind: 'text', text, contentType: 'text/html; charset=utf-8' } as const;
+  return { status: 200, body, headers: { 'cache-control': 'private, no-store' }, read: null, wrote: null };
 }
 
 const GOES_ON = { 303: { description: 'To the provider, to the page that was asked for, or to the sign-in page with the reason' } };
@@ -83,12 +93,13 @@ export const peopleRoutes = [
       const input = {
         redirectUrl: `${origin}${CALLBACK}`,
         returnTo: safeReturn(query.return, origin),
+        switchAccount: query.switch !== undefined,
         flows: flowsOf(request.headers.cookie),
       };
       try {
         return goTo(await beginSignIn(api.services, api.people, input), origin.startsWith('https:'));
       } catch (error) {
-        return goBack(context as never, error);
+        return goBack(context as never, error, input.returnTo);
       }
     },
   }),
@@ -102,7 +113,10 @@ export const peopleRoutes = [
     summary: 'Finish an SSO sign-in',
     description: 'The redirect URI to register at the identity provider.',
     query: CallbackQuery,
-    answers: GOES_ON,
+    answers: {
+      ...GOES_ON,
+      200: { description: 'No access rule matches: a page that redirects to the sign-in page', media: ['text/html'] },
+    },
     handle: async (context) => {
       const { api, request, write } = context;
       const origin = publicUrlOf(api.settings, request);
@@ -113,7 +127,7 @@ export const peopleRoutes = [
         api.metrics.signIn('accepted');
         return goTo(step, origin.startsWith('https:'));
       } catch (error) {
-        return goBack(context as never, error);
+        return goBack(context as never, error, returnPathOf(api.people, input.flows, context.query.state ?? ''));
       }
     },
   }),

@@ -1,7 +1,7 @@
 /** Lists, creates and revokes API keys. Only administrators of the whole cluster may do so. */
 import type { ApiKeyList, CreateKeyAnswer, CreateKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { hashSecret, mintKeyId, mintSecret } from '../../auth/secret.ts';
+import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret } from '../../auth/secret.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
@@ -9,13 +9,25 @@ import { decodeCursor, encodeCursor, isText, reachingCursor } from '../lists/cur
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 import { refusalOf } from '../access/refusals.ts';
-import { toApiKey } from '../rows.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
 import { PEOPLE_LEVEL } from '../levels.ts';
 import { tellEpoch } from '../rules/documents.ts';
+import type { ApiKey } from '../../../lib/contract/model.ts';
+import type { Claims } from '../../auth/access-rules.ts';
+import { limitedTo, summaryOf } from '../../auth/principal.ts';
+import type { ApiKeyRow } from '../../state/types.ts';
+import { requireMayIssue } from './issuing.ts';
 
 const GROUP = CLUSTER_GROUP;
 const NOTHING = { namespace: '', keys: [] };
+
+/** A key as the API shows it: without its hash, and for a personal access token with its owner and effective permissions. */
+export function describeKey({ engine, accessRules }: Services, { secretHash: _secretHash, person, ...key }: ApiKeyRow): ApiKey {
+  if (person === null) return isBackupOnly(key) ? { ...key, backupOnly: true } : key;
+  const user = engine.read(GROUP, { type: 'person', id: person }).data;
+  const grants = user === null ? [] : limitedTo(accessRules.grants(user.issuer, JSON.parse(user.claims) as Claims), key);
+  return { ...key, ...summaryOf(grants), grants, owner: { id: person, name: user?.name ?? key.createdBy } };
+}
 
 export async function listKeys(
   services: Services,
@@ -34,7 +46,7 @@ export async function listKeys(
   const { rows, more } = read.data;
   const last = rows.at(-1);
   const nextCursor = more && last !== undefined ? encodeCursor(services, GROUP, question, read.applied, last.id) : null;
-  return { ...read, data: { items: rows.map(toApiKey), nextCursor } };
+  return { ...read, data: { items: rows.map((row) => describeKey(services, row)), nextCursor } };
 }
 
 export async function createKey(
@@ -43,7 +55,13 @@ export async function createKey(
   { body }: { readonly body: CreateKeyRequest },
 ): Promise<WriteResult<CreateKeyAnswer>> {
   requireCluster(call.principal);
-  return makeKey(services, call, body);
+  requireMayIssue(services, call.principal, typeof body.expiresAt === 'string' ? Date.parse(body.expiresAt) : null);
+  if (body.backupOnly !== true) return makeKey(services, call, body);
+  if (body.role !== 'viewer' || Array.isArray(body.scope)) {
+    const detail = 'a backup-only key has the role viewer and no scope: a backup contains all namespaces';
+    throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/backupOnly', detail }] });
+  }
+  return makeKey(services, call, { ...body, scope: [] });
 }
 
 /**
@@ -64,7 +82,7 @@ export async function makeKey(
       errors: [{ pointer: '/expiresAt', detail: 'it must lie in the future' }],
     });
   }
-  const secret = mintSecret(sources.randomBytes);
+  const secret = mintSecret(sources.randomBytes, body.backupOnly === true ? BACKUP_SECRET_PREFIX : undefined);
   const id = mintKeyId(sources.randomBytes);
   const command = {
     type: 'create-key',
@@ -80,8 +98,9 @@ export async function makeKey(
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NOTHING);
   if (data.kind !== 'key') throw new TypeError(`a new key was answered with ${data.kind}`);
+  const key = describeKey(services, { ...data.key, secretHash: command.secretHash, person: person ?? null });
   // Answers kept for replays hold no secret, so a replayed request cannot show it again.
-  return { ...written, data: { ...data.key, version: formatVersion(GROUP, written.position), secret: written.replayed ? null : secret } };
+  return { ...written, data: { ...key, version: formatVersion(GROUP, written.position), secret: written.replayed ? null : secret } };
 }
 
 export async function revokeKey(

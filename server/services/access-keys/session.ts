@@ -71,6 +71,7 @@ export function signIn(services: Services, tools: SessionTools, secret: string, 
     tools.limit.failed(address, nowMs);
     throw new ServiceError('unauthenticated', found.detail);
   }
+  if (found.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');
   tools.limit.succeeded(address);
   const { principal, applied } = found;
   const expiresAtMs = Math.min(nowMs + tools.sessionMs, principal.expiresAtMs ?? Infinity);

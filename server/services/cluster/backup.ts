@@ -16,7 +16,7 @@ const BUSY_RETRY_MS = 5_000;
  * @param signal aborts when the backup is no longer wanted
  */
 export async function startBackup(services: Services, call: Call, signal: AbortSignal): Promise<ReadResult<Backup>> {
-  requireCluster(call.principal);
+  if (call.principal.backupOnly !== true) requireCluster(call.principal);
   const { engine, places, replicas, waits } = services;
   const { mode, onTimeout } = call.consistency;
   const consistency = {

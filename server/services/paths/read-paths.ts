@@ -8,6 +8,7 @@ import { ServiceError } from '../errors.ts';
 import { requireRight } from '../guards.ts';
 import { PEOPLE_LEVEL, reachesLevel } from '../levels.ts';
 import { factsOf, gather } from '../lists/gather.ts';
+import { narrowedCaller } from '../access-keys/recheck.ts';
 
 /** Most bytes of entries in one answer. A longer list is refused, never cut. */
 export const PATHS_BYTES_MAX = 64 * 1024 * 1024;
@@ -56,6 +57,8 @@ export async function readPaths(
     question.kind === 'entry' ? { names: names[at] ?? [] } : { prefix: question.prefix, values: question.values },
   );
   const parts = await ask(services, call, { type: 'paths', asks, scope: call.principal.scope, bytesMax: PATHS_BYTES_MAX });
+  const principal = narrowedCaller(services, call);
+  if (principal !== null) return readPaths(services, { ...call, principal }, questions);
   const facts = factsOf(parts);
   if (parts.some(({ data }) => data.isTooLarge))
     throw new ServiceError(

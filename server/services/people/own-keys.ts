@@ -7,21 +7,33 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { makeKey, takeKey } from '../access-keys/keys.ts';
-import { toApiKey } from '../rows.ts';
+import { describeKey, makeKey, takeKey } from '../access-keys/keys.ts';
 
 /** More keys than a cluster has, so that one query returns all of them. */
 const KEYS_MAX = 10_000;
 
 function ownerOf({ principal }: Call): string {
   if (principal.by !== undefined) return principal.keyId;
-  throw new ServiceError('forbidden', 'keys of their own are for people who have signed in with an account');
+  throw new ServiceError('forbidden', 'only users have personal access tokens: sign in with SSO or a password');
 }
 
-export async function listOwnKeys({ reads }: Services, call: Call): Promise<ReadResult<ApiKeyList>> {
+/** A token may not manage tokens, or it could outgrow its own role, scope and expiry. Nor may a session that began with one. */
+function sessionOwnerOf(call: Call): string {
+  const { by } = call.principal;
+  if (by === undefined || 'signedInIndex' in by) return ownerOf(call);
+  throw new ServiceError(
+    'forbidden',
+    'a personal access token cannot create or revoke tokens: sign in to the console with SSO or a password',
+  );
+}
+
+export async function listOwnKeys(services: Services, call: Call): Promise<ReadResult<ApiKeyList>> {
   const person = ownerOf(call);
-  const read = await reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
-  return { ...read, data: { items: read.data.rows.filter((row) => row.person === person).map(toApiKey), nextCursor: null } };
+  const read = await services.reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
+  return {
+    ...read,
+    data: { items: read.data.rows.filter((row) => row.person === person).map((row) => describeKey(services, row)), nextCursor: null },
+  };
 }
 
 export async function createOwnKey(
@@ -29,7 +41,7 @@ export async function createOwnKey(
   call: WriteCall,
   { body }: { readonly body: CreateOwnKeyRequest },
 ): Promise<WriteResult<CreateKeyAnswer>> {
-  const person = ownerOf(call);
+  const person = sessionOwnerOf(call);
   return makeKey(services, call, { ...body, role: body.role ?? 'admin' }, person);
 }
 
@@ -38,7 +50,7 @@ export async function revokeOwnKey(
   call: WriteCall,
   { id }: { readonly id: string },
 ): Promise<WriteResult<RevokeKeyAnswer>> {
-  const person = ownerOf(call);
+  const person = sessionOwnerOf(call);
   const { rows } = services.engine.read(CLUSTER_GROUP, { type: 'keys', rowsMax: KEYS_MAX, after: null }).data;
   if (!rows.some((row) => row.id === id && row.person === person)) throw new ServiceError('key-not-found', `you have no key ${id}`);
   return takeKey(services, call, id);

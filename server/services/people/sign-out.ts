@@ -13,7 +13,7 @@ export async function signOutPerson(
   services: Services,
   { provider }: Pick<PeopleTools, 'provider'>,
   call: WriteCall,
-  { found, signInPage }: { readonly found: Principal | null; readonly signInPage: string },
+  { found, signInPage, idToken }: { readonly idToken: string | null; readonly found: Principal | null; readonly signInPage: string },
 ): Promise<{ readonly provider?: string | null }> {
   if (found?.by === undefined || !('signedInIndex' in found.by)) return {};
   const body = { type: 'end-sessions', person: found.keyId, everywhere: false } as const;
@@ -23,5 +23,5 @@ export async function signOutPerson(
   } catch {
     // The session ends even if the audit event could not be written.
   }
-  return { provider: (await provider?.signOutUrl(signInPage)) ?? null };
+  return { provider: (await provider?.signOutUrl(signInPage, idToken)) ?? null };
 }

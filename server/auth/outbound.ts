@@ -1,0 +1,24 @@
+/** HTTP requests to identity providers and token issuers. */
+import { readFileSync } from 'node:fs';
+import { EnvHttpProxyAgent, fetch } from 'undici';
+import type { RequestInit } from 'undici';
+import { trustOf } from '../../lib/client/node/authorities.ts';
+
+const RESPONSE_BYTES_MAX = 1024 * 1024;
+
+/**
+ * Fetches a URL, through `HTTPS_PROXY` unless `NO_PROXY` exempts it. Plain HTTP is allowed only on loopback, so it never uses a proxy.
+ *
+ * @param caFile the only certificate authorities to trust for the target; null for those of the system
+ */
+export async function fetchFromIssuer(url: string, init: RequestInit, caFile: string | null): Promise<Response> {
+  const tls = { secureContext: trustOf(caFile === null ? undefined : readFileSync(caFile, 'utf8')) };
+  const dispatcher = new EnvHttpProxyAgent({ httpProxy: '', connect: tls, requestTls: tls, maxResponseSize: RESPONSE_BYTES_MAX });
+  try {
+    const response = await fetch(url, { ...init, dispatcher });
+    const body = await response.text();
+    return new Response(body === '' ? null : body, { status: response.status, headers: [...response.headers] });
+  } finally {
+    await dispatcher.destroy();
+  }
+}

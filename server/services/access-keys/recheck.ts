@@ -1,0 +1,41 @@
+/** Checks a caller again after a wait, so that nothing that was written after a withdrawal of access is delivered. */
+import { type Principal, includesGrants } from '../../auth/principal.ts';
+import { CLUSTER_GROUP } from '../access/place.ts';
+import type { Call } from '../call.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+
+/**
+ * @returns the caller with its remaining permissions if it has lost some; null if it has lost none
+ * @throws ServiceError `unauthenticated` if it has lost all
+ */
+export function narrowedCaller({ engine, refresh }: Services, { principal, relayed }: Call): Principal | null {
+  // A node that is behind the relaying one may not know the credential yet, and has no newer withdrawal to find.
+  if (relayed && engine.view(CLUSTER_GROUP).appliedIndex < (principal.authenticatedIndex ?? Infinity)) return null;
+  const now = refresh(principal);
+  if (now === null) throw new ServiceError('unauthenticated', 'your access expired or was revoked while this request was waiting');
+  return includesGrants(now.grants, principal.grants) ? null : { ...principal, ...now };
+}
+
+/**
+ * Passes the items of a stream on until the caller loses any permission.
+ *
+ * @param onLoss `end` for a stream that the client resumes; `fail` for a download, which must not look complete
+ */
+export async function* whileAuthorized<T>(
+  { refresh }: Services,
+  principal: Principal,
+  items: AsyncIterable<T>,
+  onLoss: 'end' | 'fail',
+): AsyncGenerator<T> {
+  let { grants } = principal;
+  for await (const item of items) {
+    const now = refresh(principal);
+    if (now === null || !includesGrants(now.grants, grants)) {
+      if (onLoss === 'end') return;
+      throw new ServiceError('unauthenticated', 'access expired or was revoked during the download');
+    }
+    ({ grants } = now);
+    yield item;
+  }
+}
