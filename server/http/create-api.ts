@@ -89,6 +89,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
     logController: new LogController({ disableRequestLogging: true }),
     // Requests are not logged, and errors are logged here with the request's id, so a logger per request would only cost time.
     childLoggerFactory: (logger) => logger,
+    trustProxy: options.settings.trustedProxies.length > 0 && [...options.settings.trustedProxies],
     genReqId: requestIdOf,
     bodyLimit: SMALL_BODY_BYTES_MAX,
     http: HTTP_SERVER_OPTIONS,
@@ -194,6 +195,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     settings,
     sources,
     rules,
+    accessRules,
     refresh: (principal) => authenticator.refresh(principal),
     values,
     types: new TypeGuess(),
@@ -219,6 +221,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     people: {
       provider: settings.oidc === null ? null : lateProvider(settings.oidc, tickMs),
       rules: accessRules,
+      issuers,
       sealer,
       sessionMs: settings.sessionMs,
     },
