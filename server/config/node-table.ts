@@ -204,7 +204,6 @@ export const nodeTable = {
     fallback: [],
     doc: 'Addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for rate limits.',
   }),
-  'trusted-issuers': file('Issuers whose tokens are accepted in place of an API key (JSON); read again when it changes.'),
   'oidc-issuer': optional({
     placeholder: 'URL',
     parse: parseIssuer,

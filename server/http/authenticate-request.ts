@@ -16,6 +16,7 @@ import { consistencyOf, goneSignal, header } from './request-context.ts';
 import type { Caller } from './request-context.ts';
 import { sendProblem } from './respond.ts';
 import type { ApiRuntime } from './runtime.ts';
+import { narrowedCaller } from '../services/access-keys/recheck.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -149,7 +150,8 @@ function callerOf(api: ApiRuntime, request: ApiRequest, settledAs: Authenticatio
     if (principal === undefined || typeof nonce !== 'string')
       throw new ServiceError('unauthenticated', 'this request was not relayed by a node of this cluster');
     api.relayed.delete(nonce);
-    return { principal, applied: null, relayed: true };
+    // The relaying node may be behind, and not know of a revocation yet.
+    return { principal: narrowedCaller(api.services, { principal, relayed: true }) ?? principal, applied: null, relayed: true };
   }
   const found =
     settledAs ??

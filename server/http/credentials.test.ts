@@ -70,7 +70,8 @@ test.each([
   [[], 429],
 ])('with the trusted proxies %j, failed sign-ins of one client give another %i', async (trustedProxies, status) => {
   const bed = await AccessBed.start({ trustedProxies });
-  const from = async (chain: string, key: string): Promise<number> => (await bed.send({ 'x-forwarded-for': chain }, 'POST /session', { key })).status;
+  const from = async (chain: string, key: string): Promise<number> =>
+    (await bed.send({ 'x-forwarded-for': chain }, 'POST /session', { key })).status;
   // The client chooses the first address; the proxy appends the real one.
   for (let at = 0; at < 10; at += 1) await from(`198.51.100.${at}, 192.0.2.1:${4000 + at}`, 'confman_wrong');
   expect([await from('192.0.2.1', bed.apis.adminKey), await from('192.0.2.2', bed.apis.adminKey)]).toEqual([429, status]);

@@ -26,7 +26,7 @@ export function handlerOf(api: ApiRuntime, route: AnyRoute): Handler {
       call = callOf(request, reply, caller, route);
       const answered = answerOf(api, route, names, request, reply, call);
       // Reads on the hot path return their answer without a promise.
-      if (answered instanceof Promise) void finish(api, route, request, reply, call, caller, answered);
+      if (answered instanceof Promise) void finish(api, route, request, reply, call, answered);
       else sendAnswer(api, request, reply, call, caller, answered);
     } catch (error) {
       void fail(api, request, reply, call, caller, error);
@@ -40,9 +40,9 @@ async function finish(
   request: ApiRequest,
   reply: ApiReply,
   call: Call,
-  caller: Caller | null,
   answered: Promise<Answer | null>,
 ): Promise<void> {
+  const { caller } = request;
   try {
     const answer = await answered;
     if (answer === null) return;

@@ -73,13 +73,16 @@ async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly str
   const get = async (path: string, more = {}): Promise<Response> => fetch(`${bed.urls[1]}${path}`, { headers: { ...headers, ...more } });
   const reads = async (path: string, more = {}): Promise<boolean> => (await (await get(path, more)).text()).includes(SECRET);
   const open = async (path: string): Promise<EventReader> => EventReader.open(`${bed.urls[1]}/api/v1${path}`, headers);
-  const delivers = async (stream: EventReader): Promise<boolean> => (await stream.next(({ data }) => JSON.stringify(data).includes(SECRET))) !== null;
+  const delivers = async (stream: EventReader): Promise<boolean> =>
+    (await stream.next(({ data }) => JSON.stringify(data).includes(SECRET))) !== null;
 
   const [watch, events] = [await open('/watch?namespace=shop'), await open('/events?topics=changes')];
   const index = (await get('/v1/kv/shop/k')).headers.get('x-consul-index');
   const blocking = reads(`/v1/kv/shop/k?raw&index=${index}&wait=60s`);
-  const counts = async (gauge: string): Promise<boolean> => new RegExp(`^${gauge}\\S* 1$`, 'm').test(await (await get('/metrics', bed.admin)).text());
-  await until('the query blocks', async () => counts('confman_blocking_queries'));
+  const counts = async (gauge: string): Promise<boolean> =>
+    new RegExp(`^${gauge}\\S* 1$`, 'm').test(await (await get('/metrics', bed.admin)).text());
+  // The Consul protocol accepts no cookies.
+  if (!kind.endsWith('session')) await until('the query blocks', async () => counts('confman_blocking_queries'));
   const follower = bed.apis.cluster.engine('n2');
   follower.holdApply(true);
   const { version } = await bed.ok('PUT /namespaces/elsewhere/config/k', { value: 'v' });
@@ -88,6 +91,8 @@ async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly str
 
   await WITHDRAWALS[withdrawal](bed, issued);
   await bed.ok(`PUT ${ENTRY}`, { value: SECRET, message: SECRET });
+  // A stream that still covers other namespaces ends at its next event.
+  await bed.ok('PUT /namespaces/other/config/k', { value: 'v' });
   const relayed = await reads(`/api/v1${ENTRY}`, { 'x-confman-node': 'n1' });
   follower.holdApply(false);
   const worked = {
@@ -103,7 +108,15 @@ async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly str
 }
 
 test.each(TABLE)('%s works on all channels while nothing is withdrawn', async (kind) => {
-  expect(await working(kind, 'nothing')).toEqual(['relayed read', 'waiting read', 'blocking query', 'watch', 'event stream', 'read', 'write']);
+  expect(await working(kind, 'nothing')).toEqual([
+    'relayed read',
+    'waiting read',
+    ...(kind.endsWith('session') ? [] : ['blocking query']),
+    'watch',
+    'event stream',
+    'read',
+    'write',
+  ]);
 });
 
 test.each(TABLE.flatMap(([kind, ways]) => ways.map((way) => [kind, way] as const)))('%s, %s: no channel works', async (kind, way) => {

@@ -22,7 +22,12 @@ export interface Reply {
 
 export const HOUR_MS = 3_600_000;
 export const bearer = (secret: unknown): Credential => ({ authorization: `Bearer ${String(secret)}` });
-const cookiesOf = ({ headers }: Response): Credential => ({ cookie: headers.getSetCookie().map((one) => one.split(';')[0]).join('; ') });
+const cookiesOf = ({ headers }: Response): Credential => ({
+  cookie: headers
+    .getSetCookie()
+    .map((one) => one.split(';')[0])
+    .join('; '),
+});
 
 export class AccessBed {
   readonly issuer: TestIssuer;
@@ -36,7 +41,15 @@ export class AccessBed {
   private constructor(issuer: TestIssuer, settings: Partial<ApiSettings>) {
     this.issuer = issuer;
     this.trust([{ issuer: issuer.url, audience: 'api' }]);
-    const oidc = { issuer: issuer.url, clientId: 'confman', clientSecret: null, scopes: 'openid', groupsClaim: 'groups', label: '', caFile: null };
+    const oidc = {
+      issuer: issuer.url,
+      clientId: 'confman',
+      clientSecret: null,
+      scopes: 'openid',
+      groupsClaim: 'groups',
+      label: '',
+      caFile: null,
+    };
     this.apis = startTestApis({
       nodes: ['n1', 'n2'],
       settings: { oidc, trustedIssuersFile: join(this.#folder, 'issuers.json'), sessionMs: HOUR_MS, ...settings },

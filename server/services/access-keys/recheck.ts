@@ -9,7 +9,10 @@ import { ServiceError } from '../errors.ts';
  * @returns the caller with its remaining permissions if it has lost some; null if it has lost none
  * @throws ServiceError `unauthenticated` if it has lost all
  */
-export function narrowedCaller({ engine, refresh }: Services, { principal, relayed }: Call): Principal | null {
+export function narrowedCaller(
+  { engine, refresh }: Services,
+  { principal, relayed }: Pick<Call, 'principal' | 'relayed'>,
+): Principal | null {
   // A node that is behind the relaying one may not know the credential yet, and has no newer withdrawal to find.
   if (relayed && engine.view(CLUSTER_GROUP).appliedIndex < (principal.authenticatedIndex ?? Infinity)) return null;
   const now = refresh(principal);
