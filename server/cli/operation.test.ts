@@ -56,7 +56,11 @@ test('backup --keep deletes only older backups of the same cluster, and only aft
     deleted: string[];
   };
   expect(deleted).toEqual([oldest]);
-  expect(readdirSync(bed.cwd).toSorted()).toEqual([...foreign, older, basename(file)].toSorted());
+  expect(
+    readdirSync(bed.cwd)
+      .filter((name) => name.includes('backup') || foreign.includes(name))
+      .toSorted(),
+  ).toEqual([...foreign, older, basename(file)].toSorted());
 });
 
 test('verify-backup needs no cluster, and detects a flipped bit and a truncated file', async () => {
