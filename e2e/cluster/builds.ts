@@ -2,7 +2,7 @@
  * Builds other versions of the program, between which a rolling upgrade is tested. The builds and their sources are below `node_modules`,
  * so that they find the packages that they need.
  */
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -38,15 +38,16 @@ async function bundle(sources: string, source: string, suffix: string, plugins: 
   return { program: join(folder, 'dist', 'node.mjs'), version, source, remove: () => rm(folder, { recursive: true, force: true }) };
 }
 
-/**
- * Builds the program from the previous commit; null if there is none, for example in a clone without history. `CONFMAN_UPGRADE_FROM` names
- * another commit.
- */
-export async function previousBuild(): Promise<Build | null> {
-  const wanted = process.env['CONFMAN_UPGRADE_FROM'] ?? 'HEAD~1';
-  const found = await run('git', ['rev-parse', '--verify', '--quiet', `${wanted}^{commit}`], { cwd: ROOT }).catch(() => null);
-  if (found === null) return null;
-  const commit = found.stdout.trim();
+/** Commit of the previous release, or the one that `CONFMAN_UPGRADE_FROM` names. */
+const PREVIOUS = `${process.env['CONFMAN_UPGRADE_FROM'] ?? '14b631a'}^{commit}`;
+
+/** False in a checkout without the git history. */
+export function hasPreviousRelease(): boolean {
+  return spawnSync('git', ['rev-parse', '--verify', '--quiet', PREVIOUS], { cwd: ROOT }).status === 0;
+}
+
+export async function previousBuild(): Promise<Build> {
+  const commit = (await run('git', ['rev-parse', '--verify', PREVIOUS], { cwd: ROOT })).stdout.trim();
   await mkdir(CACHE, { recursive: true });
   const sources = await mkdtemp(join(CACHE, 'confman-sources-'));
   try {

@@ -1,6 +1,7 @@
 /** Leaders that stop, are cut off, lose their majority, or are told to go. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
+import type { Entry } from '../../lib/contract/model.ts';
 import { expectEqualContents } from '../cluster/agree.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { giveBack, takeCluster } from '../cluster/kept-clusters.ts';
@@ -150,4 +151,36 @@ test('hands leadership over and ends cleanly when it is told to stop', async () 
   old.start();
   await cluster.ready();
   expect((await cluster.get(old, namespace, 'k', { 'x-confman-min-version': token })).json['value']).toBe('v');
+});
+
+test('publishes each change request once and whole when it is killed in the middle', async () => {
+  const via = cluster.others(old)[0]!;
+  const requests = `/namespaces/${namespace}/change-requests`;
+  const numbers = Array.from({ length: 12 }, (_, at) => at + 1);
+  for (const number of numbers) {
+    const operations = ['a', 'b'].map((key) => ({ op: 'put', key: `${number}/${key}`, value: 'v' }));
+    const created = await cluster.api(via, requests, { method: 'POST', headers: PATIENT, body: { title: 'Change', operations } });
+    expect(created.json).toMatchObject({ number });
+  }
+  const publish = async (number: number): Promise<string> =>
+    until(`request ${number} is published`, async () => {
+      const { status, json } = await cluster.api(via, `${requests}/${number}/publish`, { method: 'POST', body: { iteration: 1 } });
+      return status === 200 ? String(json['version']) : null;
+    });
+  // Three callers publish all requests in turn, so that some are always under way.
+  const callers = [1, 2, 3].map(async () => {
+    const versions = [];
+    for (const number of numbers) versions.push(await publish(number));
+    return versions;
+  });
+  await publish(3);
+  await old.kill();
+  const seen = await Promise.all(callers);
+  old.start();
+  await cluster.ready();
+  const { items } = (await cluster.api(old, `/namespaces/${namespace}/config`, { headers: PATIENT })).json as { items: Entry[] };
+  expect(items).toHaveLength(2 * numbers.length);
+  for (const versions of seen)
+    expect(items).toMatchObject(items.map(({ key }) => ({ revision: 1, version: versions[Number.parseInt(key, 10) - 1] })));
+  await expectEqualContents(cluster.nodes);
 });

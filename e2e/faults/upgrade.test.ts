@@ -1,9 +1,9 @@
-/** A rolling upgrade: node by node, under load, from the commit before this one to a program of the next level. */
+/** A rolling upgrade: node by node, under load, from the previous release to a program of the next level. */
 import { cp, rename, rm } from 'node:fs/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../server/state/levels.ts';
 import { expectAllWritten } from '../cluster/agree.ts';
-import { nextLevelBuild, previousBuild } from '../cluster/builds.ts';
+import { hasPreviousRelease, nextLevelBuild, previousBuild } from '../cluster/builds.ts';
 import type { Build } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
@@ -15,15 +15,14 @@ const WRITERS = 4;
 const NEXT = COMMAND_LEVEL_MAX + 1;
 
 let cluster: RealCluster;
-/** Null in a clone without history: the upgrade then begins at these sources. */
-let previous: Build | null;
+let previous: Build;
 let next: Build;
 
 beforeAll(async () => {
   [previous, next] = await Promise.all([previousBuild(), nextLevelBuild(COMMAND_LEVEL_MAX)]);
-  cluster = await RealCluster.prepare();
+  cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s'] });
   for (const node of cluster.nodes) {
-    node.program = previous?.program ?? PROGRAM;
+    node.program = previous.program;
     node.start();
   }
   await cluster.ready();
@@ -50,61 +49,67 @@ async function raisings(node: NodeProcess): Promise<readonly unknown[]> {
 /** The data of n3 as it was before the level rose, as from a disk that somebody puts back. */
 const aside = (node: NodeProcess): string => `${node.spec.data}.aside`;
 
-test('goes from the commit before this one to the next level, node by node under load, without a failed write', async () => {
-  const last = cluster.node('n3');
-  const load = Load.begin(cluster, WRITERS);
-  try {
-    for (const node of cluster.nodes) {
+describe.runIf(hasPreviousRelease())('with the git history of the previous release, a cluster', () => {
+  test('goes from the previous release to the next level, node by node under load, without a failed write', async () => {
+    const last = cluster.node('n3');
+    const load = Load.begin(cluster, WRITERS);
+    try {
+      for (const node of cluster.nodes) {
+        await moreWritten(load, 25);
+        // A member of the old program is there still: nobody may propose what it would not understand.
+        expect(await raisings(node)).not.toContain(`to level ${NEXT}`);
+        expect((await node.terminate()).code).toBe(0);
+        if (node === last) await cp(node.spec.data, aside(node), { recursive: true });
+        node.program = next.program;
+        node.start();
+        await cluster.ready();
+        if (node !== cluster.nodes[0]) continue;
+        const agreements = (): number => node.logged('states-equal').filter((line) => String(line['nodes']) === 'n1,n2,n3').length;
+        const before = agreements();
+        await until('both versions compute the same state hash', () => agreements() > before);
+      }
+      await until(`every node is at level ${NEXT}`, async () => {
+        const levels = await Promise.all(cluster.nodes.map(levelAt));
+        return levels.every((level) => level === NEXT);
+      });
+      // What is written now has the new spelling.
       await moreWritten(load, 25);
-      // A member of the old program is there still: nobody may propose what it would not understand.
-      expect(await raisings(node)).not.toContain(`to level ${NEXT}`);
-      expect((await node.terminate()).code).toBe(0);
-      if (node === last) await cp(node.spec.data, aside(node), { recursive: true });
-      node.program = next.program;
-      node.start();
-      await cluster.ready();
+    } finally {
+      await load.end();
     }
-    await until(`every node is at level ${NEXT}`, async () => {
-      const levels = await Promise.all(cluster.nodes.map(levelAt));
-      return levels.every((level) => level === NEXT);
-    });
-    // What is written now has the new spelling.
-    await moreWritten(load, 25);
-  } finally {
-    await load.end();
-  }
-  // Once; to levels of before it may have risen earlier, as soon as it had formed.
-  expect((await raisings(last)).filter((message) => message === `to level ${NEXT}`)).toHaveLength(1);
-  await until('every node shows its new version', async () =>
-    (await cluster.status(last)).nodes.every(({ version }) => version === next.version),
-  );
-  await expectAllWritten(cluster, load);
-});
+    // Once; to levels of before it may have risen earlier, as soon as it had formed.
+    expect((await raisings(last)).filter((message) => message === `to level ${NEXT}`)).toHaveLength(1);
+    await until('every node shows its new version', async () =>
+      (await cluster.status(last)).nodes.every(({ version }) => version === next.version),
+    );
+    await expectAllWritten(cluster, load);
+  });
 
-test('takes no program back that does not know the level, whatever its data says', async () => {
-  const node = cluster.node('n3');
-  await node.terminate();
-  node.program = PROGRAM;
+  test('takes no program back that does not know the level, whatever its data says', async () => {
+    const node = cluster.node('n3');
+    await node.terminate();
+    node.program = PROGRAM;
 
-  node.start();
-  expect((await node.ended()).code).toBe(1);
-  expect(node.said).toContain(
-    `this cluster has risen to level ${NEXT}, this program knows levels up to ${COMMAND_LEVEL_MAX}: start a newer version of Confman`,
-  );
+    node.start();
+    expect((await node.ended()).code).toBe(1);
+    expect(node.said).toContain(
+      `this cluster has risen to level ${NEXT}, this program knows levels up to ${COMMAND_LEVEL_MAX}: start a newer version of Confman`,
+    );
 
-  // Data of before the rise knows nothing of it; the other members do.
-  await rename(node.spec.data, `${node.spec.data}.new`);
-  await rename(aside(node), node.spec.data);
-  node.start();
-  expect((await node.ended()).code).toBe(1);
-  expect(node.said).toMatch(
-    new RegExp(`the cluster has risen to level ${NEXT}, as n[12] says.*: start a newer version of Confman on this data`),
-  );
+    // Data of before the rise knows nothing of it; the other members do.
+    await rename(node.spec.data, `${node.spec.data}.new`);
+    await rename(aside(node), node.spec.data);
+    node.start();
+    expect((await node.ended()).code).toBe(1);
+    expect(node.said).toMatch(
+      new RegExp(`the cluster has risen to level ${NEXT}, as n[12] says.*: start a newer version of Confman on this data`),
+    );
 
-  await rm(node.spec.data, { recursive: true });
-  await rename(`${node.spec.data}.new`, node.spec.data);
-  node.program = next.program;
-  node.start();
-  await cluster.ready();
-  expect(await levelAt(node)).toBe(NEXT);
+    await rm(node.spec.data, { recursive: true });
+    await rename(`${node.spec.data}.new`, node.spec.data);
+    node.program = next.program;
+    node.start();
+    await cluster.ready();
+    expect(await levelAt(node)).toBe(NEXT);
+  });
 });

@@ -8,6 +8,7 @@ test(`moves lose nothing, double nothing and hide nothing under the seeds ${FROM
   // Runs in which nothing happens would prove nothing.
   const { counts, runs } = await tallyOf(FROM, COUNT, { moves: true, groups: 2 }, annotate);
   expect(counts.moves / runs).toBeGreaterThan(3);
+  expect(counts.publications / runs).toBeGreaterThan(1);
   expect(counts.undone).toBeGreaterThan(0);
   expect(counts.crashes / runs).toBeGreaterThan(2);
   expect(counts.writes / runs).toBeGreaterThan(40);

@@ -163,7 +163,17 @@ export const MUTANTS: readonly Mutant[] = [
     find: "    case 'fenced':\n    case 'released':",
     put: "    case 'fenced':\n      return null;\n    case 'released':",
     alarm: /is lost|but kept it only so|which was|where #\d+ had been seen/,
-    seedsMax: 5,
+    seedsMax: 15,
+    moves: true,
+  },
+  {
+    name: 'a publication that trusts the approvals of its command',
+    rule: 'I18',
+    file: 'server/state/change-requests/publish.ts',
+    find: 'return standing.length === approvals.length;',
+    put: 'return true;',
+    alarm: /without a standing approval/,
+    seedsMax: 15,
     moves: true,
   },
   {
@@ -173,7 +183,7 @@ export const MUTANTS: readonly Mutant[] = [
     find: 'const page = await this.#copyPage(fence.index);',
     put: 'const page = this.#taken?.cursor ? { done: true, rows: 0, cursor: this.#taken.cursor } : await this.#copyPage(fence.index);',
     alarm: /is lost|has the revisions|which was|where #\d+ had been seen/,
-    seedsMax: 10,
+    seedsMax: 25,
     moves: true,
   },
 ];

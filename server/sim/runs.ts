@@ -24,6 +24,7 @@ const ZERO: SimulationResult['counts'] = {
   linearizableReads: 0,
   conflicts: 0,
   replays: 0,
+  publications: 0,
   committed: 0,
   leaders: 0,
   installs: 0,

@@ -17,6 +17,7 @@ import type { Scheduler } from '../scheduler.ts';
 import type { SimNode } from '../sim-node.ts';
 import { Gateway } from './gateway.ts';
 import { KEYS, MoverClient, NAMESPACES } from './mover-client.ts';
+import { REQUEST_NAMESPACE, RequestClients } from './request-clients.ts';
 import { Truth } from './truth.ts';
 
 const PREFIXES = ['x', 'x/1', 'y'];
@@ -44,12 +45,15 @@ export class MoveWorld {
   readonly truth = new Truth();
   readonly counts = new Ledger().counts;
   readonly #context: MoveWorldContext;
+  readonly #requests: RequestClients;
   readonly #gateways = new Map<SimNode, Gateway>();
   /** The last that was heard of each move. */
   readonly #steps = new Map<string, MoveProgress['step']>();
 
   constructor(context: MoveWorldContext) {
     this.#context = context;
+    const random = context.random.fork('requests');
+    this.#requests = new RequestClients({ ...context, random, counts: this.counts, gateway: () => this.#anyGateway() });
   }
 
   /** Moves that were done, and those that were undone. */
@@ -79,6 +83,7 @@ export class MoveWorld {
       scheduler.after(random.between(0.5, 1.5) * (random.chance(0.4) ? OPERATE_MS / 5 : OPERATE_MS), null, operate);
     };
     scheduler.after(OPERATE_MS, null, operate);
+    this.#requests.start();
     for (let number = 1; number <= clients; number += 1) {
       const name = `m${number}`;
       const context = { name, scheduler, random: random.fork(name), truth: this.truth, counts: this.counts, active, failed, trace };
@@ -166,6 +171,7 @@ export class MoveWorld {
       assert(moved !== true, () => `${ownerOf(namespace)} has ${namespace} by the registry, and does not keep it`);
       return data.rows;
     });
+    this.#requests.checkEnd(readerOf(ownerOf(REQUEST_NAMESPACE)));
     for (const namespace of NAMESPACES) {
       const keeping = ['default', ...this.#context.groups].filter(
         (group) => readerOf(group).read({ type: 'namespace', namespace }).moved !== true,
