@@ -51,8 +51,8 @@ test('counts each use of a key, also of one that was found before', () => {
   const used: string[] = [];
   const { table, authenticator } = withKeys((id) => void used.push(id));
   table.set(hashSecret('confman_one'), keyOf('one', 'confman_one'));
-  const found = authenticator.bySecret('confman_one');
-  if (found.kind !== 'known') throw new Error('the key is in the table');
-  expect([authenticator.useAgain(found.principal), authenticator.useAgain({ ...found.principal, expiresAtMs: 0 })]).toEqual([true, false]);
+  const credentials = { apiKey: 'confman_one', authorization: undefined, cookie: undefined, connection: {} };
+  authenticator.authenticate(credentials);
+  authenticator.authenticate(credentials);
   expect(used).toEqual(['one', 'one']);
 });

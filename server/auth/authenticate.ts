@@ -21,10 +21,11 @@ export interface Credentials {
   readonly connection?: object | undefined;
 }
 
-/** Last API key that came on a connection. */
+/** Last API key or workload token that came on a connection. */
 interface LastKey {
   readonly secret: string;
   readonly hash: string;
+  readonly isToken: boolean;
   /** Row of the key table with this hash; null until the key was found. */
   row: ApiKeyRow | null;
 }
@@ -77,22 +78,27 @@ export class Authenticator {
     const secret = shownSecret(credentials);
     if (typeof secret === 'object') return secret;
     if (secret === undefined) return this.#byCookie(credentials.cookie);
-    return isToken(secret) ? this.#byToken(secret) : this.bySecret(secret, credentials.connection);
+    const last = this.#lastKey(secret, credentials.connection);
+    return last.isToken ? this.#byToken(last) : this.#byKey(last);
   }
 
   #lastKey(secret: string, connection: object | undefined): LastKey {
     const last = connection === undefined ? undefined : this.#lastKeys.get(connection);
     if (last?.secret === secret) return last;
-    const key = { secret, hash: hashSecret(secret), row: null };
+    const key = { secret, hash: hashSecret(secret), isToken: isToken(secret), row: null };
     if (connection !== undefined) this.#lastKeys.set(connection, key);
     return key;
   }
 
   /** Finds the holder of an API key. */
-  bySecret(secret: string, connection?: object): Settled {
+  bySecret(secret: string): Settled {
+    return this.#byKey(this.#lastKey(secret, undefined));
+  }
+
+  #byKey(key: LastKey): Settled {
+    const { secret } = key;
     const unknown = { kind: 'invalid', detail: 'this API key is unknown, revoked or expired' } as const;
     if (!isKeySecret(secret) || secret.length > SECRET_CHARS_MAX) return unknown;
-    const key = this.#lastKey(secret, connection);
     const { row, applied } = this.#options.keys.bySecretHash(key.hash);
     if (row === null && !this.#options.keys.seeded()) {
       return { kind: 'unseeded', detail: 'the cluster is being formed, and this node has no API keys yet: try again in a moment' };
@@ -102,13 +108,6 @@ export class Authenticator {
     if (!this.#inForce(row)) return unknown;
     this.#options.used(row.id);
     return this.#holderOf(row, 'bearer', expiryOf(row), applied);
-  }
-
-  /** Uses an API key again, and returns whether it is still in force. Only while the key table is the one in which it was found. */
-  useAgain({ keyId, expiresAtMs }: Principal): boolean {
-    if (expiresAtMs !== null && expiresAtMs <= this.#options.nowMs()) return false;
-    this.#options.used(keyId);
-    return true;
   }
 
   /** Checks again what a principal may do, for answers that last, such as streams. Returns null if it may no longer ask. */
@@ -156,8 +155,8 @@ export class Authenticator {
     return { kind: 'no-access', detail: `no access rule matches ${who.name}: ask an administrator for one` };
   }
 
-  #byToken(token: string): Authentication {
-    const known = this.#options.tokens.known(token);
+  #byToken({ secret: token, hash }: LastKey): Authentication {
+    const known = this.#options.tokens.known(hash);
     if (known !== null) return this.#byVerified(known);
     return {
       kind: 'unverified',
@@ -222,7 +221,11 @@ export function shownSecret({ authorization, apiKey }: Omit<Credentials, 'cookie
 
 /** Makes a principal of its grants; null if there are none, because it may do nothing then. */
 function allowed(who: Omit<Principal, 'grants' | 'role' | 'scope'>, grants: readonly Grant[]): Principal | null {
-  return grants.length === 0 ? null : { ...who, grants, ...summaryOf(grants) };
+  if (grants.length === 0) return null;
+  const { role, scope } = summaryOf(grants);
+  const principal = { grants, role, scope, ...who };
+  // `who` may be a principal with outdated grants. A leading spread would say that in one step, but is slow on Node.js 20.
+  return Object.assign(principal, { grants, role, scope });
 }
 
 function expiryOf(row: ApiKeyRow): number | null {

@@ -2,12 +2,12 @@
  * Verifies tokens that platforms give to their workloads: Kubernetes service accounts, jobs of GitHub Actions and GitLab CI, SPIFFE.
  * Verified tokens are cached until they expire, so a read with a known token needs no promise. Tokens are never logged.
  */
-import { createHash } from 'node:crypto';
 import { decodeJwt, decodeProtectedHeader, errors, jwtVerify } from 'jose';
 import type { JWTPayload, JWTVerifyGetKey } from 'jose';
 import { claimOf, isSame } from './access-rules.ts';
 import type { Claims } from './access-rules.ts';
 import { IssuerKeys, KeysUnavailable } from './issuer-keys.ts';
+import { hashSecret } from './secret.ts';
 import { subjectId } from './subject-id.ts';
 import type { TrustedIssuer, TrustedIssuers } from './trusted-issuers.ts';
 
@@ -69,10 +69,9 @@ export class WorkloadTokens {
     this.#options = options;
   }
 
-  /** Returns a verified token that is still valid; null if the token has to be verified first. */
-  known(token: string): VerifiedToken | null {
+  /** Returns a verified token that is still valid, by its `hashSecret`; null if the token has to be verified first. */
+  known(hash: string): VerifiedToken | null {
     this.#follow();
-    const hash = hashOf(token);
     const found = this.#known.get(hash);
     if (found === undefined) return null;
     if (found.expiresAtMs > this.#options.nowMs() && found.isTrusted()) return found;
@@ -86,7 +85,7 @@ export class WorkloadTokens {
       const verified = await this.#verify(token);
       const [oldest] = this.#known.keys();
       if (this.#known.size >= KNOWN_MAX && oldest !== undefined) this.#known.delete(oldest);
-      this.#known.set(hashOf(token), verified);
+      this.#known.set(hashSecret(token), verified);
       return verified;
     } catch (error) {
       this.#tell(token, error);
@@ -183,10 +182,6 @@ export class WorkloadTokens {
     this.#told.set(name, nowMs);
     this.#options.refused(refusal);
   }
-}
-
-function hashOf(token: string): string {
-  return createHash('sha256').update(token).digest('base64');
 }
 
 /** Identifies where the signing keys of an issuer come from. */
