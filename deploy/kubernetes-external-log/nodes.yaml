@@ -10,7 +10,8 @@ spec:
     metadata: { labels: { app.kubernetes.io/name: confman } }
     spec:
       terminationGracePeriodSeconds: 30
-      automountServiceAccountToken: false
+      # Nodes fetch the API server's signing keys with this token, to verify workload tokens. The account needs no role.
+      automountServiceAccountToken: true
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -32,6 +33,9 @@ spec:
             - |
               host=`echo "$POD_IP" | tr . -`.$POD_NAMESPACE.pod
               export CONFMAN_ADVERTISE_URL=https://$host:6100 CONFMAN_ADVERTISE_PEER=$host:6101
+              # This file exists only while the cluster secret is rotated.
+              accepted=/etc/confman/cluster-secret-accepted
+              if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
               exec confman node
           env:
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
@@ -54,7 +58,7 @@ spec:
             - { name: api, containerPort: 6100 }
             - { name: peers, containerPort: 6101 }
           startupProbe:
-            { httpGet: { path: /health/ready, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 900 }
+            { httpGet: { path: /health/ready, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 43200 }
           livenessProbe: { httpGet: { path: /health, port: api, scheme: HTTPS }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           # Pods stay in the Service and serve reads while the store is down.
           readinessProbe:

@@ -258,6 +258,13 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
     expect(place.claims()).toEqual(claims);
   });
 
+  test('on an external log, three pods are admitted without volumes', async () => {
+    const stateless = new Place('stateless', 'kubernetes-external-log');
+    stateless.apply();
+    await until('all have a machine', () => stateless.pods().filter(({ spec }) => spec.nodeName !== undefined).length === 3);
+    expect([stateless.list('statefulsets'), stateless.claims()]).toEqual([[], {}]);
+  });
+
   test('on a single machine all pods run', async () => {
     for (const number of [2, 3, 4, 5]) plane.kubectl(['cordon', `machine-${number}`]);
     const single = new Place('single', 'kubernetes-single-machine');
