@@ -59,7 +59,7 @@ test('the first read obeys the read options, and saved values do not stand in fo
     expect(await cli(`render -n a ${demand} --max-wait 20ms t:-`)).toMatchObject({ code: 5, stdout: '' });
   }
   expect((await cli('render -n a --node n1 t:-')).stdout).toBe('2');
-  expect((await cli(`run -n a --min-version ${token} --max-wait 500ms --on-timeout forward -- sh -c`, 'exit $V')).code).toBe(2);
+  expect((await cli(`run -n a --min-version ${token} --max-wait 500ms --on-timeout forward sh -c`, 'exit $V')).code).toBe(2);
 });
 
 test('an offline start uses the last values that worked for this program, with their true age', async () => {

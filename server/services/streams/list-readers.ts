@@ -121,7 +121,7 @@ async function latestChange(services: Services, call: Call, namespace: string): 
   const unfiltered = { key: null, actor: null, action: null, search: null, fromMs: null, toMs: null, before: null, asOf: null };
   const query = { type: 'audit', scope: call.principal.scope, namespace, subtree: false, rowsMax: REVISIONS_MAX, ...unfiltered } as const;
   const { rows } = (await services.reads.scan(namespace, query, call)).data;
-  const event = rows.find(({ action }) => action.startsWith('config.'));
+  const event = rows.find(({ action }) => ['config.created', 'config.updated', 'config.deleted', 'config.restored'].includes(action));
   // If the audit of the group has no such change, every confirmed version is current.
   return { namespace, version: event?.version ?? '0:0', updatedAt: event?.time ?? new Date(0).toISOString() };
 }
