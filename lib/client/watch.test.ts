@@ -167,6 +167,31 @@ describe('follow', () => {
   });
 });
 
+describe('subscribe', () => {
+  test('lists again when changes are lost, and reports the differences as one change', async () => {
+    let lists = 0;
+    let release = (): void => undefined;
+    const listening = new Promise<void>((resolve) => (release = resolve));
+    server.script(async ({ path }) => {
+      if (path.includes('/config?')) {
+        const items = ['same', `k${++lists}`].map((key) => ({ key, value: 'x', version: '1:1' }));
+        return versioned(`${history}/1:${lists * 10}`, { items, nextCursor: null });
+      }
+      await listening;
+      return lists === 1 ? stream([eventText('compacted', null, { oldest: '1:15', token: '' })], 'end') : stream([], 'stay');
+    });
+    const view = await client().subscribe('app', { autoAccept: false });
+    const changes = new Promise((resolve) => void view.onChange(resolve));
+    release();
+    expect(await changes).toMatchObject([
+      { key: 'k1', entry: null },
+      { key: 'k2', previous: null },
+    ]);
+    expect([view.token, view.stale]).toEqual([`${history}/1:20`, false]);
+    view.close();
+  });
+});
+
 describe('console events', () => {
   test('says when a connection stands and when it is gone', async () => {
     server.script((_, number) => (number === 1 ? stream([eventText('cluster', null, { node: 'n1' })], 'end') : stream([], 'stay')));

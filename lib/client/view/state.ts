@@ -74,7 +74,9 @@ export class NamespaceState {
         const previous = this.#entries.get(key) ?? null;
         const createdAt = previous?.createdAt ?? updatedAt;
         const entry =
-          op === 'put' ? { ...written, key, type: type ?? 'text', value: value ?? '', revision: revision ?? 0, createdAt } : null;
+          op === 'put'
+            ? { ...previous, ...written, key, type: type ?? 'text', value: value ?? '', revision: revision ?? 0, createdAt }
+            : null;
         if (entry === null) this.#entries.delete(key);
         else this.#entries.set(key, entry);
         applied.push({ key, entry, previous });

@@ -3,15 +3,13 @@ import { once } from 'node:events';
 import { afterEach, expect, test, vi } from 'vitest';
 import { ProcessTree } from './process-tree.ts';
 
-// As on macOS, there is no /proc.
-vi.mock('node:fs', () => ({ existsSync: () => false }));
 afterEach(() => void vi.unstubAllEnvs());
 
 test.each(['with', 'without'])('signals a whole process tree without /proc, %s ps', async (ps) => {
-  const child = spawn('/bin/sh', ['-c', "/bin/sh -c 'echo ready; exec sleep 60' & trap wait TERM; wait"], { detached: true });
+  const child = spawn('/bin/sh', ['-c', "trap wait TERM; /bin/sh -c 'echo ready; exec sleep 600' & wait"], { detached: true });
   await once(child.stdout, 'data');
   if (ps === 'without') vi.stubEnv('PATH', '/nonexistent');
-  const tree = new ProcessTree(child.pid!, true);
+  const tree = new ProcessTree(child.pid!, true, '/nonexistent');
   expect(tree.isRunning()).toBe(true);
   tree.signal('SIGTERM');
   await once(child, 'close');

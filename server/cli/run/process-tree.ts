@@ -13,14 +13,19 @@ interface Found {
 export class ProcessTree {
   readonly #root: number;
   readonly #ownSession: boolean;
+  readonly #proc: string;
   /**
    * Processes that were found below the program. They are remembered if no session identifies them, because an orphan gets another
    * parent.
    */
   readonly #seen = new Set<number>();
 
-  /** @param ownSession whether the program leads a session; on a terminal, it stays in the session of the terminal */
-  constructor(root: number, ownSession: boolean) {
+  /**
+   * @param ownSession whether the program leads a session; on a terminal, it stays in the session of the terminal
+   * @param proc mount point of the proc file system
+   */
+  constructor(root: number, ownSession: boolean, proc = '/proc') {
+    this.#proc = proc;
     this.#root = root;
     this.#ownSession = ownSession;
   }
@@ -43,7 +48,7 @@ export class ProcessTree {
   }
 
   #members(): readonly Found[] {
-    const all = runningProcesses();
+    const all = runningProcesses(this.#proc);
     if (all === null) return this.#rootIfRunning();
     if (this.#ownSession && all[0]?.session !== null) return all.filter(({ session }) => session === this.#root);
     this.#seen.add(this.#root);
@@ -67,8 +72,8 @@ export class ProcessTree {
 }
 
 /** Returns all processes except zombies; null if the system has neither the `/proc` of Linux nor a working `ps`. */
-function runningProcesses(): readonly Found[] | null {
-  return existsSync('/proc/self/stat') ? listFromProc() : listFromPs();
+function runningProcesses(proc: string): readonly Found[] | null {
+  return existsSync(`${proc}/self/stat`) ? listFromProc(proc) : listFromPs();
 }
 
 function listFromPs(): readonly Found[] | null {
@@ -81,11 +86,11 @@ function listFromPs(): readonly Found[] | null {
     : rows.map(([, pid, parent, group]) => ({ pid: Number(pid), parent: Number(parent), group: Number(group), session: null }));
 }
 
-function listFromProc(): readonly Found[] {
-  return readdirSync('/proc').flatMap((name) => {
+function listFromProc(proc: string): readonly Found[] {
+  return readdirSync(proc).flatMap((name) => {
     if (!/^\d+$/.test(name)) return [];
     try {
-      const line = readFileSync(`/proc/${name}/stat`, 'latin1');
+      const line = readFileSync(`${proc}/${name}/stat`, 'latin1');
       // The name of the program is in parentheses and may contain any character, even a parenthesis.
       const [state, parent, group, session] = line.slice(line.lastIndexOf(')') + 2).split(' ');
       return state === 'Z' || state === 'X'

@@ -144,7 +144,7 @@ async function compare(services: Services, call: Call, entry: Latest, readers: r
     const { has, told, reports } = reader;
     const state = covers(has, entry) ? 'has' : covers(told, entry) ? 'told' : 'behind';
     const running = state === 'has' ? entry : older.find((revision) => covers(has, revision));
-    const first = reports.find((report) => covers(report.state, running ?? { version: formatToken(has) }));
+    const first = has.length === 0 ? undefined : reports.find((report) => covers(report.state, running ?? { version: formatToken(has) }));
     const dueMs = Math.max(Date.parse(entry.updatedAt), reports[0]?.atMs ?? Infinity) + STALLED_MS;
     const stalled = state !== 'has' && nowMs > dueMs;
     return { ...toRow(reader), state, revision: running?.revision ?? null, since: timeOrNull(first?.atMs ?? null), stalled };
