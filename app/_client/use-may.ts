@@ -2,7 +2,7 @@
 
 import type { Role } from '@/lib/contract/model.ts';
 import { ROLES } from '@/lib/contract/model.ts';
-import { isWithin } from '@/lib/contract/names.ts';
+import { covers } from '@/lib/contract/scope.ts';
 import { useConsole } from './console.tsx';
 
 /** Returns whether the reader has a role, or a higher one, in a namespace. */
@@ -13,9 +13,5 @@ export function useMay(role: Exclude<Role, 'viewer'>, namespace: string): boolea
 /** Like `useMay`, for components that deal with several namespaces. */
 export function useMayIn(): (role: Exclude<Role, 'viewer'>, namespace: string) => boolean {
   const { grants } = useConsole().session;
-  return (role, namespace) =>
-    grants.some(
-      (grant) =>
-        ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && (grant.scope === null || grant.scope.some((path) => isWithin(namespace, path))),
-    );
+  return (role, namespace) => grants.some((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && covers(grant.scope, namespace));
 }

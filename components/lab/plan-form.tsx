@@ -8,6 +8,7 @@ import { Field, NativeSelect } from '../ui/field.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import type { LabMode, Plan } from './run.ts';
 import { LAB_MODES } from './run.ts';
+import { covers } from '../../lib/contract/scope.ts';
 
 export interface PlanNode {
   readonly id: string;
@@ -141,6 +142,6 @@ function ModeChoice({
 /** Explains why the reader may not run the experiment; null if they may. */
 export function whyNot(role: string, scope: readonly string[] | null, namespace: string): string | null {
   if (role === 'viewer') return labText.plan.readOnly;
-  const covered = scope === null || scope.some((prefix) => namespace === prefix || namespace.startsWith(`${prefix}/`));
+  const covered = scope === null || covers(scope, namespace);
   return covered ? null : labText.plan.outOfScope(namespace, scope.join(', '));
 }

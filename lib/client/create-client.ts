@@ -26,6 +26,7 @@ import type { PageOptions } from './listing.ts';
 import type { Answer, ClientOptions, ReadOptions } from './types.ts';
 import type { SubscribeOptions, View } from './view/view.ts';
 import type { WatchItem, WatchOptions } from './watch.ts';
+import { Users } from './resources/users.ts';
 
 export interface SearchOptions extends ReadOptions, PageOptions {
   /** Only keys that start with this text. */
@@ -62,6 +63,7 @@ export class ConfmanClient {
   readonly accessRules: AccessRules;
   readonly people: People;
   readonly ownKeys: OwnKeys;
+  readonly users: Users;
   readonly signIn: SignIn;
   readonly lab: Lab;
   readonly readers: Readers;
@@ -78,6 +80,7 @@ export class ConfmanClient {
     this.keys = new Keys(exchange);
     this.accessRules = new AccessRules(exchange);
     this.people = new People(exchange);
+    this.users = new Users(exchange);
     this.ownKeys = new OwnKeys(exchange);
     this.signIn = new SignIn(exchange);
     this.lab = new Lab(exchange);

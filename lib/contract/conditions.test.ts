@@ -19,3 +19,14 @@ test('takes no operators that conditions do not have', () => {
   const odd = [{ claim: 'odd!', is: '=x' }];
   expect(readConditions(odd.map(conditionText).join('\n'))).toEqual({ conditions: odd });
 });
+
+test('accepts quotes around a value, and keeps quotes that belong to it', () => {
+  expect(readConditions(`groups = "sales"\nsub starts with 'a:'`)).toEqual({
+    conditions: [
+      { claim: 'groups', is: 'sales' },
+      { claim: 'sub', startsWith: 'a:' },
+    ],
+  });
+  for (const is of ['"sales"', ' a ', '"'])
+    expect(readConditions(conditionText({ claim: 'c', is }))).toEqual({ conditions: [{ claim: 'c', is }] });
+});

@@ -119,6 +119,11 @@ export const AUDIT_ACTIONS = [
   'person.signed-in',
   'person.signed-out',
   'person.sessions-ended',
+  'person.access-lost',
+  'user.invited',
+  'user.reset',
+  'user.password-set',
+  'user.removed',
   'key.signed-in',
   'sign-in.refused',
 ] as const;

@@ -86,6 +86,7 @@ export const PROBLEMS = {
   'group-exists': kind(409, 'A group with this name exists, or has existed'),
   'group-in-use': kind(409, 'The group is still in use'),
   'too-many-people': kind(409, 'The limit of users is reached'),
+  'user-exists': kind(409, 'The user already exists'),
   'rules-changed': kind(409, 'The rules have changed in the meantime', true),
   'confirmation-needed': kind(409, 'The change has to be confirmed'),
   'review-required': kind(403, 'The namespace changes only through change requests'),

@@ -1,6 +1,7 @@
 /** Turns what an issuer says about somebody into grants, by the access rules of the cluster. */
 import type { AccessCondition, AccessRule } from '../../lib/contract/schemas/people.ts';
 import type { Grant } from './principal.ts';
+import { conditionText } from '../../lib/contract/conditions.ts';
 
 /** Claims of a token, as its issuer wrote them. */
 export type Claims = Readonly<Record<string, unknown>>;
@@ -13,6 +14,28 @@ export function grantsOf(rules: readonly AccessRule[], issuer: string, claims: C
 /** Whether every condition of the rule holds. */
 export function fits(rule: AccessRule, issuer: string, claims: Claims): boolean {
   return rule.issuer === issuer && rule.when.length > 0 && rule.when.every((condition) => holds(condition, claims));
+}
+
+/** Whether two issuers differ at most in case, scheme or a trailing slash. */
+export function isSimilarIssuer(a: string, b: string): boolean {
+  const bare = (issuer: string): string =>
+    issuer
+      .trim()
+      .toLowerCase()
+      .replaceAll(/^https?:\/\/|\/$/g, '');
+  return bare(a) === bare(b);
+}
+
+/** Explains why a rule does not match. Null if it does, or if it is plainly meant for another issuer. */
+export function missOf(rule: AccessRule, issuer: string, claims: Claims): string | null {
+  const failed = rule.when.find((condition) => !holds(condition, claims));
+  if (rule.issuer !== issuer)
+    return failed === undefined || isSimilarIssuer(rule.issuer, issuer) ? `its issuer is "${rule.issuer}", not "${issuer}"` : null;
+  if (failed === undefined) return null;
+  if (failed.claim.endsWith('email') && holds(failed, { ...claims, email_verified: true }))
+    return 'the email address matches, but email_verified is not true';
+  const value = claimOf(claims, failed.claim);
+  return `it requires ${conditionText(failed)}, but the claim is ${value === undefined ? 'missing' : JSON.stringify(value).slice(0, 300)}`;
 }
 
 function holds(condition: AccessCondition, claims: Claims): boolean {

@@ -2,13 +2,15 @@
 import type { OidcSettings } from './oidc-settings.ts';
 import type { Provider } from './provider.ts';
 
-export type SignInProvider = Pick<Provider, 'begin' | 'finish' | 'signOutUrl'>;
+export type SignInProvider = Pick<Provider, 'begin' | 'finish' | 'signOutUrl' | 'issuer'>;
 
 export function lateProvider(settings: OidcSettings, tickMs: () => number): SignInProvider {
-  const loaded = import('./provider.ts').then((module) => new module.Provider(settings, tickMs));
+  let provider: Provider | null = null;
+  const loaded = import('./provider.ts').then((module) => (provider = new module.Provider(settings, tickMs)));
   // A failure is reported to the people who try to sign in.
   loaded.catch(() => undefined);
   return {
+    issuer: () => provider?.issuer() ?? settings.issuer,
     begin: async (...args) => (await loaded).begin(...args),
     finish: async (...args) => (await loaded).finish(...args),
     signOutUrl: async (...args) => (await loaded).signOutUrl(...args),

@@ -89,6 +89,11 @@ export class Provider {
     });
   }
 
+  /** The issuer as discovery spells it, which may differ from the setting by a trailing slash; the setting before the first sign-in. */
+  issuer(): string {
+    return this.#discovered?.metadata.issuer ?? this.#settings.issuer;
+  }
+
   /** URL to which the browser is sent to sign out at the provider as well; null if there is none, or the provider does not answer. */
   async signOutUrl(returnUrl: string, idToken: string | null): Promise<string | null> {
     try {

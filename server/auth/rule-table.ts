@@ -4,21 +4,26 @@ import type { Engine } from '../engine/types.ts';
 import { grantsOf } from './access-rules.ts';
 import type { Claims } from './access-rules.ts';
 import type { Grant } from './principal.ts';
+import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 
 export class RuleTable {
   readonly #engine: Pick<Engine, 'read'>;
   readonly #epoch: () => number;
+  /** Whether local users are enabled. If not, no rule grants them anything. */
+  readonly localUsers: boolean;
   #rules: readonly AccessRule[] = [];
   #readEpoch = -1;
 
   /** @param epoch returns the epoch of the rules that this node has applied */
-  constructor(engine: Pick<Engine, 'read'>, epoch: () => number) {
+  constructor(engine: Pick<Engine, 'read'>, epoch: () => number, localUsers: boolean) {
+    this.localUsers = localUsers;
     this.#engine = engine;
     this.#epoch = epoch;
   }
 
   /** @throws ReplicaUnavailableError when this node has no readable state */
   grants(issuer: string, claims: Claims): readonly Grant[] {
+    if (issuer === LOCAL_ISSUER && !this.localUsers) return [];
     const epoch = this.#epoch();
     if (epoch !== this.#readEpoch) {
       const { data } = this.#engine.read('default', { type: 'documents', kind: 'access-rule' });

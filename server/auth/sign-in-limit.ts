@@ -46,6 +46,12 @@ export class SignInLimit {
     if (this.#all.length > FAILURES_MAX) this.#all.shift();
   }
 
+  /** Takes back one attempt that was counted at `atMs`, before its outcome was known. Other failures still count. */
+  refund(address: string, atMs: number): void {
+    for (const times of [this.#byAddress.get(sourceOf(address)) ?? [], this.#all])
+      if (times.includes(atMs)) times.splice(times.indexOf(atMs), 1);
+  }
+
   /** Forgets an address that signed in. */
   succeeded(address: string): void {
     this.#byAddress.delete(sourceOf(address));

@@ -224,6 +224,7 @@ const samples: Readonly<Record<string, string>> = {
   'oidc-client-id': 'confman',
   'oidc-client-secret': 'secret',
   'oidc-ca': 'ca.pem',
+  'local-users': 'true',
   'cluster-secret-accepted': 'another secret of the cluster',
   'trusted-proxies': '10.0.0.0/8',
   'cluster-secret': secret,

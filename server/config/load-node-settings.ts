@@ -214,6 +214,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     trustedIssuersFile: values['trusted-issuers'] === null ? null : absolute(values['trusted-issuers']),
     oidc: oidcOf(values, absolute),
     trustedProxies: values['trusted-proxies'],
+    localUsers: values['local-users'] ?? values['oidc-issuer'] === null,
     signInKeys: values['sign-in-keys'],
     clusterSecret: values['cluster-secret'],
     acceptedSecrets: values['cluster-secret-accepted'] === null ? [] : [values['cluster-secret-accepted']],

@@ -47,6 +47,8 @@ export interface NodeSettings {
   /** Absolute path of the file of trusted issuers. */
   readonly trustedIssuersFile: string | null;
   readonly oidc: OidcSettings | null;
+  /** Whether users may sign in with a password. */
+  readonly localUsers: boolean;
   /** Addresses and networks of proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: readonly string[];
   /** Whether the sign-in page shows the form for API keys, or only a link to it. */

@@ -3,7 +3,7 @@ import { CONSISTENCY_MODES } from '../../lib/contract/model.ts';
 import { nodeIdFault } from '../../lib/contract/names.ts';
 import { isTrustworthyUrl } from '../auth/trustworthy-url.ts';
 import { parseLogUrls } from './log-urls.ts';
-import { choice, list, nonEmpty, oneOf, optional, switched, value, whole } from './setting.ts';
+import { choice, list, nonEmpty, oneOf, optional, optionalSwitch, switched, value, whole } from './setting.ts';
 import {
   formatDuration,
   formatHostPort,
@@ -240,6 +240,7 @@ export const nodeTable = {
     doc: 'Text of the button on the sign-in page.',
   }),
   'oidc-ca': file('Certificate authority of the provider (PEM), if it is not one that the system trusts.'),
+  'local-users': optionalSwitch('Allow local users, who sign in with a password. On by default unless oidc-issuer is set.'),
   'sign-in-keys': choice({
     words: ['shown', 'folded'],
     fallback: 'shown',

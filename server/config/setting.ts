@@ -56,6 +56,11 @@ export function switched(row: { readonly fallback: boolean; readonly doc: string
   return { ...row, shape: 'switch', placeholder: '', secret: false, parse: parseSwitch, format: String };
 }
 
+/** Defines a switch whose default depends on other settings. Its value is null if it is not given. */
+export function optionalSwitch(doc: string): Setting<boolean | null> {
+  return { ...optional({ placeholder: '', parse: parseSwitch, doc }), shape: 'switch' };
+}
+
 function parseSwitch(text: string): boolean {
   if (text === 'true' || text === '1') return true;
   if (text === 'false' || text === '0') return false;

@@ -52,6 +52,8 @@ import type { AnyRoute } from './route.ts';
 import { routeTable } from './routes/table.ts';
 import type { ApiRuntime, ApiSettings } from './runtime.ts';
 import { VersionHeaders } from './version-headers.ts';
+import { SignInLinks } from '../auth/sign-in-links.ts';
+import { PasswordSignIn } from '../services/users/password-sign-in.ts';
 
 export interface ApiOptions {
   readonly engine: Engine;
@@ -173,7 +175,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     tickMs,
     failed: (error) => options.logger.error({ err: error, file: settings.trustedIssuersFile }, 'trusted-issuers-not-read'),
   });
-  const accessRules = new RuleTable(engine, () => rules.epoch());
+  const accessRules = new RuleTable(engine, () => rules.epoch(), settings.localUsers);
   const authenticator = new Authenticator({
     keys: new KeyTable(engine),
     people: new People(engine, sources.nowMs),
@@ -217,7 +219,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     settings,
     authenticator,
     lateKeys: new LateKeys(engine),
-    sessions: { authenticator, sealer, limit: new SignInLimit(), sessionMs: settings.sessionMs },
+    sessions: { authenticator, sealer, limit: new SignInLimit(), links: new SignInLinks(), sessionMs: settings.sessionMs },
     people: {
       provider: settings.oidc === null ? null : lateProvider(settings.oidc, tickMs),
       rules: accessRules,
@@ -225,6 +227,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
       sealer,
       sessionMs: settings.sessionMs,
     },
+    passwords: new PasswordSignIn(services),
     signIns: new SignInNotes(engine.nodeId, tickMs),
     joinKeys: [options.sessionSecret, ...(options.acceptedSecrets ?? [])].map(joinKey),
     joinLimit: new SignInLimit(),

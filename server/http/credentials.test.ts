@@ -18,7 +18,9 @@ test('no credential creates a stronger or longer-lived one', async () => {
     ['short key', 'POST /keys', { ...ADMIN, expiresAt: inHours(0.5) }],
     ['longer key', 'POST /keys', { ...ADMIN, expiresAt: inHours(4) }],
     ['permanent key', 'POST /keys', ADMIN],
+    ['user', 'POST /users', null],
   ] as const;
+  let invited = 0;
   const all = attempts.map(([name]) => name);
   for (const [who, credential, allowed] of [
     ['user session', user, all],
@@ -33,7 +35,11 @@ test('no credential creates a stronger or longer-lived one', async () => {
   ] as const) {
     for (const [what, request, body] of attempts) {
       const expected = (allowed as readonly string[]).includes(what) ? 201 : 403;
-      expect([who, what, (await bed.send(credential, request, body)).status]).toEqual([who, what, expected]);
+      expect([who, what, (await bed.send(credential, request, body ?? { username: `u${(invited += 1)}` })).status]).toEqual([
+        who,
+        what,
+        expected,
+      ]);
     }
   }
   expect((await bed.send(bearer(personal['secret']), `DELETE /session/keys/${String(personal['id'])}`)).status).toBe(403);
@@ -45,6 +51,7 @@ test('a personal token is shown with its owner and effective permissions', async
   const shown = { role: 'viewer', scope: ['shop'], owner: expect.objectContaining({ name: 'ann' }) as unknown };
   expect(await bed.ok('POST /session/keys', { name: 'laptop' }, await bed.signIn())).toMatchObject(shown);
   expect((await bed.ok('GET /keys'))['items']).toContainEqual(expect.objectContaining(shown));
+  expect((await bed.ok('GET /audit?limit=1'))['items']).toMatchObject([{ message: 'laptop (personal access token of ann)' }]);
 });
 
 test('a backup-only key downloads backups and does nothing else', async () => {
@@ -75,4 +82,31 @@ test.each([
   // The client chooses the first address; the proxy appends the real one.
   for (let at = 0; at < 10; at += 1) await from(`198.51.100.${at}, 192.0.2.1:${4000 + at}`, 'confman_wrong');
   expect([await from('192.0.2.1', bed.apis.adminKey), await from('192.0.2.2', bed.apis.adminKey)]).toEqual([429, status]);
+});
+
+test('a revoked admin key creates no key at a node that has not applied the revocation', async () => {
+  const bed = await AccessBed.start();
+  const { id, secret } = await bed.ok('POST /keys', ADMIN);
+  bed.apis.cluster.engine('n2').holdApply(true);
+  await bed.ok(`DELETE /keys/${String(id)}`);
+  const { json } = await bed.send({ ...bearer(secret), 'x-confman-max-wait': '200ms' }, 'POST /keys', ADMIN, 1);
+  expect(json).toMatchObject({ code: 'rules-changed' });
+  expect((await bed.ok('GET /keys'))['items']).toHaveLength(2);
+});
+
+test('a sign-in link works once, on its node, until it expires or its key is revoked', async () => {
+  const bed = await AccessBed.start();
+  const { id, secret } = await bed.ok('POST /keys', ADMIN);
+  const link = async () => ({ key: String((await bed.ok('POST /session/links', undefined, bearer(secret)))['url']).split('#link=')[1] });
+  const status = async (body: object, node = 0): Promise<number> => (await bed.send({}, 'POST /session', body, node)).status;
+  const [first, old] = [await link(), await link()];
+  const { session } = await bed.send({}, 'POST /session', first);
+  expect(await bed.ok('GET /session', undefined, session)).toMatchObject({ key: { id } });
+  expect((await bed.send(session, 'POST /session/links')).status).toBe(403);
+  expect([await status(first), await status(first, 1)]).toEqual([401, 401]);
+  bed.laterMs = HOUR_MS / 4;
+  expect(await status(old)).toBe(401);
+  const last = await link();
+  await bed.ok(`DELETE /keys/${String(id)}`);
+  expect(await status(last)).toBe(401);
 });

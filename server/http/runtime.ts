@@ -15,6 +15,7 @@ import type { Readers } from '../services/streams/readers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
 import type { LateKeys } from './late-key.ts';
 import type { VersionHeaders } from './version-headers.ts';
+import type { PasswordSignIn } from '../services/users/password-sign-in.ts';
 
 export interface ApiSettings extends ServiceSettings {
   /** Base URL at which clients reach this node. */
@@ -25,6 +26,8 @@ export interface ApiSettings extends ServiceSettings {
   readonly trustedIssuersFile: string | null;
   /** Provider at which people sign in; null if they can only use API keys. */
   readonly oidc: OidcSettings | null;
+  /** Whether users may sign in with a password. */
+  readonly localUsers: boolean;
   /** Addresses and networks of proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: readonly string[];
   /** Most blocking queries of Consul's protocol that may wait at the same time. */
@@ -40,6 +43,7 @@ export interface ApiRuntime {
   readonly lateKeys: LateKeys;
   readonly sessions: SessionTools;
   readonly people: PeopleTools;
+  readonly passwords: PasswordSignIn;
   /** Sign-ins that have yet to be written to the audit. */
   readonly signIns: SignInNotes;
   /** Keys that joining nodes prove their knowledge of the cluster secret with, and the limit for failed proofs. */

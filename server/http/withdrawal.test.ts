@@ -30,6 +30,11 @@ const CREDENTIALS = {
     return { credential: bearer(secret), path: `/keys/${String(id)}` };
   },
   'user session': async (bed) => ({ credential: await bed.signIn(), path: `${annOf(bed)}/sessions` }),
+  'local session': async (bed) => ({ credential: await bed.localUser('lea'), path: '/users/lea' }),
+  'local token': async (bed) => ({
+    credential: bearer((await bed.ok('POST /session/keys', key(), await bed.localUser('lea')))['secret']),
+    path: '/users/lea',
+  }),
   'workload token': async (bed) => ({ credential: bearer(await bed.token()) }),
 } satisfies Record<string, (bed: AccessBed) => Promise<Issued>>;
 
@@ -40,6 +45,8 @@ const WITHDRAWALS = {
   'rule deleted': async (bed) => bed.ok('DELETE /access-rules/team'),
   'rule narrowed': async (bed) => bed.rule('editor', ['other']),
   'group lost': async (bed) => bed.signIn([]),
+  'access removed': async (bed) => bed.ok(`DELETE ${annOf(bed)}`),
+  'password reset': async (bed) => bed.ok('POST /users/lea/reset', {}),
   'issuer removed': (bed) => {
     bed.trust([]);
     bed.laterMs += 6_000;
@@ -54,12 +61,14 @@ const WITHDRAWALS = {
 type Kind = keyof typeof CREDENTIALS;
 type Withdrawal = keyof typeof WITHDRAWALS;
 
-const OF_USERS = ['revoked', 'expired', 'rule deleted', 'rule narrowed', 'group lost'] as const;
+const OF_USERS = ['revoked', 'expired', 'rule deleted', 'rule narrowed', 'group lost', 'access removed'] as const;
 const TABLE: readonly (readonly [Kind, readonly Withdrawal[]])[] = [
   ['API key', ['revoked', 'expired']],
   ['API key session', ['revoked', 'expired']],
   ['personal token', OF_USERS],
   ['user session', OF_USERS],
+  ['local session', ['revoked', 'password reset']],
+  ['local token', ['revoked', 'password reset']],
   ['workload token', ['expired', 'rule deleted', 'rule narrowed', 'issuer removed', 'signing key withdrawn']],
 ];
 
@@ -94,9 +103,16 @@ async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly str
   // A stream that still covers other namespaces ends at its next event.
   await bed.ok('PUT /namespaces/other/config/k', { value: 'v' });
   const relayed = await reads(`/api/v1${ENTRY}`, { 'x-confman-node': 'n1' });
+  const lagging = await bed.send(
+    { ...headers, 'x-confman-max-wait': withdrawal === 'nothing' ? '30s' : '50ms' },
+    `PUT ${ENTRY}2`,
+    { value: 'v' },
+    1,
+  );
   follower.holdApply(false);
   const worked = {
     'relayed read': relayed,
+    'write at a lagging node': lagging.status === 201,
     'waiting read': await waiting,
     'blocking query': await blocking,
     watch: await delivers(watch),
@@ -110,6 +126,7 @@ async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly str
 test.each(TABLE)('%s works on all channels while nothing is withdrawn', async (kind) => {
   expect(await working(kind, 'nothing')).toEqual([
     'relayed read',
+    'write at a lagging node',
     'waiting read',
     ...(kind.endsWith('session') ? [] : ['blocking query']),
     'watch',

@@ -23,6 +23,7 @@ function apiSettings(settings: NodeSettings): ApiSettings {
     allowedOrigins: settings.publicUrls,
     trustedIssuersFile: settings.trustedIssuersFile,
     oidc: settings.oidc,
+    localUsers: settings.localUsers,
     trustedProxies: settings.trustedProxies,
     sessionMs: SESSION_MS,
   };

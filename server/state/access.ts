@@ -4,10 +4,11 @@
  */
 import { isWithin } from '../../lib/contract/names.ts';
 import type { Scope } from './types.ts';
+import { covers } from '../../lib/contract/scope.ts';
 
 /** Whether a caller with this scope may see the namespace. */
 export function inScope(scope: Scope, namespace: string): boolean {
-  return scope === null || scope.some((prefix) => isWithin(namespace, prefix));
+  return covers(scope, namespace);
 }
 
 /** Names in `[from, to)`. If `to` is null, there is no upper end. */
@@ -36,7 +37,8 @@ function intersect(a: NameRange, b: NameRange): NameRange | null {
 
 /**
  * The namespaces that are visible in a scope and whose names start with `prefix` (as text), as disjoint ranges in ascending order. `0`
- * follows `/`, so everything below `a` is `[a/, a0)`, and `a` itself is `[a, a\0)`.
+ * follows `/`, so everything below `a` is `[a/, a0)`, and `a` itself is `[a, a\0)`. Wildcards match nothing here: pass their
+ * `enclosingScope`, and filter with `inScope`.
  */
 export function namespaceRanges(prefix: string, scope: Scope): readonly NameRange[] {
   const all: NameRange = { from: prefix, to: prefixEnd(prefix) };

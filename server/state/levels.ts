@@ -16,5 +16,8 @@ export const COMMAND_LEVEL_MAX = 4;
 /** Lowest level at which commands and events have the ids of actors and the epoch of the rules. */
 export const PEOPLE_LEVEL = 3;
 
+/** Lowest level at which every withdrawal of a user's access begins a new epoch, and commands for the whole cluster are guarded by it. */
+export const REVIEW_LEVEL = 4;
+
 /** Lowest number of a change. Clients see 1 if there never was one. */
 export const FIRST_CHANGE = 2;

@@ -55,7 +55,8 @@ export type PeopleCommandBody =
 export type PeopleResult =
   /** The document after the command. The change holds everywhere once every group was told `epoch`. */
   | { readonly kind: 'document'; readonly revision: number; readonly epoch: number }
-  | { readonly kind: 'person'; readonly person: Omit<PersonRow, 'claims'> };
+  /** `epoch` is set if the command began a new epoch of the rules. */
+  | { readonly kind: 'person'; readonly person: Omit<PersonRow, 'claims'>; readonly epoch?: number };
 
 export interface DocumentRow {
   readonly kind: DocumentKind;

@@ -4,6 +4,7 @@ import type { ApiKeyList, CreateKeyAnswer, CreateOwnKeyRequest, RevokeKeyAnswer 
 import type {
   AccessRuleChange,
   AccessRuleDocument,
+  AccessRuleHistory,
   AccessRuleList,
   EndSessionsAnswer,
   Person,
@@ -15,6 +16,7 @@ import type {
 import type { Exchange } from '../exchange.ts';
 import type { PageOptions } from '../listing.ts';
 import type { Answer, ConditionalWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
+import type { RemovedUser } from '../../contract/schemas/users.ts';
 
 /** Options of a change to an access rule; `ifMatch` names the revision of the rule. */
 export interface RuleOptions extends ConditionalWriteOptions {
@@ -36,6 +38,12 @@ export class AccessRules {
 
   async get(name: string, options: ReadOptions = {}): Promise<Answer<AccessRuleDocument>> {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: rulePath(name), options, cacheable: false });
+  }
+
+  /** Returns a page of the revisions of a rule, newest first. */
+  async history(name: string, options: ReadOptions & PageOptions = {}): Promise<Answer<AccessRuleHistory>> {
+    const path = `${rulePath(name)}/history${query({ limit: options.limit, cursor: options.cursor })}`;
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
   }
 
   async put(name: string, body: PutAccessRuleRequest, options: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
@@ -81,6 +89,17 @@ export class People {
         this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/people${query({ limit, cursor })}`, options, cacheable: false }),
       options.cursor,
     );
+  }
+
+  /** Ends the sessions of a user, revokes their tokens and deletes their stored claims. */
+  async remove(id: string, options: WriteOptions = {}): Promise<Answer<RemovedUser>> {
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'DELETE',
+      path: `/api/v1/people/${encodeURIComponent(id)}`,
+      options,
+      repeatable: 'key',
+    });
   }
 
   async endSessions(id: string, options: WriteOptions = {}): Promise<Answer<EndSessionsAnswer>> {

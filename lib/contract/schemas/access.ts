@@ -2,14 +2,14 @@
 import * as z from 'zod';
 import type * as model from '../model.ts';
 import { ACTOR_KINDS } from '../names.ts';
-import { Grant } from './people.ts';
-import { KeyLabel, NamespaceName, Role, SCOPE_PREFIXES_MAX, Time, Version, pageOf } from './common.ts';
+import { Grant, ScopePattern } from './people.ts';
+import { KeyLabel, Role, SCOPE_PREFIXES_MAX, Time, Version, pageOf } from './common.ts';
 
 const keyFields = {
   id: z.string(),
   name: z.string(),
   role: Role,
-  scope: z.array(NamespaceName).nullable().meta({ description: 'Namespace prefixes, by whole segments; null: everything' }),
+  scope: z.array(ScopePattern).nullable().meta({ description: 'Namespace prefixes, by whole segments; null: everything' }),
   createdAt: Time,
   createdBy: z.string(),
   expiresAt: Time.nullable(),
@@ -32,7 +32,7 @@ export const CreateKeyRequest = z
     role: Role,
     backupOnly: z.boolean().optional().meta({ description: 'Allow only `POST /backup`. Requires the role `viewer` and no scope' }),
     scope: z
-      .array(NamespaceName)
+      .array(ScopePattern)
       .min(1, 'a scope names at least one namespace; leave it out for all')
       .max(SCOPE_PREFIXES_MAX)
       .nullable()
@@ -57,7 +57,9 @@ export type CreateKeyAnswer = model.ApiKey & { readonly version: string; readonl
 export const RevokeKeyAnswer = z.object({ version: Version, id: z.string() }).meta({ id: 'RevokeKeyAnswer' });
 export type RevokeKeyAnswer = z.infer<typeof RevokeKeyAnswer>;
 
-export const SignInRequest = z.strictObject({ key: z.string().min(1).max(200) }).meta({ id: 'SignInRequest' });
+export const SignInRequest = z
+  .strictObject({ key: z.string().min(1).max(200).meta({ description: 'An API key, or the token of a sign-in link' }) })
+  .meta({ id: 'SignInRequest' });
 export type SignInRequest = z.infer<typeof SignInRequest>;
 
 /** The signed-in caller and the node that answers. `via` is how the caller signed in. */
@@ -68,6 +70,7 @@ export const Session = z
     key: z.object({ id: z.string(), name: z.string() }).meta({ description: 'The same as `actor`, for older clients' }),
     role: Role.meta({ description: 'The highest of the grants' }),
     scope: z.array(z.string()).nullable().meta({ description: 'Of all grants together; null: everywhere' }),
+    issuer: z.string().optional().meta({ description: 'Where a user signed in, in sessions that began with SSO or a password' }),
     via: z.enum(['bearer', 'cookie']),
     expiresAt: Time.nullable().meta({ description: 'When the session cookie or the key expires; null: never' }),
     node: z.string(),

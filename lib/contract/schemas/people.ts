@@ -1,10 +1,17 @@
 /** Schemas of access rules, and of the people who sign in. */
 import * as z from 'zod';
-import { Message, NamespaceName, Role, SCOPE_PREFIXES_MAX, Time, Version, judged, pageOf } from './common.ts';
+import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, judged, pageOf } from './common.ts';
+import { scopeFault } from '../scope.ts';
+import { ruleNameFault } from '../users.ts';
 
 const CONDITIONS_MAX = 16;
 const CLAIM_CHARS_MAX = 200;
 const CLAIM_VALUE_CHARS_MAX = 1000;
+
+export const ScopePattern = judged(scopeFault, {
+  description: 'A namespace and all below it. A segment `*` matches any one segment',
+  examples: ['shop', '*/prod'],
+});
 
 const Claim = z
   .string()
@@ -51,7 +58,7 @@ export const AccessRule = z
       .max(CONDITIONS_MAX, `a rule has at most ${CONDITIONS_MAX} conditions`),
     role: Role,
     namespaces: z
-      .array(NamespaceName)
+      .array(ScopePattern)
       .min(1, 'name at least one namespace; leave it out for all')
       .max(SCOPE_PREFIXES_MAX)
       .optional()
@@ -60,11 +67,11 @@ export const AccessRule = z
   .meta({ id: 'AccessRule' });
 export type AccessRule = z.infer<typeof AccessRule>;
 
-export const RuleName = judged(
-  (name) =>
-    /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(name) ? null : 'a letter or digit, then at most 62 of A-Z, a-z, 0-9, ".", "_" and "-"',
-  { description: 'Name of an access rule', pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$', examples: ['platform-team'] },
-);
+export const RuleName = judged(ruleNameFault, {
+  description: 'Name of an access rule',
+  pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$',
+  examples: ['platform-team'],
+});
 
 export const PutAccessRuleRequest = AccessRule.extend({ message: Message.optional() }).meta({ id: 'PutAccessRuleRequest' });
 export type PutAccessRuleRequest = z.infer<typeof PutAccessRuleRequest>;
@@ -82,8 +89,18 @@ export const AccessRuleDocument = z
   .meta({ id: 'AccessRuleDocument' });
 export type AccessRuleDocument = z.infer<typeof AccessRuleDocument>;
 
-export const AccessRuleList = z.object({ items: z.array(AccessRuleDocument) }).meta({ id: 'AccessRuleList' });
+export const AccessRuleList = z
+  .object({
+    items: z.array(AccessRuleDocument),
+    issuers: z.array(z.string()).optional().meta({ description: 'Issuers that this node is configured for' }),
+  })
+  .meta({ id: 'AccessRuleList' });
 export type AccessRuleList = z.infer<typeof AccessRuleList>;
+
+export const AccessRuleHistory = pageOf(
+  AccessRuleDocument.extend({ rule: AccessRule.nullable().meta({ description: 'Null for a deletion' }) }),
+).meta({ id: 'AccessRuleHistory' });
+export type AccessRuleHistory = z.infer<typeof AccessRuleHistory>;
 
 export const AccessRuleChange = z
   .object({
@@ -117,6 +134,10 @@ export const TryAccessAnswer = z
     issuer: z.string(),
     claims: Claims,
     rules: z.array(z.string()).meta({ description: 'Names of the rules that match' }),
+    misses: z
+      .array(z.object({ rule: z.string(), reason: z.string() }))
+      .optional()
+      .meta({ description: 'Why rules that come close do not match' }),
     grants: z.array(Grant),
   })
   .meta({ id: 'TryAccessAnswer' });

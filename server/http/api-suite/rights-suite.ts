@@ -28,6 +28,7 @@ export function openRoutesSuite(api: SuiteApi): void {
         'readiness',
         'recoverKey',
         'signIn',
+        'signInWithPassword',
         'signOut',
         'startSignIn',
       ]);

@@ -50,6 +50,7 @@ const WITHOUT_ENTRIES = `
   putNamespace putPolicy deletePolicy putClusterPolicy deleteClusterPolicy reportReader
   reviewChangeRequest dismissReview commentOnChangeRequest cancelAutoPublish acknowledgeEmergency closeChangeRequest reopenChangeRequest
   putAccessRule deleteAccessRule tryAccess createKey recoverKey revokeKey signIn signOut endSessions createOwnKey revokeOwnKey
+  inviteUser resetUser removeUser removeAccess signInWithPassword createSignInLink
   backup transferLeader setLab addMember removeMember join
   createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove
 `;

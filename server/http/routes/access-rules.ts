@@ -1,13 +1,27 @@
 /** Routes of access rules. */
 import * as people from '../../../lib/contract/schemas/people.ts';
-import { LockOutQuery } from '../../../lib/contract/schemas/queries.ts';
-import { getAccessRule, listAccessRules, putAccessRule, tryAccess } from '../../services/rules/access-rules.ts';
+import { LockOutQuery, PageQuery } from '../../../lib/contract/schemas/queries.ts';
+import {
+  accessRuleHistory,
+  checkIssuer,
+  getAccessRule,
+  listAccessRules,
+  putAccessRule,
+  tryAccess,
+} from '../../services/rules/access-rules.ts';
 import { readAnswer, wroteAnswer } from '../answer.ts';
 import { expectedRevision } from '../preconditions.ts';
 import { route } from '../route.ts';
+import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import type { ApiRuntime } from '../runtime.ts';
 
 const RULES = '/api/v1/access-rules';
 const HEADERS = { 'If-Match': 'Only if the rule is at this revision', 'If-None-Match': '`*`: only if there is no such rule' };
+
+function issuersOf({ settings, people: { issuers, provider } }: ApiRuntime): string[] {
+  const workloads = issuers.current().map(({ issuer }) => issuer);
+  return [...new Set([...(provider === null ? [] : [provider.issuer()]), ...(settings.localUsers ? [LOCAL_ISSUER] : []), ...workloads])];
+}
 
 export const accessRuleRoutes = [
   route({
@@ -19,7 +33,23 @@ export const accessRuleRoutes = [
     summary: 'List access rules',
     description: 'Access rules grant roles to users and workloads by their claims (RBAC).',
     answers: { 200: { description: 'All rules, in order of name', schema: people.AccessRuleList } },
-    handle: async ({ api, call }) => readAnswer(await listAccessRules(api.services, call)),
+    handle: async ({ api, call }) => {
+      const read = await listAccessRules(api.services, call);
+      return readAnswer({ ...read, data: { ...read.data, issuers: issuersOf(api) } });
+    },
+  }),
+  route<PageQuery>({
+    id: 'accessRuleHistory',
+    method: 'GET',
+    path: `${RULES}/:name/history`,
+    right: 'admin',
+    kind: 'read',
+    summary: 'List the revisions of an access rule',
+    description: 'Newest first, including deletions. A revision number as the cursor lists the revisions before it.',
+    query: PageQuery,
+    answers: { 200: { description: 'A page of revisions', schema: people.AccessRuleHistory } },
+    handle: async ({ api, call, params, query }) =>
+      readAnswer(await accessRuleHistory(api.services, call, { name: params.name, ...query })),
   }),
   route({
     id: 'getAccessRule',
@@ -51,6 +81,7 @@ export const accessRuleRoutes = [
       201: { description: 'Created', schema: people.AccessRuleChange },
     },
     handle: async ({ api, write, params, query, body, request }) => {
+      checkIssuer(body.issuer, issuersOf(api));
       const input = { name: params.name, body, expected: expectedRevision(request), confirmed: query.confirm };
       const written = await putAccessRule(api.services, write(), input);
       return wroteAnswer(written, written.data.revision === 1 ? 201 : 200);

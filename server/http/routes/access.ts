@@ -17,16 +17,20 @@ import { route } from '../route.ts';
 import type { RouteContext } from '../route.ts';
 import type { ApiRuntime } from '../runtime.ts';
 import { idTokenCookie } from '../../services/people/sign-in.ts';
+import { SignInLink } from '../../../lib/contract/schemas/users.ts';
+import { actorKind } from '../../../lib/contract/names.ts';
+import { requireCluster } from '../../services/guards.ts';
+import { timeOf } from '../../services/rows.ts';
 
 /** Refuses to sign anybody in or out from a page of another site. Programs send no `Origin` and pass. */
-function checkOrigin({ api, request }: RouteContext<never, never>): void {
+export function checkOrigin({ api, request }: RouteContext<never, never>): void {
   const { origin, host } = request.headers;
   if (origin === undefined || isOwnOrigin({ origin, host, allowed: api.settings.allowedOrigins })) return;
   throw new ServiceError('origin-mismatch', `${origin} is not this cluster`);
 }
 
 /** Whether the cookie is for HTTPS only. The page's origin decides, because a proxy may serve HTTPS while this node does not. */
-function isSecure({ api, request }: RouteContext<never, never>): boolean {
+export function isSecure({ api, request }: RouteContext<never, never>): boolean {
   return (request.headers.origin ?? api.settings.advertiseUrl).startsWith('https:');
 }
 
@@ -135,6 +139,26 @@ export const accessRoutes = [
       const signed = attempt(api, body.key, request.ip);
       const cookie = setCookie(signed.cookieName, signed.cookieValue, signed.maxAgeSeconds, isSecure(context as never));
       return { ...plainAnswer(signed.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }), seen: signed.applied };
+    },
+  }),
+  route({
+    id: 'createSignInLink',
+    method: 'POST',
+    path: '/api/v1/session/links',
+    right: 'admin',
+    kind: 'node',
+    summary: 'Create a single-use sign-in link',
+    description: 'The link begins a console session with the admin API key of this request. It works once, on this node, for 15 minutes.',
+    answers: { 201: { description: 'Created', schema: SignInLink } },
+    handle: ({ api, call: { principal } }) => {
+      requireCluster(principal);
+      // A session must not renew itself.
+      if (principal.via !== 'bearer' || actorKind(principal.keyId) !== 'key')
+        throw new ServiceError('forbidden', 'a sign-in link needs an API key in the request');
+      const { nowMs, randomBytes } = api.services.sources;
+      const { token, expiresAtMs } = api.sessions.links.issue(principal, nowMs(), randomBytes);
+      const link = { url: `${api.settings.advertiseUrl}/sign-in#link=${token}`, expiresAt: timeOf(expiresAtMs) };
+      return plainAnswer(link, 201, { 'cache-control': 'private, no-store' });
     },
   }),
   route({

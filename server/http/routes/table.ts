@@ -15,6 +15,7 @@ import { policyRoutes } from './policies.ts';
 import { readerRoutes } from './readers.ts';
 import { shardRoutes } from './shards.ts';
 import { streamRoutes } from './streams.ts';
+import { userRoutes } from './users.ts';
 
 /** @param lab whether the node is a laboratory; otherwise the routes of fault injection do not exist */
 export function routeTable(lab: boolean): readonly AnyRoute[] {
@@ -34,6 +35,7 @@ export function routeTable(lab: boolean): readonly AnyRoute[] {
     ...accessRoutes,
     ...accessRuleRoutes,
     ...peopleRoutes,
+    ...userRoutes,
     ...probeRoutes,
     ...(lab ? labRoutes : []),
   ];

@@ -20,6 +20,7 @@ export interface Reply {
   readonly session: Credential;
 }
 
+export const PASSWORD = 'correct horse café';
 export const HOUR_MS = 3_600_000;
 export const bearer = (secret: unknown): Credential => ({ authorization: `Bearer ${String(secret)}` });
 const cookiesOf = ({ headers }: Response): Credential => ({
@@ -100,6 +101,18 @@ export class AccessBed {
   async token(claims: object = {}): Promise<string> {
     const iat = Math.floor(Date.now() / 1000);
     return this.issuer.token({ sub: 'ann', aud: 'api', iat, exp: iat + 3600, groups: ['team'], ...claims });
+  }
+
+  /** Accepts the invitation in a link. */
+  async accept(url: unknown, password: string, node = 0): Promise<Reply> {
+    const link = new URLSearchParams(new URL(String(url)).hash.slice(1));
+    return this.send({}, 'POST /session/password', { username: link.get('user'), invitation: link.get('token'), password }, node);
+  }
+
+  /** Creates a local user who edits `shop`, and returns their session. */
+  async localUser(username: string): Promise<Credential> {
+    const { url } = await this.ok('POST /users', { username, role: 'editor', namespaces: ['shop'] });
+    return (await this.accept(url, PASSWORD)).session;
   }
 
   /** Signs in as `ann` with SSO. */

@@ -31,6 +31,7 @@ export const TEST_SETTINGS: ApiSettings = {
   allowedOrigins: [],
   trustedIssuersFile: null,
   oidc: null,
+  localUsers: true,
   trustedProxies: [],
   sessionMs: 86_400_000,
 };

@@ -1,9 +1,13 @@
-/** Keeps a credential from creating one that would outlive it. */
+/** Checks before a credential or a grant is issued. */
 import type { Principal } from '../../auth/principal.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { timeOf } from '../rows.ts';
+import { hasWildcard } from '../../../lib/contract/scope.ts';
+import type { Call } from '../call.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
+import { requireDocuments } from '../rules/documents.ts';
 
 const INSTEAD = 'sign in as a user, or use an admin API key without expiry';
 
@@ -26,4 +30,9 @@ export function requireMayIssue({ engine }: Services, principal: Principal, expi
   const limitMs = key === null ? principal.expiresAtMs : key.expiresAt === null ? null : Date.parse(key.expiresAt);
   if (limitMs === null || (expiresAtMs !== null && expiresAtMs <= limitMs)) return;
   throw new ServiceError('forbidden', `your credential expires at ${timeOf(limitMs)} and cannot create one that lasts longer: ${INSTEAD}`);
+}
+
+/** @throws ServiceError `level-too-low` for a scope with wildcards while a member cannot evaluate them */
+export async function requireScopeLevel(services: Services, call: Call, scope: readonly string[] | null | undefined): Promise<void> {
+  if (scope?.some(hasWildcard) === true) await requireDocuments(services, call, REVIEW_LEVEL);
 }

@@ -16,7 +16,7 @@ import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import { limitedTo, summaryOf } from '../../auth/principal.ts';
 import type { ApiKeyRow } from '../../state/types.ts';
-import { requireMayIssue } from './issuing.ts';
+import { requireMayIssue, requireScopeLevel } from './issuing.ts';
 
 const GROUP = CLUSTER_GROUP;
 const NOTHING = { namespace: '', keys: [] };
@@ -82,6 +82,7 @@ export async function makeKey(
       errors: [{ pointer: '/expiresAt', detail: 'it must lie in the future' }],
     });
   }
+  await requireScopeLevel(services, call, body.scope);
   const secret = mintSecret(sources.randomBytes, body.backupOnly === true ? BACKUP_SECRET_PREFIX : undefined);
   const id = mintKeyId(sources.randomBytes);
   const command = {

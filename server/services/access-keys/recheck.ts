@@ -21,6 +21,20 @@ export function narrowedCaller(
 }
 
 /**
+ * Checks the author of a command for the whole cluster, so that a lagging node cannot let a revoked administrator create a new key.
+ *
+ * @returns the epoch of the rules that the command has to carry; 0 for sign-ins and commands of the system
+ */
+export function clusterWriteEpoch(services: Services, call: Call): number {
+  const { keyId, grants } = call.principal;
+  if (keyId === '' || grants.length === 0) return 0;
+  const epoch = services.rules.epoch();
+  if (services.rules.changedLately() && narrowedCaller(services, call) !== null)
+    throw new ServiceError('rules-changed', 'your permissions changed during this request: nothing was written', { retryAfterMs: 100 });
+  return Math.max(1, epoch);
+}
+
+/**
  * Passes the items of a stream on until the caller loses any permission.
  *
  * @param onLoss `end` for a stream that the client resumes; `fail` for a download, which must not look complete

@@ -12,16 +12,23 @@ import { CLUSTER_GROUP } from '../access/place.ts';
 import { ServiceError } from '../errors.ts';
 import { timeOf } from '../rows.ts';
 import { copyOf } from '../rules/access-rules.ts';
+import type { SignInLinks } from '../../auth/sign-in-links.ts';
 
 export interface SessionTools {
   readonly authenticator: Authenticator;
   readonly sealer: SessionSealer;
   readonly limit: SignInLimit;
+  readonly links: SignInLinks;
   readonly sessionMs: number;
 }
 
 export function clusterIdOf({ engine }: Pick<Services, 'engine'>): string | null {
   return engine.identity(CLUSTER_GROUP)?.clusterId ?? null;
+}
+
+/** Issuer at which a user began this session; undefined for every other credential. */
+export function issuerOf({ engine }: Services, { by, keyId }: Principal): string | undefined {
+  return by !== undefined && 'signedInIndex' in by ? engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data?.issuer : undefined;
 }
 
 export function whoAmI(services: Services, principal: Principal): Session {
@@ -32,6 +39,7 @@ export function whoAmI(services: Services, principal: Principal): Session {
     key: { id: principal.keyId, name: principal.name },
     role: principal.role,
     scope: principal.scope === null ? null : [...principal.scope],
+    issuer: issuerOf(services, principal),
     via: principal.via,
     expiresAt: principal.expiresAtMs === null ? null : timeOf(principal.expiresAtMs),
     node: services.engine.nodeId,
@@ -54,7 +62,7 @@ export interface SignedIn {
 }
 
 /**
- * Signs in with an API key.
+ * Signs in with an API key, or with a sign-in link that stands for one.
  *
  * @throws ServiceError `rate-limited`, `unauthenticated`, or `node-not-ready` while the cluster is being formed
  */
@@ -65,7 +73,12 @@ export function signIn(services: Services, tools: SessionTools, secret: string, 
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many failed sign-ins: wait before the next one', { retryAfterMs: waitMs });
   const clusterId = clusterIdOf(services);
   if (clusterId === null) throw new ServiceError('node-not-ready', 'this node is not part of a cluster yet', { retryAfterMs: 1000 });
-  const found = tools.authenticator.bySecret(secret);
+  const linked = tools.links.redeem(secret, nowMs);
+  const holder = linked === null ? null : services.refresh(linked);
+  const found =
+    holder === null
+      ? tools.authenticator.bySecret(secret)
+      : ({ kind: 'known', principal: holder, applied: services.replicas.position(CLUSTER_GROUP) } as const);
   if (found.kind === 'unseeded') throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
   if (found.kind !== 'known') {
     tools.limit.failed(address, nowMs);

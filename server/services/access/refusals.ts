@@ -57,9 +57,14 @@ export async function refusalOf(
     case 'last-admin-key':
       return error('last-admin-key', 'nobody could administer the cluster without it: create another admin key first');
     case 'person-not-found':
-      return error('person-not-found', 'nobody with this id has signed in here');
+      return error('person-not-found', 'there is no such user');
+    case 'user-exists':
+      return error('user-exists', 'this username is taken: choose another, or reset that user for a new invitation');
     case 'too-many-people':
-      return error('too-many-people', 'the cluster keeps 10000 people; those who have not signed in for 400 days are dropped to make room');
+      return error(
+        'too-many-people',
+        'the cluster keeps 1000 local users, and 10000 users in all; those who have not signed in for 400 days are dropped to make room',
+      );
     case 'rules-changed':
       return error('rules-changed', 'the rules for this cluster keep changing: try again', { retryAfterMs: 100 });
     case 'type-changed':

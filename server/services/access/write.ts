@@ -10,6 +10,7 @@ import { LeaderRedirect, ServiceError } from '../errors.ts';
 import { CLUSTER_GROUP, type Place } from './place.ts';
 import { type Judged, judgeWrite } from '../rules/judge-write.ts';
 import { stoppingError } from './read-faults.ts';
+import { clusterWriteEpoch } from '../access-keys/recheck.ts';
 
 const GENERATED_KEY_BYTES = 10;
 const AGAIN_MS = 15;
@@ -63,7 +64,7 @@ export async function writeCommand(
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, body } =
       namespace === null
-        ? { epoch: 0, body: request.body }
+        ? { epoch: clusterWriteEpoch(services, call), body: request.body }
         : await judgeWrite(services, call, { namespace, body: request.body, right, pointerTo, attempt });
     const place = await placeOfWrite(services, namespace, call, deadlineMs);
     const { group } = place;
@@ -74,7 +75,7 @@ export async function writeCommand(
     const written = writtenOf(group, outcome.applied, after, deadlineMs);
     const { data } = written;
     // The rules have changed since the command was judged. Whoever changes the rules themselves judges anew in their own loop.
-    if (data.kind === 'refused' && data.code === 'rules-changed' && namespace !== null) {
+    if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
       await rules.reach(data.epoch, { deadlineMs, gone: call.gone() });
       // The group enforces this epoch already, but this node does not know yet that commands may carry one.
       if (data.epoch <= epoch) await waits.pause(AGAIN_MS, deadlineMs, call.gone());

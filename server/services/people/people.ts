@@ -12,6 +12,7 @@ import { decodeCursor, encodeCursor, isText, reachingCursor } from '../lists/cur
 import { timeOf } from '../rows.ts';
 import { copyOf } from '../rules/access-rules.ts';
 import type { PeopleTools } from './sign-in.ts';
+import { tellEpoch } from '../rules/documents.ts';
 
 const QUESTION = ['people'];
 
@@ -41,5 +42,6 @@ export async function endSessions(services: Services, call: WriteCall, person: s
   const written = await writeCommand(services, call, { namespace: null, body, frees: true });
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
+  if (data.kind === 'person' && data.epoch !== undefined) await tellEpoch(services, call, data.epoch, written.deadlineMs);
   return { ...written, data: { id: person, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }

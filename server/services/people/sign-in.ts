@@ -17,6 +17,8 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import type { PersonRow } from '../../state/types.ts';
 import type { TrustedIssuers } from '../../auth/trusted-issuers.ts';
+import { NO_CLAIMS } from '../../../lib/contract/users.ts';
+import { tellEpoch } from '../rules/documents.ts';
 
 const FLOW_MS = 10 * 60_000;
 /** Most unfinished sign-ins in one browser, each in its own tab. */
@@ -147,7 +149,7 @@ export async function finishSignIn(
     const known = (await services.reads.ofCluster({ type: 'person', id }, latest)).data;
     const error = refusal();
     // The claims of an earlier sign-in would keep the user's sessions and personal access tokens working. Strangers are not stored.
-    if (error !== null && known !== null && known.claims !== '{}') await storeUser(services, call, { ...user, claims: '{}' });
+    if (error !== null && known !== null && known.claims !== NO_CLAIMS) await storeUser(services, call, { ...user, claims: NO_CLAIMS });
     if (error !== null) throw error;
   }
   const session = sessionCookie(services, tools, await storeUser(services, call, user));
@@ -170,11 +172,12 @@ async function storeUser(
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
   if (data.kind !== 'person') throw new TypeError(`a sign-in was answered with ${data.kind}`);
+  if (data.epoch !== undefined) await tellEpoch(services, call, data.epoch, written.deadlineMs);
   return data.person;
 }
 
 /** The cookie for the session that a user's latest sign-in begins. */
-function sessionCookie(
+export function sessionCookie(
   services: Services,
   { sealer, sessionMs }: PeopleTools,
   { id, signedInIndex }: Omit<PersonRow, 'claims'>,

@@ -4,6 +4,8 @@ import { writeCommand } from '../access/write.ts';
 import type { WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import type { PeopleTools } from './sign-in.ts';
+import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import { issuerOf } from '../access-keys/session.ts';
 
 /** Longest time that signing out waits for the audit event. */
 const TELL_MS_MAX = 2_000;
@@ -23,5 +25,6 @@ export async function signOutPerson(
   } catch {
     // The session ends even if the audit event could not be written.
   }
+  if (issuerOf(services, found) === LOCAL_ISSUER) return { provider: null };
   return { provider: (await provider?.signOutUrl(signInPage, idToken)) ?? null };
 }

@@ -2,6 +2,7 @@
 import type {
   AccessRuleChange,
   AccessRuleDocument,
+  AccessRuleHistory,
   AccessRuleList,
   PutAccessRuleRequest,
   TryAccessAnswer,
@@ -9,7 +10,7 @@ import type {
 } from '../../../lib/contract/schemas/people.ts';
 import { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { fits, grantsOf } from '../../auth/access-rules.ts';
+import { fits, grantsOf, isSimilarIssuer, missOf } from '../../auth/access-rules.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import { mayAdminister } from '../../auth/principal.ts';
 import type { Principal } from '../../auth/principal.ts';
@@ -22,6 +23,7 @@ import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 import { timeOf } from '../rows.ts';
 import { changeDocument } from './documents.ts';
+import { requireScopeLevel } from '../access-keys/issuing.ts';
 
 const RULES_MAX = 500;
 const DOCUMENTS = { type: 'documents', kind: 'access-rule' } as const;
@@ -44,6 +46,28 @@ export async function getAccessRule(services: Services, call: Call, name: string
   return { ...read, data: found };
 }
 
+export async function accessRuleHistory(
+  services: Services,
+  call: Call,
+  { name, limit, cursor }: { readonly name: string; readonly limit: number; readonly cursor: string | null },
+): Promise<ReadResult<AccessRuleHistory>> {
+  requireCluster(call.principal);
+  if (cursor !== null && !/^[1-9]\d{0,14}$/.test(cursor))
+    throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
+  const beforeRevision = cursor === null ? null : Number(cursor);
+  const read = await services.reads.ofCluster({ type: 'documentHistory', kind: 'access-rule', name, beforeRevision, rowsMax: limit }, call);
+  const items = read.data.rows.map((row) => ({ ...revisionOf(row), rule: row.content === null ? null : toKept(row).rule }));
+  return { ...read, data: { items, nextCursor: read.data.more ? String(items.at(-1)?.revision) : null } };
+}
+
+/** Rejects a misspelling of a configured issuer. Unknown issuers pass, because a rule may be written before its issuer is set up. */
+export function checkIssuer(issuer: string, configured: readonly string[]): void {
+  const meant = configured.find((one) => isSimilarIssuer(one, issuer));
+  if (meant === undefined || configured.includes(issuer)) return;
+  const detail = `this rule would never match: the issuer has to be exactly "${meant}"`;
+  throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/issuer', detail }] });
+}
+
 export interface AccessRuleInput {
   readonly name: string;
   /** New content of the rule; null deletes it. */
@@ -57,6 +81,7 @@ export interface AccessRuleInput {
 export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
   requireCluster(call.principal);
   const { name, body } = input;
+  await requireScopeLevel(services, call, body?.namespaces);
   const { message = '', ...rule } = body ?? { message: '' };
   const written = await changeDocument(services, call, { kind: 'access-rule', name }, () => {
     // A rule is judged together with all others, so the change is refused and judged again if any of them changes meanwhile.
@@ -117,7 +142,11 @@ export async function tryAccess(services: Services, call: Call, body: TryAccessR
     issuer,
     claims,
   );
-  return { ...read, data: { issuer, claims, rules: fitting.map(({ name }) => name), grants: grants.map(copyOf) } };
+  const misses = read.data.rows.map(toKept).flatMap(({ name, rule }) => {
+    const reason = missOf(rule, issuer, claims);
+    return reason === null ? [] : [{ rule: name, reason }];
+  });
+  return { ...read, data: { issuer, claims, misses, rules: fitting.map(({ name }) => name), grants: grants.map(copyOf) } };
 }
 
 function claimsOf({ engine }: Services, id: string): { readonly issuer: string; readonly claims: Claims } {
@@ -139,12 +168,15 @@ function toKept({ name, content }: DocumentRow): Kept {
 }
 
 function toDocument(row: DocumentRow): AccessRuleDocument {
+  return { ...revisionOf(row), rule: toKept(row).rule };
+}
+
+function revisionOf(row: DocumentRow): Omit<AccessRuleDocument, 'rule'> {
   const { name, revision, position, timeMs, actor, message } = row;
   return {
     name,
     revision,
     version: formatVersion(CLUSTER_GROUP, position),
-    rule: toKept(row).rule,
     updatedAt: timeOf(timeMs),
     updatedBy: actor,
     message,

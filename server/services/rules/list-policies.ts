@@ -1,5 +1,5 @@
 /** Lists the policies of all paths, for views that show many namespaces at once. There are few of them. */
-import { isWithin } from '../../../lib/contract/names.ts';
+import { overlap } from '../../../lib/contract/scope.ts';
 import type { PolicyList } from '../../../lib/contract/schemas/policies.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -10,8 +10,7 @@ import { revisionOf } from './policies.ts';
 export async function listPolicies(services: Services, call: Call): Promise<ReadResult<PolicyList>> {
   requireRight(call.principal, 'read');
   const { scope } = call.principal;
-  const concerns = (path: string): boolean =>
-    path === '' || scope === null || scope.some((one) => isWithin(one, path) || isWithin(path, one));
+  const concerns = (path: string): boolean => path === '' || scope === null || scope.some((one) => overlap(one, path) !== null);
   const read = await services.reads.ofCluster({ type: 'documents', kind: 'policy' }, call);
   const items = read.data.rows
     .filter(({ name }) => concerns(name))

@@ -3,6 +3,7 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import { COMMANDS } from '../commands/table.ts';
 import type { Command, CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
 
 /** Lowest command level at which the record of a request has the namespace that it was about. */
 const LEVEL_OF_SUBJECTS = 2;
@@ -50,7 +51,9 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
     }
   }
   const { guard } = context.progress;
-  if (namespace !== null && (command.epoch ?? 0) < guard) {
+  const { epoch = 0 } = command;
+  // From level 4 on, a command for the whole cluster is guarded too, if it carries an epoch.
+  if ((namespace !== null || (epoch > 0 && command.level >= REVIEW_LEVEL)) && epoch < guard) {
     return { result: { kind: 'refused', code: 'rules-changed', epoch: guard }, replayed: false, resultPosition: position };
   }
   const result = applyBody(context, command.body.type, command.body);

@@ -2,7 +2,7 @@
 import { must } from '../../../lib/kernel/assert.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
-import { apiKeyOf, keyLabel } from './keys.ts';
+import { apiKeyOf, auditedKey } from './keys.ts';
 
 export function applyCreateKey(context: ApplyContext, body: Extract<CommandBody, { type: 'create-key' }>): CommandResult {
   const { statements, timeMs } = context;
@@ -20,6 +20,6 @@ export function applyCreateKey(context: ApplyContext, body: Extract<CommandBody,
     secretHash,
     person,
   });
-  context.audit({ action: 'key.created', message: keyLabel(body) });
+  context.audit({ action: 'key.created', message: auditedKey(context, body, person) });
   return { kind: 'key', key: apiKeyOf(must(statements.key.get({ keyId }), 'the key was just written')) };
 }

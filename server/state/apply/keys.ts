@@ -2,6 +2,8 @@
 import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { apiKeys } from '../schema.ts';
 import { timeText } from '../time-text.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
+import type { ApplyContext } from './context.ts';
 
 export type ApiKeyRecord = typeof apiKeys.$inferSelect;
 
@@ -28,4 +30,15 @@ function scopeOf(text: string | null): readonly string[] | null {
 /** Description of a key in audit events. */
 export function keyLabel(key: Pick<ApiKey, 'name' | 'role' | 'scope'>): string {
   return `${key.name} (${key.role}, ${key.scope === null ? 'all namespaces' : key.scope.join(', ')})`;
+}
+
+/** Like `keyLabel`, but from level 4 on it names personal and backup-only keys, whose stored role is not what they may do. */
+export function auditedKey(
+  { progress, statements }: ApplyContext,
+  key: Pick<ApiKey, 'name' | 'role' | 'scope'>,
+  person: string | null,
+): string {
+  if (progress.level < REVIEW_LEVEL) return keyLabel(key);
+  if (person !== null) return `${key.name} (personal access token of ${statements.person.get({ id: person })?.name ?? person})`;
+  return key.scope?.length === 0 ? `${key.name} (backup-only)` : keyLabel(key);
 }

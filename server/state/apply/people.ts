@@ -6,6 +6,9 @@ import { must } from '../../../lib/kernel/assert.ts';
 import type { CommandResult, PeopleCommandBody } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import type { Budget } from './sweep.ts';
+import { NO_CLAIMS } from '../../../lib/contract/users.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
+import { changeRules } from './documents.ts';
 
 /** Most people that a cluster keeps. */
 const PEOPLE_MAX = 10_000;
@@ -19,21 +22,26 @@ function personOf(context: ApplyContext, id: string): CommandResult {
     context.statements.person.get({ id }),
     'the person was just found',
   );
-  return { kind: 'person', person: { id: personId, issuer, subject, name, email, signedInMs, signedInIndex, sessionsSince } };
+  const person = { id: personId, issuer, subject, name, email, signedInMs, signedInIndex, sessionsSince };
+  const { guard } = context.progress;
+  return { kind: 'person', person, ...(guard === context.position.index ? { epoch: guard } : {}) };
 }
 
 /** Description of a person in audit events. */
-function personLabel({ name, email }: { readonly name: string; readonly email: string | null }): string {
+export function personLabel({ name, email }: { readonly name: string; readonly email: string | null }): string {
   return email === null || email === name ? name : `${name} (${email})`;
 }
 
 export function signIn(context: ApplyContext, body: Body<'sign-in'>): CommandResult {
   const { statements, position, timeMs } = context;
   const { id, issuer, subject, name, email, claims } = body;
-  const isNew = statements.person.get({ id }) === undefined;
-  if (isNew && (statements.countPeople.get()?.count ?? 0) >= PEOPLE_MAX) return { kind: 'refused', code: 'too-many-people' };
+  const known = statements.person.get({ id });
+  if (known === undefined && (statements.countPeople.get()?.count ?? 0) >= PEOPLE_MAX) return { kind: 'refused', code: 'too-many-people' };
   statements.putPerson.run({ id, issuer, subject, name, email, claims, timeMs, index: position.index });
-  context.audit({ action: 'person.signed-in', message: personLabel(body) });
+  const hasChanged = context.progress.level >= REVIEW_LEVEL && known !== undefined && known.claims !== claims;
+  // A lagging node must not accept writes by the old claims.
+  if (hasChanged) changeRules(context);
+  context.audit({ action: hasChanged && claims === NO_CLAIMS ? 'person.access-lost' : 'person.signed-in', message: personLabel(body) });
   return personOf(context, id);
 }
 
@@ -42,6 +50,7 @@ export function endSessions(context: ApplyContext, { person: id, everywhere }: B
   const person = statements.person.get({ id });
   if (person === undefined) return { kind: 'refused', code: 'person-not-found' };
   if (everywhere) statements.endSessions.run({ id, index: position.index });
+  if (everywhere && context.progress.level >= REVIEW_LEVEL) changeRules(context);
   context.audit({ action: everywhere ? 'person.sessions-ended' : 'person.signed-out', message: personLabel(person) });
   return personOf(context, id);
 }

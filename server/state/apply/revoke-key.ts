@@ -2,7 +2,7 @@
 import type { CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { changeRules } from './documents.ts';
-import { type ApiKeyRecord, apiKeyOf, keyLabel } from './keys.ts';
+import { type ApiKeyRecord, apiKeyOf, auditedKey } from './keys.ts';
 
 /** Whether a key can administer the cluster. A person's own key does not count: it can do no more than the rules allow the person. */
 function isUsableAdmin(row: ApiKeyRecord, timeMs: number): boolean {
@@ -32,6 +32,6 @@ export function applyRevokeKey(context: ApplyContext, body: Extract<CommandBody,
   statements.revokeKey.run({ rowId: row.rowId, timeMs });
   changeRules(context);
   const key = apiKeyOf({ ...row, revokedAtMs: timeMs });
-  context.audit({ action: 'key.revoked', message: keyLabel(key) });
+  context.audit({ action: 'key.revoked', message: auditedKey(context, key, row.person) });
   return { kind: 'key', key };
 }

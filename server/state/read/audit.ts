@@ -19,6 +19,7 @@ import { timeText } from '../time-text.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { ABOVE_ALL_TEXT } from './bounds.ts';
 import type { Moment } from './moment.ts';
+import { hasWildcard } from '../../../lib/contract/scope.ts';
 
 const p = sql.placeholder;
 
@@ -98,13 +99,17 @@ function prepareStatements(db: BetterSQLite3Database, { table, fields, where }: 
   const unlessNull = (column: AuditFields['key' | 'action'], name: string) => sql`(${p(name)} IS NULL OR ${column} = ${p(name)})`;
   const inRanges = (name: string) => sql`(${p(name)} IS NULL OR EXISTS (SELECT 1 FROM json_each(${p(name)}) one
     WHERE ${fields.namespace} >= one.value ->> 0 AND (one.value ->> 1 IS NULL OR ${fields.namespace} < one.value ->> 1)))`;
+  // The pattern is padded to as many segments as the namespace has, so that no `*` of GLOB can match a slash.
+  const slashes = (text: SQL): SQL => sql`(length(${text}) - length(replace(${text}, '/', '')))`;
+  const inWildcards = sql`EXISTS (SELECT 1 FROM json_each(${p('wildcards')}) one WHERE ${fields.namespace} GLOB
+    (one.value || substr('/*/*/*/*/*/*/*', 1, 2 * max(0, ${slashes(sql`${fields.namespace}`)} - ${slashes(sql`one.value`)}))))`;
   const filters = and(
     sql`(${fields.hlc} < ${p('beforeHlc')} OR (${fields.hlc} = ${p('beforeHlc')} AND ${fields.id} < ${p('beforeId')}))`,
     unlessNull(fields.key, 'key'),
     sql`(${p('actor')} IS NULL OR ${fields.actor} = ${p('actor')} OR ${fields.actorId} = ${p('actor')})`,
     unlessNull(fields.action, 'action'),
     inRanges('namespace'),
-    inRanges('scope'),
+    sql`(${inRanges('scope')} OR ${inWildcards})`,
   );
   return {
     /** First event whose stamp, as text, is at or above a text. */
@@ -186,6 +191,7 @@ export function prepareAudit(
       action: query.action,
       namespace: query.subtree === false ? only(query.namespace) : rangesJson(query.namespace === null ? null : [query.namespace]),
       scope: rangesJson(query.scope),
+      wildcards: JSON.stringify(query.scope?.filter(hasWildcard) ?? []),
     };
     const named = find === null || query.search !== null ? null : namedBy(find, bounds);
     const records =

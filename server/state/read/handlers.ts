@@ -32,6 +32,7 @@ import { prepareValueReader } from './revision-rows.ts';
 import { type SearchTools, prepareNextNamespace, searchEntries } from './search.ts';
 import type { TermTable } from './terms.ts';
 import { prepareTouched } from './touched.ts';
+import { userStatements } from '../users/statements.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The moment was read first. */
 export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
@@ -55,6 +56,7 @@ function prepareTools(connection: Connection) {
     keys: () => prepareKeys(connection.db),
     namespaces: () => prepareNamespaces(connection),
     people: () => preparePeople(connection.db),
+    users: () => lazily(userStatements(connection.db)),
   });
 }
 
@@ -117,6 +119,8 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
     person: () => tools.people.person,
     namesakes: () => tools.people.namesakes,
     people: () => tools.people.people,
+    localUser: (): Handlers['localUser'] => (query) => tools.users.localUser.get({ person: query.person }) ?? null,
+    localUsers: (): Handlers['localUsers'] => () => tools.users.localUsers.all(),
     paths: () => preparePaths(connection, tools.valueOf, tools.nextNamespace),
     move: (): Handlers['move'] => (query) => kept.records().find((record) => record.move === query.move) ?? null,
     moves: (): Handlers['moves'] => () => kept.records(),

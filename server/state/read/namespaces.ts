@@ -1,12 +1,13 @@
 /** Reads namespaces in the order of their names. `prefix` is a prefix of the text; the scope covers whole segments. */
 import { and, asc, eq, sql } from 'drizzle-orm';
-import { namespaceRanges } from '../access.ts';
+import { inScope, namespaceRanges } from '../access.ts';
 import type { Connection } from '../database.ts';
 import { DirectSelect, columnsOf } from '../direct.ts';
 import { namespaces } from '../schema.ts';
 import type { AnswerOf, NamespaceRow, Query } from '../types.ts';
 import { ABOVE_ALL_TEXT } from './bounds.ts';
 import type { Moment } from './moment.ts';
+import { enclosingScope } from '../../../lib/contract/scope.ts';
 
 const p = sql.placeholder;
 
@@ -54,13 +55,13 @@ export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {
     namespaces: ({ prefix, scope, after, rowsMax }, { ownership }) => {
       const rows: NamespaceRow[] = [];
       const start = after === null ? '' : `${after}\0`;
-      for (const range of namespaceRanges(prefix, scope)) {
+      for (const range of namespaceRanges(prefix, enclosingScope(scope))) {
         if (range.to !== null && range.to <= start) continue;
         let from = start > range.from ? start : range.from;
         for (;;) {
           const limit = rowsMax + 1 - rows.length;
           const found = page.all({ from, to: range.to ?? ABOVE_ALL_TEXT, rows: limit });
-          for (const row of found) if (ownership.keeps(row.namespace)) rows.push(rowOf(row));
+          for (const row of found) if (ownership.keeps(row.namespace) && inScope(scope, row.namespace)) rows.push(rowOf(row));
           if (rows.length > rowsMax) return { rows: rows.slice(0, rowsMax), more: true };
           const last = found.at(-1);
           if (last === undefined || found.length < limit) break;

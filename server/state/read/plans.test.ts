@@ -24,6 +24,10 @@ const SCANS: readonly (readonly [detail: RegExp, statement: RegExp])[] = [
   // Revoking a key looks for another administrator's key. That is rare, and there are few keys.
   [/^SCAN api_keys$/, /"api_keys"."row_id" <> \?/],
   [/^SCAN api_keys USING COVERING INDEX/, /select "row_id" from "api_keys" limit \?$/],
+  // Removing or resetting a user revokes their keys, which is as rare.
+  [/^SCAN api_keys$/, /^update .*"person" = \?/],
+  // There are at most LOCAL_USERS_MAX.
+  [/^SCAN local_users USING/, /./],
   // People are counted when somebody signs in for the first time. There are at most PEOPLE_MAX.
   [/^SCAN people USING COVERING INDEX/, /select count\(\*\) from "people"$/],
   // Names are looked up for a page of the audit, on the reader thread. There are at most PEOPLE_MAX people.

@@ -6,7 +6,7 @@
  * continue.
  */
 import { asc, sql } from 'drizzle-orm';
-import { type NameRange, namespaceRanges } from '../access.ts';
+import { type NameRange, inScope, namespaceRanges } from '../access.ts';
 import type { Connection } from '../database.ts';
 import { DirectSelect } from '../direct.ts';
 import type { Place, PlaceFinder } from '../find/places.ts';
@@ -15,6 +15,7 @@ import type { AnswerOf, EntryRow, Query } from '../types.ts';
 import { type EntryScan, effectiveAsOf, keyRange } from './list.ts';
 import type { Moment } from './moment.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
+import { enclosingScope } from '../../../lib/contract/scope.ts';
 
 /** Most entries and namespaces that one call reads. */
 export const SEARCH_SCAN_ROWS = 2000;
@@ -82,6 +83,11 @@ class Search {
     for (;;) {
       const namespace = this.#tools.nextNamespace(from);
       if (namespace === null || (range.to !== null && namespace >= range.to)) return true;
+      // Skipped before the budget is checked, because a cursor must not name a namespace outside the scope.
+      if (!inScope(this.#query.scope, namespace)) {
+        from = `${namespace}\0`;
+        continue;
+      }
       // Without a key, the place is before all keys of this namespace.
       if (this.#scanRows-- <= 0) {
         if (this.#seen?.namespace !== namespace) this.#seen = { namespace, key: '' };
@@ -101,7 +107,7 @@ class Search {
   among(places: readonly Place[]): boolean {
     this.#scanRows = Infinity;
     for (const { namespace, key } of places) {
-      if (!this.#moment.ownership.keeps(namespace)) continue;
+      if (!this.#moment.ownership.keeps(namespace) || !inScope(this.#query.scope, namespace)) continue;
       const range = { from: key, to: `${key}\0` };
       const [header] = this.#tools.scan.page(namespace, range, this.#asOf, 1, this.#moment);
       if (this.#tools.scan.isGone(namespace, range, this.#asOf, this.#moment)) this.gone = true;
@@ -160,7 +166,7 @@ class Search {
 export function searchEntries(tools: SearchTools, query: Query<'search'>, moment: Moment): AnswerOf<'search'> {
   const search = new Search(tools, query, moment);
   const { after } = query;
-  const ranges = namespaceRanges(query.namespacePrefix ?? '', query.scope);
+  const ranges = namespaceRanges(query.namespacePrefix ?? '', enclosingScope(query.scope));
   const places = tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
   if (places !== null) {
     const more = !search.among(places);

@@ -22,6 +22,7 @@ import {
   terms,
 } from '../schema.ts';
 import type { TableDeclaration } from './declaration.ts';
+import { LOCAL_USERS_TABLE } from '../users/schema.ts';
 
 const OF_GROUP = { stays: 'describes the group itself' };
 const OF_CLUSTER = { stays: 'describes the cluster, and is in `default` only' };
@@ -96,5 +97,6 @@ export const TABLES: readonly TableDeclaration[] = [
     retention: 'by age and count, in apply/expire.ts',
   },
   DESCRIPTIONS_TABLE,
+  LOCAL_USERS_TABLE,
   ...REQUEST_TABLES,
 ];

@@ -187,4 +187,7 @@ export const LEVEL_4_SAMPLES: readonly CommandBody[] = [
   { type: 'delete-namespace', namespace: 'a', ifEmpty: true },
   ...STEPS.map((step): CommandBody => ({ type: 'step-change', ...REQUEST, step })),
   { type: 'publish-change', ...REQUEST, approvals: ['p1'], emergency: 'why', createNamespace: true },
+  { type: 'invite-user', person: 'p2', username: 'zoe', name: 'Zoë', groups: ['dev'], tokenHash: 'ab', reset: false },
+  { type: 'local-sign-in', person: 'p2', secretIndex: 7, passwordHash: 'cd' },
+  { type: 'remove-user', person: 'p2' },
 ];

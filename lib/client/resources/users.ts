@@ -1,0 +1,51 @@
+import type { Session } from '../../contract/schemas/access.ts';
+import type {
+  Invitation,
+  InviteUserRequest,
+  LocalUserList,
+  PasswordSignInRequest,
+  RemovedUser,
+  ResetUserRequest,
+} from '../../contract/schemas/users.ts';
+import type { Exchange } from '../exchange.ts';
+import type { Answer, ReadOptions, WriteOptions } from '../types.ts';
+
+const USERS = '/api/v1/users';
+
+/** Methods of `/users`: local users. All but `signIn` are for cluster administrators. */
+export class Users {
+  readonly #exchange: Exchange;
+
+  constructor(exchange: Exchange) {
+    this.#exchange = exchange;
+  }
+
+  async list(options: ReadOptions = {}): Promise<Answer<LocalUserList>> {
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: USERS, options, cacheable: false });
+  }
+
+  async invite(body: InviteUserRequest, options: WriteOptions = {}): Promise<Answer<Invitation>> {
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: USERS, body, options, repeatable: 'key' });
+  }
+
+  /** Replaces the password by a new invitation, ends the user's sessions and revokes their tokens. */
+  async reset(username: string, body: ResetUserRequest = {}, options: WriteOptions = {}): Promise<Answer<Invitation>> {
+    const path = `${USERS}/${encodeURIComponent(username)}/reset`;
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'key' });
+  }
+
+  async remove(username: string, options: WriteOptions = {}): Promise<Answer<RemovedUser>> {
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'DELETE',
+      path: `${USERS}/${encodeURIComponent(username)}`,
+      options,
+      repeatable: 'key',
+    });
+  }
+
+  /** Begins a browser session with a password, or accepts an invitation. */
+  async signIn(body: PasswordSignInRequest, options: WriteOptions = {}): Promise<Answer<Session>> {
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/session/password', body, options, repeatable: 'never' });
+  }
+}

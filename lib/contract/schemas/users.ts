@@ -1,0 +1,83 @@
+/** Schemas of local users, invitations and sign-in links. */
+import * as z from 'zod';
+import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, usernameFault } from '../users.ts';
+import { KeyLabel, Role, Time, Version, judged } from './common.ts';
+import { AccessRule, Grant } from './people.ts';
+
+const GROUPS_MAX = 50;
+
+export const ResetUserRequest = z
+  .strictObject({
+    name: KeyLabel.optional().meta({ description: 'Display name' }),
+    groups: z.array(KeyLabel).max(GROUPS_MAX).optional().meta({ description: 'The claim `groups`, for access rules' }),
+  })
+  .meta({ id: 'ResetUserRequest' });
+export type ResetUserRequest = z.infer<typeof ResetUserRequest>;
+
+export const InviteUserRequest = ResetUserRequest.extend({
+  username: judged(usernameFault, { description: 'Name for signing in, and the claim `sub`', examples: ['ana'] }),
+  role: Role.optional().meta({ description: 'Also creates the access rule `user-USERNAME` with this role' }),
+  namespaces: AccessRule.shape.namespaces,
+})
+  .refine(({ role, namespaces }) => role !== undefined || namespaces === undefined, { path: ['role'], error: 'namespaces need a role' })
+  .meta({ id: 'InviteUserRequest' });
+export type InviteUserRequest = z.infer<typeof InviteUserRequest>;
+
+export const Invitation = z
+  .object({
+    id: z.string(),
+    username: z.string(),
+    url: z
+      .string()
+      .nullable()
+      .meta({ description: 'Single-use link, valid for 24 hours. Shown once; null when this response is a replay' }),
+    version: Version,
+  })
+  .meta({ id: 'Invitation' });
+export type Invitation = z.infer<typeof Invitation>;
+
+export const LocalUser = z
+  .object({
+    id: z.string(),
+    username: z.string(),
+    name: z.string(),
+    groups: z.array(z.string()),
+    state: z.enum(['invited', 'invitation-expired', 'active']),
+    grants: z.array(Grant),
+  })
+  .meta({ id: 'LocalUser' });
+export type LocalUser = z.infer<typeof LocalUser>;
+
+export const LocalUserList = z
+  .object({ items: z.array(LocalUser), enabled: z.boolean().meta({ description: 'The setting `local-users` of this node' }) })
+  .meta({ id: 'LocalUserList' });
+export type LocalUserList = z.infer<typeof LocalUserList>;
+
+export const RemovedUser = z
+  .object({
+    id: z.string(),
+    version: Version,
+    remainingRules: z.array(z.string()).meta({ description: 'Access rules that still name this local user' }),
+  })
+  .meta({ id: 'RemovedUser' });
+export type RemovedUser = z.infer<typeof RemovedUser>;
+
+export const PasswordSignInRequest = z
+  .strictObject({
+    username: z.string().min(1).max(200),
+    password: z.string().min(1).max(PASSWORD_CHARS_MAX),
+    invitation: z
+      .string()
+      .max(200)
+      .optional()
+      .meta({ description: 'Token of an invitation link. With it, `password` is the new password' }),
+  })
+  .refine(({ password, invitation }) => invitation === undefined || Array.from(password).length >= PASSWORD_CHARS_MIN, {
+    path: ['password'],
+    error: `a password has at least ${PASSWORD_CHARS_MIN} characters`,
+  })
+  .meta({ id: 'PasswordSignInRequest' });
+export type PasswordSignInRequest = z.infer<typeof PasswordSignInRequest>;
+
+export const SignInLink = z.object({ url: z.string(), expiresAt: Time }).meta({ id: 'SignInLink' });
+export type SignInLink = z.infer<typeof SignInLink>;

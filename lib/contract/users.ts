@@ -1,0 +1,23 @@
+/** Names and limits of local users and access rules, which the server and the console share. */
+import type { NameFault } from './names.ts';
+
+/** Issuer of local users in access rules. Every other issuer is a URL. */
+export const LOCAL_ISSUER = 'local';
+export const LOCAL_USERS_MAX = 1_000;
+export const PASSWORD_CHARS_MIN = 12;
+export const PASSWORD_CHARS_MAX = 256;
+/** Stored claims of a user whose access was withdrawn. No rule matches them. */
+export const NO_CLAIMS = '{}';
+
+export function usernameFault(name: string): NameFault {
+  return /^[a-z0-9][a-z0-9._-]{0,49}$/.test(name)
+    ? null
+    : 'Usernames have 1 to 50 lowercase letters, digits, ".", "_" and "-", and start with a letter or digit';
+}
+
+export function ruleNameFault(name: string): NameFault {
+  if (/\s/.test(name)) return 'Rule names cannot contain spaces';
+  return /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(name)
+    ? null
+    : 'Rule names have 1 to 63 letters, digits, ".", "_" and "-", and start with a letter or digit';
+}

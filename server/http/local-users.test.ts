@@ -1,0 +1,80 @@
+import { hash } from 'node:crypto';
+import { expect, test, vi } from 'vitest';
+import { AccessBed, HOUR_MS, PASSWORD, type Reply } from './testing/access-bed.ts';
+
+const signIn = async (bed: AccessBed, username: string, password: string, address = '192.0.2.1'): Promise<Reply> =>
+  bed.send({ 'x-forwarded-for': address }, 'POST /session/password', { username, password });
+
+test('an invitation is used once, even on two nodes at the same time, and no hash leaves the node', async () => {
+  const bed = await AccessBed.start();
+  const proposals = vi.spyOn(bed.apis.cluster.engine('n1'), 'propose');
+  await bed.ok('PUT /access-rules/all', { issuer: 'local', when: [{ claim: 'groups', is: 'dev' }], role: 'viewer' });
+  const { url } = await bed.ok('POST /users', { username: 'a.b', name: 'Ana', groups: ['dev'], role: 'editor', namespaces: ['shop'] });
+  expect((await bed.accept(url, 'too short')).text).toContain('at least 12');
+  expect((await bed.accept(`${String(url)}x`, PASSWORD)).status).toBe(401);
+  const both = await Promise.all([bed.accept(url, PASSWORD, 0), bed.accept(url, PASSWORD, 1)]);
+  expect(new Set(both.map(({ status }) => status))).toEqual(new Set([200, 401]));
+  const sent = { username: 'A.B', password: PASSWORD.normalize('NFD') };
+  const { session } = await signIn(bed, sent.username, sent.password);
+  expect(await bed.ok('GET /session', undefined, session)).toMatchObject({
+    actor: { name: 'Ana', kind: 'person' },
+    issuer: 'local',
+    grants: [
+      { role: 'viewer', scope: null },
+      { role: 'editor', scope: ['shop'] },
+    ],
+  });
+  expect(JSON.stringify(proposals.mock.calls)).not.toContain(hash('sha256', JSON.stringify(sent)));
+  for (const path of ['/users', '/people', '/audit'])
+    expect(JSON.stringify(await bed.ok(`GET ${path}`))).not.toMatch(/scrypt|horse|[0-9a-f]{64}/);
+  expect((await bed.send(bed.admin, 'POST /users', { username: 'a.b', role: 'admin' })).json).toMatchObject({ code: 'user-exists' });
+  expect(await bed.ok('GET /session', undefined, session)).toMatchObject({ role: 'editor' });
+  await bed.ok('DELETE /users/a.b');
+});
+
+test('a reset voids the password and earlier links, and an invitation expires after 24 hours', async () => {
+  const bed = await AccessBed.start();
+  await bed.localUser('ana');
+  const [first, second] = [await bed.ok('POST /users/ana/reset', { groups: ['leads'] }), await bed.ok('POST /users/ana/reset', {})];
+  expect([(await signIn(bed, 'ana', PASSWORD)).status, (await bed.accept(first['url'], PASSWORD)).status]).toEqual([401, 401]);
+  bed.laterMs = 24.1 * HOUR_MS;
+  expect((await bed.accept(second['url'], PASSWORD)).status).toBe(401);
+  expect((await bed.ok('GET /users'))['items']).toMatchObject([{ state: 'invitation-expired', groups: ['leads'] }]);
+  bed.laterMs = 23.9 * HOUR_MS;
+  expect((await bed.accept(second['url'], PASSWORD)).status).toBe(200);
+});
+
+test('a new user with the name of a removed one inherits neither rule nor sessions', async () => {
+  const bed = await AccessBed.start();
+  const old = await bed.localUser('ana');
+  await bed.ok('PUT /access-rules/extra', { issuer: 'local', when: [{ claim: 'sub', is: 'ana' }], role: 'viewer' });
+  expect(await bed.ok('DELETE /users/ana')).toMatchObject({ remainingRules: ['extra'] });
+  await bed.ok('DELETE /access-rules/extra');
+  expect((await bed.send(bed.admin, 'DELETE /users/ana')).status).toBe(404);
+  const { url } = await bed.ok('POST /users', { username: 'ana' });
+  expect((await bed.accept(url, PASSWORD)).json).toMatchObject({ code: 'no-access' });
+  expect((await bed.send(old, 'GET /session')).status).toBe(401);
+});
+
+test('parallel guesses are limited per account and per address', async () => {
+  const bed = await AccessBed.start({ trustedProxies: ['127.0.0.1'] });
+  await bed.localUser('ana');
+  const guesses = async (from: (at: number) => readonly [string, string]): Promise<number> => {
+    const all = Array.from({ length: 15 }, (_, at) => from(at)).map(async ([username, address]) =>
+      bed.send({ 'x-forwarded-for': address }, 'POST /session/password', { username, password: PASSWORD, invitation: 'guess' }),
+    );
+    return (await Promise.all(all)).filter(({ status }) => status !== 429).length;
+  };
+  expect(await guesses((at) => [`user${at}`, '192.0.2.9'])).toBe(10);
+  expect((await signIn(bed, 'ana', 'wrong')).json['detail']).toBe((await signIn(bed, 'nobody', 'wrong')).json['detail']);
+  expect(await guesses((at) => ['ana', `198.51.100.${at}`])).toBe(9);
+  expect((await signIn(bed, 'ana', PASSWORD)).status).toBe(429);
+  bed.laterMs = 60_000;
+  expect((await signIn(bed, 'ana', PASSWORD)).status).toBe(200);
+});
+
+test('with local-users off, nobody is invited or signs in with a password', async () => {
+  const bed = await AccessBed.start({ localUsers: false });
+  for (const { text } of [await bed.send(bed.admin, 'POST /users', { username: 'ana' }), await signIn(bed, 'ana', PASSWORD)])
+    expect(text).toContain('local users are disabled');
+});

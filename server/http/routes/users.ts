@@ -1,0 +1,109 @@
+/** Routes of local users, and the removal of any user. */
+import { Session } from '../../../lib/contract/schemas/access.ts';
+import * as users from '../../../lib/contract/schemas/users.ts';
+import { setCookie } from '../../auth/session-cookie.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { inviteUser, issueInvitation, listUsers, localUserId, removeUser } from '../../services/users/accounts.ts';
+import { plainAnswer, readAnswer, wroteAnswer } from '../answer.ts';
+import { publicUrlOf } from '../public-url.ts';
+import { route } from '../route.ts';
+import { checkOrigin, isSecure } from './access.ts';
+
+const USERS = '/api/v1/users';
+const REMOVED = { 200: { description: 'Removed', schema: users.RemovedUser } };
+
+export const userRoutes = [
+  route({
+    id: 'listUsers',
+    method: 'GET',
+    path: USERS,
+    right: 'admin',
+    kind: 'read',
+    summary: 'List local users',
+    description: 'Includes users who have not accepted their invitation yet. `/people` lists everybody who has signed in.',
+    answers: { 200: { description: 'All local users', schema: users.LocalUserList } },
+    handle: async ({ api, call }) => readAnswer(await listUsers(api.services, call)),
+  }),
+  route<Record<string, never>, users.InviteUserRequest>({
+    id: 'inviteUser',
+    method: 'POST',
+    path: USERS,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Invite a local user',
+    description: 'Returns a single-use link at which the user sets a password. With `role`, also creates an access rule for the user.',
+    body: users.InviteUserRequest,
+    answers: { 201: { description: 'Invited', schema: users.Invitation } },
+    handle: async ({ api, write, body, request }) =>
+      wroteAnswer(await inviteUser(api.services, write(), body, publicUrlOf(api.settings, request)), 201),
+  }),
+  route<Record<string, never>, users.ResetUserRequest>({
+    id: 'resetUser',
+    method: 'POST',
+    path: `${USERS}/:id/reset`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Reset the password of a local user',
+    description: '`id` is the username. Ends all sessions, revokes all personal access tokens, and returns a new invitation link.',
+    body: users.ResetUserRequest,
+    answers: { 200: { description: 'Reset', schema: users.Invitation } },
+    handle: async ({ api, write, body, params, request }) =>
+      wroteAnswer(
+        await issueInvitation(api.services, write(), {
+          ...body,
+          username: params.id,
+          reset: true,
+          origin: publicUrlOf(api.settings, request),
+        }),
+      ),
+  }),
+  route({
+    id: 'removeUser',
+    method: 'DELETE',
+    path: `${USERS}/:id`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Remove a local user',
+    description: '`id` is the username. Ends all sessions, revokes all personal access tokens, and deletes the rule `user-USERNAME`.',
+    answers: REMOVED,
+    handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), localUserId(params.id))),
+  }),
+  route({
+    id: 'removeAccess',
+    method: 'DELETE',
+    path: '/api/v1/people/:id',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Remove the access of a user',
+    description: 'Ends all sessions and revokes all personal access tokens. An SSO user can sign in again as long as a rule matches.',
+    answers: REMOVED,
+    handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), params.id)),
+  }),
+  route<Record<string, never>, users.PasswordSignInRequest>({
+    id: 'signInWithPassword',
+    method: 'POST',
+    path: '/api/v1/session/password',
+    right: 'open',
+    kind: 'node',
+    summary: 'Sign in with a password, or accept an invitation',
+    description: 'Sets the session cookie. Failed attempts are rate-limited per account and per address.',
+    body: users.PasswordSignInRequest,
+    answers: { 200: { description: 'Signed in', schema: Session } },
+    handle: async (context) => {
+      const { api, write, body, request } = context;
+      checkOrigin(context as never);
+      try {
+        const { session, cookie } = await api.passwords.signIn(api.people, write(), body, request.ip);
+        api.metrics.signIn('accepted');
+        const header = setCookie(cookie.name, cookie.value, cookie.maxAgeSeconds, isSecure(context as never));
+        return plainAnswer(session, 200, { 'set-cookie': header, 'cache-control': 'private, no-store' });
+      } catch (error) {
+        if (error instanceof ServiceError) {
+          api.metrics.signIn(error.code === 'rate-limited' ? 'limited' : 'refused');
+          api.signIns.refused(`by password, ${error.code}`);
+        }
+        throw error;
+      }
+    },
+  }),
+];
