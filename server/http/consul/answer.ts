@@ -49,7 +49,11 @@ export function sendConsulFailure(api: ApiRuntime, request: ApiRequest, reply: A
     return;
   }
   const { status, text } = failure instanceof ConsulFault ? { status: failure.status, text: failure.message } : told(api, request, failure);
-  sendConsul(api, request, reply, { status, body: { text } });
+  // OpenTofu and Terraform split a state into chunks only if the error contains "too large".
+  sendConsul(api, request, reply, {
+    status,
+    body: { text: status === 413 && !text.includes('too large') ? `Request too large: ${text}` : text },
+  });
 }
 
 function told(api: ApiRuntime, request: ApiRequest, failure: unknown): { readonly status: number; readonly text: string } {

@@ -238,3 +238,36 @@ describe('access', () => {
     expect((await ask('status/leader', { key: null })).json()).toContain('127.0.0.1:');
   });
 });
+
+describe('a transaction that names a key several times', () => {
+  const send = async (...operations: readonly object[]) =>
+    ask('txn', { method: 'PUT', body: JSON.stringify(operations.map((KV) => ({ KV }))) });
+  const set = (Key: string, value: string) => ({ Verb: 'set', Key, Value: base64(value) });
+
+  test('lets one of several writers pass a check of the same index', async () => {
+    await put('guard/k', 'old');
+    const check = { Verb: 'check-index', Key: 'guard/k', Index: (await ask('kv/guard/k')).index };
+    const statuses = await Promise.all(['0', '1', '2'].map(async (value) => (await send(check, set('guard/k', value))).status));
+    expect(statuses.toSorted((a, b) => a - b)).toEqual([200, 409, 409]);
+    expect((await ask('kv/guard/k?raw')).text).toBe(String(statuses.indexOf(200)));
+  });
+
+  test('replaces a tree, and evaluates its operations in order', async () => {
+    await send(set('swap/a', '1'), set('swap/b', '1'));
+    const absent = { Verb: 'check-not-exists', Key: 'swap/b' };
+    const done = await send(set('swap/c', '1'), { Verb: 'delete-tree', Key: 'swap/' }, absent, set('swap/', ''), set('swap/b', '2'));
+    expect(done.json()).toMatchObject({ Results: ['swap/c', 'swap/', 'swap/b'].map((Key) => ({ KV: { Key } })) });
+    expect((await ask('kv/swap/?recurse')).json()).toMatchObject([{ Key: 'swap/b', Value: base64('2') }]);
+    expect((await send(set('swap/d', '1'), { ...absent, Key: 'swap/d' })).status).toBe(409);
+  });
+
+  test('reports every size limit with the words that OpenTofu looks for', async () => {
+    const many = Array.from({ length: 200 }, (_, at) => set(`large/${at}`, '1'));
+    await send(...many.slice(100));
+    await send(...many.slice(0, 100));
+    const responses = [await send(...many), await send({ Verb: 'delete-tree', Key: 'large/' }, set('large/new', '1'))];
+    for (const value of ['x'.repeat(1_400_000), 'x'.repeat(5_000_000)])
+      responses.push(await put('large/k', value), await send(set('large/k', value)));
+    for (const { status, text } of responses) expect(`${status} ${text}`).toMatch(/^413 .*too large/);
+  });
+});

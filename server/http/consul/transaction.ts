@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { ConsulFault, checkFlags } from './parameters.ts';
 import { decodeText } from './value.ts';
-import type { PathOperation } from '../../services/paths/transact.ts';
+import type { PathOperation } from '../../services/paths/fold-operations.ts';
 
 export const OPERATIONS_MAX = 128;
 
@@ -88,7 +88,7 @@ function operationOf(content: unknown, at: number): PathOperation {
 
 function valueOf(base64: string | null | undefined, path: string): string {
   const text = base64 ?? '';
-  if (!/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text))
+  if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text))
     throw new ConsulFault(400, `Failed to decode the value of ${JSON.stringify(path.slice(0, 100))}: it is not base64`);
   return decodeText(Buffer.from(text, 'base64'), path);
 }

@@ -7,21 +7,11 @@ import type { WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { type Wanted, writeEntries } from '../entries/write-entries.ts';
 import { ServiceError } from '../errors.ts';
-import { requireNamespace } from '../guards.ts';
+import { requireNamespace, requireRight } from '../guards.ts';
 import { inMode } from './blocking-read.ts';
+import { type Effect, type PathFault, type PathOperation, foldOperations } from './fold-operations.ts';
 import { type PathEntry, type PathFound, readPaths } from './read-paths.ts';
 import { homeAt, unchanged } from './write-paths.ts';
-
-export type PathOperation =
-  | { readonly verb: 'set'; readonly path: string; readonly value: string }
-  | { readonly verb: 'cas'; readonly path: string; readonly value: string; readonly index: number }
-  | { readonly verb: 'delete' | 'delete-tree' | 'get' | 'get-or-empty' | 'get-tree' | 'check-not-exists'; readonly path: string }
-  | { readonly verb: 'delete-cas' | 'check-index'; readonly path: string; readonly index: number };
-
-export interface PathFault {
-  readonly operation: number;
-  readonly detail: string;
-}
 
 /** One entry in the answer. `withValue`: the operation reads it; writes and checks return no value. */
 export interface PathResult {
@@ -36,6 +26,8 @@ export type Transacted =
 const WRITES: readonly PathOperation['verb'][] = ['set', 'cas', 'delete', 'delete-cas', 'delete-tree'];
 /** Most attempts at a transaction that other writers keep overtaking. */
 const ATTEMPTS_MAX = 5;
+/** Most keys in one command of the log. Only `delete-tree` can exceed it. */
+const KEYS_MAX = 200;
 
 export function writes({ verb }: PathOperation): boolean {
   return WRITES.includes(verb);
@@ -45,11 +37,11 @@ export async function transact(services: Services, call: WriteCall, operations: 
   for (let attempt = 1; ; attempt += 1) {
     const mode = operations.some(writes) ? 'linearizable' : (call.consistency.mode ?? 'linearizable');
     const { data: found } = await readPaths(services, inMode(call, mode), operations.map(questionOf));
-    const faults = operations.flatMap((operation, at) => faultOf(operation, found[at], at));
+    const { faults, effects } = foldOperations(operations, found);
     if (faults.length > 0) return { kind: 'refused', faults };
     if (!operations.some(writes)) return { kind: 'done', results: operations.flatMap((one, at) => resultsOf(one, found[at])), wrote: null };
     try {
-      return await write(services, call, operations, found);
+      return await write(services, call, operations, effects);
     } catch (error) {
       // An entry has changed since it was read, so the whole transaction is judged again.
       const isRace = error instanceof ServiceError && (error.code === 'version-conflict' || error.code === 'entry-not-found');
@@ -64,29 +56,6 @@ function questionOf({ verb, path }: PathOperation) {
     : ({ kind: 'entry', path } as const);
 }
 
-function faultOf(operation: PathOperation, found: PathFound | undefined, at: number): readonly PathFault[] {
-  const [entry] = found?.entries ?? [];
-  const fault = (detail: string): readonly PathFault[] => [{ operation: at, detail }];
-  const name = JSON.stringify(operation.path);
-  switch (operation.verb) {
-    case 'get':
-      return entry === undefined ? fault(`key ${name} doesn't exist`) : [];
-    case 'cas':
-      return operation.index === (entry?.changes.last ?? 0) ? [] : fault(`failed to set key ${name}, index is stale`);
-    case 'delete-cas':
-      return entry === undefined || operation.index === entry.changes.last ? [] : fault(`failed to delete key ${name}, index is stale`);
-    case 'check-index':
-      if (entry === undefined) return fault(`failed index check for key ${name}, key doesn't exist`);
-      return operation.index === entry.changes.last
-        ? []
-        : fault(`failed index check for key ${name}, current modify index ${entry.changes.last} != ${operation.index}`);
-    case 'check-not-exists':
-      return entry === undefined ? [] : fault(`key ${name} exists`);
-    default:
-      return [];
-  }
-}
-
 function resultsOf({ verb, path }: PathOperation, found: PathFound | undefined): readonly PathResult[] {
   const entries = found?.entries ?? [];
   if (verb === 'get-or-empty' && entries.length === 0) return [{ entry: { path, value: null }, withValue: false }];
@@ -97,7 +66,7 @@ async function write(
   services: Services,
   call: WriteCall,
   operations: readonly PathOperation[],
-  found: readonly PathFound[],
+  effects: ReadonlyMap<string, Effect>,
 ): Promise<Transacted> {
   const reading = operations.find(({ verb }) => verb.startsWith('get'));
   if (reading !== undefined)
@@ -107,17 +76,13 @@ async function write(
     );
   const names: EntryName[] = [];
   const wanted: Wanted[] = [];
-  for (const [at, operation] of operations.entries()) {
-    const entries = found[at]?.entries ?? [];
-    const [entry = null] = entries;
-    if (operation.verb === 'delete-tree') {
-      for (const each of entries) add(each, { op: 'delete', key: each.key, ...unchanged(each) });
-      continue;
-    }
+  requireRight(call.principal, 'write');
+  for (const [path, effect] of effects) {
     // Deleting an entry that does not exist needs no operation.
-    if (entry === null && operation.verb.startsWith('delete')) continue;
-    const name = entry ?? (await homeAt(services, call, operation.path));
-    add(name, wantedOf(operation, name.key, entry));
+    if (effect.stored === null && !effect.guarded && effect.write?.verb !== 'set') continue;
+    const name = effect.stored ?? (await homeAt(services, call, path));
+    names.push(name);
+    wanted.push(wantedOf(name.key, effect));
   }
   const [first] = names;
   if (first === undefined || wanted.every(({ op }) => op === 'check')) return done(services, call, operations, null);
@@ -128,32 +93,19 @@ async function write(
       'invalid-body',
       `all keys of a transaction that writes lie in one namespace: ${namespace} is one, ${other.namespace} another`,
     );
-  const twice = wanted.find(({ key }, at) => wanted.findIndex((one) => one.key === key) !== at);
-  if (twice !== undefined) throw new ServiceError('duplicate-key', `a transaction may name ${JSON.stringify(twice.key)} only once`);
+  if (wanted.length > KEYS_MAX)
+    throw new ServiceError('body-too-large', `the transaction covers ${wanted.length} keys, and at most ${KEYS_MAX} can change at once`);
   requireNamespace(call.principal, 'write', namespace);
   const wrote = await writeEntries(services, call, namespace, wanted, { message: '', pointerTo: (at) => `/${at}/KV/Value` });
   return done(services, call, operations, wrote);
-
-  function add(name: EntryName, operation: Wanted): void {
-    names.push(name);
-    wanted.push(operation);
-  }
 }
 
-function wantedOf(operation: PathOperation, key: string, entry: PathEntry | null): Wanted {
-  const condition = entry === null ? { ifAbsent: true } : unchanged(entry);
-  switch (operation.verb) {
-    case 'set':
-      // Writing an equal value changes nothing and wakes no client, so it is only checked.
-      return entry?.value === operation.value ? { op: 'check', key, ...condition } : { op: 'put', key, value: operation.value, type: null };
-    case 'cas':
-      return { op: 'put', key, value: operation.value, type: null, ...condition };
-    case 'delete':
-    case 'delete-cas':
-      return { op: 'delete', key, ...condition };
-    default:
-      return { op: 'check', key, ...condition };
-  }
+function wantedOf(key: string, { stored, write: last, guarded }: Effect): Wanted {
+  const condition = stored === null ? { ifAbsent: true } : unchanged(stored);
+  // Writing an equal value changes nothing and wakes no client, so it is only checked.
+  if (last === null || (last.verb === 'set' && stored?.value === last.value)) return { op: 'check', key, ...condition };
+  if ('value' in last) return { op: 'put', key, value: last.value, type: null, ...(guarded ? condition : {}) };
+  return { op: stored === null ? 'check' : 'delete', key, ...condition };
 }
 
 /** Entries as the operations have left them. An entry that another client has changed since gets a number that no `cas` matches. */
@@ -166,7 +118,11 @@ async function done(
   const kept = operations.filter(({ verb }) => verb === 'set' || verb === 'cas' || verb === 'check-index');
   if (kept.length === 0) return { kind: 'done', results: [], wrote };
   const { data } = await readPaths(services, inMode(call, 'linearizable'), kept.map(questionOf));
-  const results = data.flatMap(({ entries }) => entries.map((entry) => ({ entry: asWritten(entry, wrote), withValue: false })));
+  // Clients match results to operations by position, so a folder or a deleted key gets one too.
+  const results = kept.map(({ path }, at) => {
+    const entry = data[at]?.entries[0];
+    return { entry: entry === undefined ? { path, value: null } : asWritten(entry, wrote), withValue: false };
+  });
   return { kind: 'done', results, wrote };
 }
 
