@@ -82,7 +82,8 @@ export function headersOf(request: Request, session: Session, idempotencyKey: st
   }
   if (request.body !== undefined) headers['content-type'] = 'application/json';
   if (idempotencyKey !== null) headers['idempotency-key'] = idempotencyKey;
-  const { ifMatch, ifNoneMatch } = request.options;
+  const { ifMatch, ifNoneMatch, minVersion } = request.options;
+  if (minVersion !== undefined) headers['x-confman-min-version'] = minVersion;
   if (ifMatch !== undefined) headers['if-match'] = /^".*"$/.test(ifMatch) ? ifMatch : `"${ifMatch}"`;
   if (ifNoneMatch !== undefined) headers['if-none-match'] = ifNoneMatch;
   if (session.clock !== null) headers['x-confman-clock'] = session.clock;

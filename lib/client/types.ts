@@ -31,6 +31,8 @@ export interface ReadOptions extends CallOptions {
 }
 
 export interface WriteOptions extends CallOptions {
+  /** Token that must be committed before the write. One of another cluster, or one that a restore has lost, makes the write fail. */
+  readonly minVersion?: string | undefined;
   /**
    * Key that makes the write safe to repeat. By default, each call gets a new one. With `null` there is no key, and the write is sent only
    * once.

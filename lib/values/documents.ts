@@ -180,7 +180,7 @@ function fromExport(content: unknown): Parsed | null {
   const entries: ParsedEntry[] = [];
   for (const [at, item] of (content.entries as readonly unknown[]).entries()) {
     if (!isEntry(item)) return { kind: 'fault', message: `entry ${at + 1} needs a key, a value and a type, all of them text` };
-    entries.push({ key: item.key, value: item.value, type: item.type, explicitType: true });
+    entries.push({ key: item.key, value: item.value, type: item.type, description: item.description, explicitType: true });
   }
   const namespace = 'namespace' in content && typeof content.namespace === 'string' ? content.namespace : undefined;
   return { kind: 'entries', entries, ...(namespace === undefined ? {} : { namespace }) };
@@ -188,20 +188,25 @@ function fromExport(content: unknown): Parsed | null {
 
 function isEntry(item: unknown): item is ParsedEntry {
   if (typeof item !== 'object' || item === null) return false;
-  const { key, value, type } = item as Partial<Record<keyof ParsedEntry, unknown>>;
-  return typeof key === 'string' && typeof value === 'string' && ENTRY_TYPES.includes(type as EntryType);
+  const { key, value, type, description = '' } = item as Partial<Record<keyof ParsedEntry, unknown>>;
+  return [key, value, description].every((text) => typeof text === 'string') && ENTRY_TYPES.includes(type as EntryType);
 }
 
 /** Writes entries as a document from which `parseDocument` reads the same entries. */
 export function writeDocument(format: TransferFormat, namespace: string, entries: readonly ParsedEntry[]): string {
   switch (format) {
     case 'json': {
-      const content = { [DOCUMENT_MARK]: FORM, namespace, entries: entries.map(({ key, type, value }) => ({ key, type, value })) };
+      const content = {
+        [DOCUMENT_MARK]: FORM,
+        namespace,
+        entries: entries.map(({ key, type, description, value }) => ({ key, type, description, value })),
+      };
       return `${JSON.stringify(content, null, 2)}\n`;
     }
     case 'yaml': {
       const items = entries.map(
-        ({ key, type, value }) => `  - key: ${yamlString(key, null)}\n    type: ${type}\n    value: ${yamlString(value, 6)}\n`,
+        ({ key, type, description, value }) =>
+          `  - key: ${yamlString(key, null)}\n    type: ${type}\n${description === undefined ? '' : `    description: ${yamlString(description, null)}\n`}    value: ${yamlString(value, 6)}\n`,
       );
       const list = items.length === 0 ? ' []\n' : `\n${items.join('')}`;
       return `${DOCUMENT_MARK}: ${FORM}\nnamespace: ${yamlString(namespace, null)}\nentries:${list}`;

@@ -8,6 +8,8 @@ export interface ParsedEntry {
   readonly type: EntryType;
   /** Whether the source states the type, as an export or a JSON number does. */
   readonly explicitType?: boolean | undefined;
+  /** Without one, an existing entry keeps its description; an empty one removes it. */
+  readonly description?: string | undefined;
   /** Line of the key in its document, from 1. */
   readonly line?: number | undefined;
   /** Reason why this cannot become an entry, if the document alone shows it. */

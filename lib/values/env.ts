@@ -2,8 +2,7 @@
 import type { ParsedEntry } from './entry.ts';
 import { expandReferences } from './env-references.ts';
 import type { Expanded } from './env-references.ts';
-import { markedEntry, readMark, writeMark } from './marks.ts';
-import type { Mark } from './marks.ts';
+import { markedEntry, readComments, WARNING, writeComments } from './marks.ts';
 import { isSection, sectionFault } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;
@@ -20,12 +19,12 @@ export function readEnv(source: string): readonly ParsedEntry[] {
   const text = source.replaceAll('\r\n', '\n');
   const entries: ParsedEntry[] = [];
   const variables = new Map<string, string>();
-  let mark: Mark = {};
+  let comments: string[] = [];
   let line = 1;
   for (let at = 0; at < text.length;) {
     let end = endOfLine(text, at);
     const first = text.slice(at, end);
-    if (/^\s*(?:#|$)/.test(first)) mark = readMark(first) ?? mark;
+    if (/^\s*(?:#|$)/.test(first)) comments.push(first);
     else if (!EXPORT.test(first)) {
       const name = lengthOf(NAME, text, at);
       if (name === 0) throw new Error(isSection(first) ? sectionFault(line) : `line ${line} is not NAME=value`);
@@ -36,8 +35,12 @@ export function readEnv(source: string): readonly ParsedEntry[] {
       const value = pieces.map((piece) => piece.text).join('');
       const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : undefined;
       variables.set(key, value);
-      entries.push({ ...markedEntry({ key, value, source: text.slice(at + name, found.end) }, mark, quoted), line, note });
-      mark = {};
+      entries.push({
+        ...markedEntry({ key, value, source: text.slice(at + name, found.end) }, readComments(comments), quoted),
+        line,
+        note,
+      });
+      comments = [];
     }
     for (let each = text.indexOf('\n', at); each !== -1 && each <= end; each = text.indexOf('\n', each + 1)) line += 1;
     at = end + 1;
@@ -168,13 +171,13 @@ function freeName(key: string, taken: Set<string>): string {
   return name;
 }
 
-function variable({ key, type, value }: ParsedEntry, name: string): string {
+function variable({ key, type, value, description }: ParsedEntry, name: string): string {
   const line = `${name}=${quoted(value)}\n`;
   const back = readEnv(line)[0]?.value === value;
   const mark = { ...(name === key ? {} : { key }), ...(type === 'text' ? {} : { type }), ...(back ? {} : { value }) };
   const except = misreaders(value);
-  const note = except.length === 0 ? '' : `# The next value is read otherwise by ${except.join(', ')}.\n`;
-  return `${note}${Object.keys(mark).length === 0 ? '' : writeMark(mark)}${line}`;
+  const note = except.length === 0 ? '' : `${WARNING}${except.join(', ')}.\n`;
+  return `${note}${writeComments(mark, description)}${line}`;
 }
 
 /** Quotes a value so that most programs read it unchanged and no shell executes it. */

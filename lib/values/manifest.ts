@@ -14,6 +14,7 @@ export interface ManifestFile {
   readonly folder?: string | undefined;
   readonly key?: string | undefined;
   readonly type?: EntryType | undefined;
+  readonly description?: string | undefined;
 }
 
 export interface Manifest {
@@ -29,13 +30,13 @@ export interface Manifest {
 export function entryOfPath(
   path: string,
   manifest: Manifest | null,
-): { readonly folder: string; readonly key: string; readonly type: EntryType | null } {
+): { readonly folder: string; readonly key: string; readonly type: EntryType | null; readonly description?: string | undefined } {
   const slash = path.lastIndexOf('/');
   const [folder, name] = [path.slice(0, Math.max(0, slash)), path.slice(slash + 1)];
   // Some file systems return names with their accents as separate characters.
   const listed = manifest?.files.get(path) ?? manifest?.files.get(path.normalize('NFC'));
   if (listed !== undefined)
-    return { folder: listed.folder ?? folder, key: listed.key ?? name.normalize('NFC'), type: listed.type ?? typeOfName(path) };
+    return { ...listed, folder: listed.folder ?? folder, key: listed.key ?? name.normalize('NFC'), type: listed.type ?? typeOfName(path) };
   // A file that was added to an export is escaped like its neighbours.
   const escaped = manifest?.complete === true && /%2F/i.test(name);
   return { folder, key: escaped ? name.replaceAll(/%2[F5]/gi, (code) => decodeURIComponent(code)) : name, type: null };
@@ -65,8 +66,8 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 
 function isFile(value: unknown): value is ManifestFile {
   if (!isRecord(value)) return false;
-  const { folder = '', key = '', type = 'text' } = value;
-  return typeof folder === 'string' && typeof key === 'string' && ENTRY_TYPES.includes(type as EntryType);
+  const { folder = '', key = '', type = 'text', description = '' } = value;
+  return [folder, key, description].every((text) => typeof text === 'string') && ENTRY_TYPES.includes(type as EntryType);
 }
 
 export function formatManifest({ scope, files }: Manifest): string {

@@ -1,7 +1,6 @@
 /** Reads and writes `.properties` files as `java.util.Properties` does. */
 import type { ParsedEntry } from './entry.ts';
-import { markedEntry, readMark, writeMark } from './marks.ts';
-import type { Mark } from './marks.ts';
+import { markedEntry, readComments, writeComments } from './marks.ts';
 import { documentsFault, isSection, sectionFault } from './whole-file.ts';
 
 const BLANK = /^[ \t\f]*/;
@@ -17,13 +16,13 @@ export function readProperties(source: string): readonly ParsedEntry[] {
   const entries: ParsedEntry[] = [];
   /** Numbers of the entries that are the first of a document. */
   const documentStarts = new Set([0]);
-  let mark: Mark = {};
+  let comments: string[] = [];
   for (let at = 0; at < lines.length; at += 1) {
     const first = at + 1;
     if (SEPARATOR.test(lines[at] ?? '')) documentStarts.add(entries.length);
     let text = (lines[at] ?? '').replace(BLANK, '');
     if (text === '' || text.startsWith('#') || text.startsWith('!')) {
-      mark = readMark(text) ?? mark;
+      comments.push(text);
       continue;
     }
     const parts = [];
@@ -37,10 +36,10 @@ export function readProperties(source: string): readonly ParsedEntry[] {
     const [head = '', key = ''] = KEY.exec(whole) ?? [];
     const value = whole.slice(head.length);
     entries.push({
-      ...markedEntry({ key: unescaped(key, first), value: unescaped(value, first), source: value }, mark, escapedValue),
+      ...markedEntry({ key: unescaped(key, first), value: unescaped(value, first), source: value }, readComments(comments), escapedValue),
       line: first,
     });
-    mark = {};
+    comments = [];
   }
   documentStarts.delete(entries.length);
   if (documentStarts.size > 1) throw new Error(documentsFault(documentStarts.size));
@@ -59,8 +58,8 @@ function unescaped(text: string, line: number): string {
 export function writeProperties(entries: readonly ParsedEntry[]): string {
   return entries
     .map(
-      ({ key, type, value }) =>
-        `${type === 'text' ? '' : writeMark({ type })}${escaped(key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(value)}\n`,
+      ({ key, type, value, description }) =>
+        `${writeComments(type === 'text' ? {} : { type }, description)}${escaped(key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(value)}\n`,
     )
     .join('');
 }

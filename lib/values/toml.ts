@@ -1,5 +1,6 @@
 /** Reads the entries of a TOML document. Numbers and dates keep their digits; tables and arrays become JSON. */
 import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
+import { faultAt } from './fault.ts';
 import { jsonValue } from './json-entries.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
 import type { AST } from 'toml-eslint-parser';
@@ -29,9 +30,19 @@ export function readToml(text: string, separator: string | null): readonly Parse
     fill(root, parseTOML(text, { tomlVersion: '1.1' }).body[0]);
     return entriesOf(root, '');
   } catch (cause) {
-    if (cause instanceof ParseError) throw new Error(`line ${cause.lineNumber}, column ${cause.column + 1}: ${cause.message}`, { cause });
+    if (cause instanceof ParseError) throw new Error(messageOf(text, cause), { cause });
     throw cause instanceof RangeError ? new Error('it is nested too deeply, or a string in it is too long', { cause }) : cause;
   }
+}
+
+function messageOf(text: string, { index, message }: ParseError): string {
+  // The parser reports a missing value at the next token, which is on a later line.
+  const { line, column } = faultAt(
+    text,
+    /Unspecified values|same line/.test(message) ? text.slice(0, index).trimEnd().length : index,
+    message,
+  );
+  return `line ${line}, column ${column}: ${message}`;
 }
 
 function fill(item: Item, node: AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLContentNode): void {

@@ -58,6 +58,32 @@ export function flagOption(run: Run, name: string): boolean {
   return run.options[name] === true;
 }
 
+export function namespaceOption(run: Run, name: string): string | null {
+  const text = textOption(run, name);
+  return text === undefined ? null : namespaceArgument(text);
+}
+
+/** Returns the namespace if `--confirm` names it. */
+export function confirmOption(run: Run, namespace: string): string | undefined {
+  return listOption(run, 'confirm').find((name) => name === namespace);
+}
+
+/** Returns the flag of an option: `--dry-run` for `dryRun`. */
+function flagOf(name: string): string {
+  return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+/** Refuses options that cannot be obeyed. @param reason continues a sentence that begins with the flag */
+export function refuseOptions(run: Run, names: readonly string[], reason: string): void {
+  const given = names.find(run.explicit);
+  if (given !== undefined) throw new UsageError(`${flagOf(given)} ${reason}`);
+}
+
+/** Reports options that have no effect, where ignoring them changes neither what is written nor how fresh a read is. */
+export async function warnOfOptions(run: Run, names: readonly string[], condition: string): Promise<void> {
+  for (const name of names.filter(run.explicit)) await run.io.stderr.write(`confman: ${flagOf(name)} has no effect ${condition}\n`);
+}
+
 /** Returns `--limit`, or Infinity without it. */
 export function limitOption(run: Run): number {
   const text = textOption(run, 'limit');

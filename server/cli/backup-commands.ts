@@ -6,7 +6,7 @@ import { yesOption } from './shared-options.ts';
 export function addBackupCommands(command: Register): void {
   command(
     'backup <file>',
-    'save everything that the cluster keeps as one file; "-" writes it to standard output',
+    'save a backup of the whole cluster; "-" writes it to standard output',
     async () => (await import('./commands/backup.ts')).backup,
     [
       ['--force', 'replace the file if it exists'],
@@ -20,12 +20,12 @@ export function addBackupCommands(command: Register): void {
   );
   command(
     'restore-backup',
-    `make the data directory of a new one-node cluster from a backup; offline. See ${COMMAND} restore-backup --help`,
+    `create the data directory of a new one-node cluster from a backup; offline. See ${COMMAND} restore-backup --help`,
     async () => (await import('./commands/restore-backup.ts')).misplacedFlags,
   );
   command(
     'recover',
-    'make a one-node cluster from the data directory of a survivor; offline, when the majority is permanently lost',
+    'create a one-node cluster from the data directory of a survivor; offline, when the majority is permanently lost',
     async () => (await import('./commands/recover.ts')).recover,
     [['--data <dir>', 'data directory of the survivor'], yesOption],
   );

@@ -13,7 +13,7 @@ import { isLoopback } from '../config/units.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { Fetch } from '../../lib/client/fetch.ts';
-import type { CallOptions, Notice, ReadOptions } from '../../lib/client/types.ts';
+import type { Notice, ReadOptions, WriteOptions } from '../../lib/client/types.ts';
 import type { OutputFormat } from '../config/client-table.ts';
 import type { Values } from '../config/setting.ts';
 import type { Resolved } from '../config/sources.ts';
@@ -32,7 +32,7 @@ export interface Connection {
   /** Options for every read, from the flags. */
   readonly read: ReadOptions;
   /** Options for every write, from the flags. */
-  readonly write: CallOptions;
+  readonly write: WriteOptions;
   readonly state: StateFile;
   /** Saves what the client has seen, and closes it. */
   close(): Promise<void>;
@@ -56,6 +56,8 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
   const endpoints = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
   const tokenFile = values['token-file'];
   const key = values.key ?? (tokenFile === null ? localKey(endpoints, io.cwd) : tokenIn(tokenFile));
+  if (values.key !== null && flags['token-file'] !== undefined)
+    await io.stderr.write('confman: --token-file has no effect, because an API key is set (--key, CONFMAN_KEY or a settings file)\n');
   const state = new StateFile(stateFilePath(io.env));
   const session = state.load(endpoints);
   const before = session.export();
@@ -85,7 +87,6 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
     read: {
       ...callOptions(values, io),
       consistency: values.consistency ?? undefined,
-      minVersion: values['min-version'] ?? undefined,
       onTimeout: values['on-timeout'] ?? undefined,
     },
     write: callOptions(values, io),
@@ -97,16 +98,19 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
       try {
         await state.save(after, met, lost);
       } catch (error) {
-        await io.stderr.write(
-          `confman: what this command has seen could not be remembered: ${error instanceof Error ? error.message : String(error)}\n`,
-        );
+        await io.stderr.write(`confman: the version token could not be saved: ${error instanceof Error ? error.message : String(error)}\n`);
       }
     },
   };
 }
 
-function callOptions(values: ClientValues, io: Io): CallOptions {
-  return { signal: io.interrupted, maxWaitMs: values['max-wait'] ?? undefined, node: values.node ?? undefined };
+function callOptions(values: ClientValues, io: Io): WriteOptions {
+  return {
+    signal: io.interrupted,
+    maxWaitMs: values['max-wait'] ?? undefined,
+    node: values.node ?? undefined,
+    minVersion: values['min-version'] ?? undefined,
+  };
 }
 
 /** Wraps `fetch` and records which cluster answers at which endpoint. */

@@ -2,7 +2,7 @@
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { SettingsError } from '../config/sources.ts';
 
-export const EXIT = { ok: 0, other: 1, usage: 2, notFound: 3, conflict: 4, unavailable: 5, denied: 6 } as const;
+export const EXIT = { ok: 0, other: 1, usage: 2, notFound: 3, conflict: 4, unavailable: 5, denied: 6, drift: 8 } as const;
 /** Exit code of `run` if it fails before its program has started; `env` uses the same one. */
 export const NOT_STARTED = 125;
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
@@ -62,7 +62,7 @@ function exitCodeOfStatus(status: number): ExitCode {
 /** Returns the message of an error for people, in one or more lines and without the name of the program. */
 export function explain(error: unknown): string {
   if (!isConfmanError(error)) return error instanceof Error ? error.message : String(error);
-  const lines = [error.code === 'aborted' ? 'interrupted' : `${error.message} (${error.code})`];
+  const lines = [error.code === 'aborted' ? 'interrupted' : `${inCliTerms(error.message)} (${error.code})`];
   for (const detail of error.problem?.errors ?? []) {
     const place =
       detail.line === undefined ? (detail.pointer ?? detail.parameter ?? '') : `line ${detail.line}, column ${detail.column ?? 1}`;
@@ -71,12 +71,19 @@ export function explain(error: unknown): string {
   }
   for (const group of error.problem?.groups ?? []) {
     lines.push(
-      `  ${group.group}: ${group.required} was asked for, ${group.node} has applied ${group.applied}${group.reason === undefined ? '' : `; ${group.reason}`}`,
+      `  ${group.group}: ${group.required} was required, ${group.node} has applied ${group.applied}${group.reason === undefined ? '' : `; ${group.reason}`}`,
     );
   }
-  if (error.code === 'write-outcome-unknown') lines.push('  it may or may not have taken place: read before you write again');
+  if (error.code === 'write-outcome-unknown') lines.push('  the write may have been committed: read before you retry');
   if (error.code === 'read-index-timeout') lines.push('  --consistency eventual takes what one node has, which may lack the newest writes');
   if (error.code === 'unauthenticated')
-    lines.push('  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a good token with --token-file');
+    lines.push('  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a valid token with --token-file');
   return lines.join('\n');
+}
+
+/** Names the flag where the API's message names its query parameter. */
+function inCliTerms(message: string): string {
+  return message.replace(/\?confirm=([\w.%-]+)/, (_, name: string) =>
+    name === 'true' ? '--yes' : `--confirm ${name.replaceAll('%2F', '/')}`,
+  );
 }

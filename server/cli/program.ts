@@ -7,7 +7,9 @@ import { clientTable } from '../config/client-table.ts';
 import { upTable } from '../config/up-table.ts';
 import { addBackupCommands } from './backup-commands.ts';
 import { CliCommand } from './cli-command.ts';
-import { limitOption, messageOption, settingOption, yesOption } from './shared-options.ts';
+import { confirmOption, limitOption, messageOption, settingOption, yesOption } from './shared-options.ts';
+import { addEnvironmentCommands } from './environment-commands.ts';
+import { addHelp } from './help/add-help.ts';
 import { addLogCommands } from './log-commands.ts';
 import { addTreeCommands } from './tree-commands.ts';
 import { UsageError } from './exit.ts';
@@ -31,7 +33,7 @@ export interface Run {
 type Action = (run: Run, args: readonly string[]) => Promise<number | undefined>;
 
 export function createProgram(io: Io, outcome: { exitCode: number }): Command {
-  const program = new CliCommand(COMMAND).description('Distributed configuration with versions that every node honours.');
+  const program = new CliCommand(COMMAND).description('Distributed configuration with version tokens that every node honours.');
   program
     .exitOverride()
     .configureOutput({
@@ -73,9 +75,11 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
   };
 
   addEntryCommands(command);
+  addEnvironmentCommands(command, program);
   addTreeCommands(command);
   addFollowingCommands(command);
   addOperationCommands(command, program);
+  addHelp(program, io, () => flagsOf(program));
   return program;
 }
 
@@ -126,7 +130,7 @@ function addEntryCommands(command: Register): void {
   ]);
   command(
     'put <namespace> <key> [value]',
-    'store a value; "-" reads it from standard input',
+    'store a value; "-" reads it from standard input; an equal value makes no revision',
     async () => (await import('./commands/put.ts')).put,
     [
       ['--file <file>', 'read the value from a file'],
@@ -134,24 +138,26 @@ function addEntryCommands(command: Register): void {
       messageOption,
       ifMatch,
       ['--create', 'only if there is no such entry'],
-      ['--dry-run', 'only check'],
+      ['--dry-run', 'only validate'],
     ],
   );
   command(
     'rm <namespace> [keys...]',
-    'delete entries, or with --recursive a namespace with all of them',
+    'delete entries atomically, or with --recursive a namespace with all of them',
     async () => (await import('./commands/rm.ts')).rm,
-    [messageOption, ifMatch, ['--recursive', 'delete the namespace and its entries'], yesOption],
+    [messageOption, ifMatch, ['--recursive', 'delete the namespace and its entries'], confirmOption(), yesOption],
   );
   command('ls [namespace]', 'list namespaces, or the entries of one', async () => (await import('./commands/ls.ts')).ls, [
     ['--prefix <text>', 'only names that start with this'],
     ['--values', 'with the values'],
     limitOption,
   ]);
-  command('edit <namespace> <key>', 'change a value in $EDITOR', async () => (await import('./commands/edit.ts')).edit, [
-    type,
-    messageOption,
-  ]);
+  command(
+    'edit <namespace> <key>',
+    'change a value in $EDITOR; fails, and keeps your text, if the entry changed meanwhile',
+    async () => (await import('./commands/edit.ts')).edit,
+    [type, messageOption],
+  );
   command(
     'history <namespace> <key>',
     'list the revisions of an entry, newest first',
@@ -165,37 +171,26 @@ function addEntryCommands(command: Register): void {
     [['--file <file>', 'compare with a file instead']],
   );
   command(
-    'diff-env <from> <to> [keys...]',
-    'compare two namespaces, such as staging and production; with --bring, make the second like the first',
-    async () => (await import('./commands/diff-env.ts')).diffEnv,
-    [
-      ['--all', 'also show what is the same'],
-      ['--bring', 'change <to>, all or nothing; deletions, secrets and what differs on purpose have to be named'],
-      messageOption,
-      yesOption,
-    ],
-  );
-  command(
     'restore <namespace> <key> <revision>',
-    'make an old value the newest revision',
+    'roll back an entry: write an old value as a new revision',
     async () => (await import('./commands/history.ts')).restore,
     [messageOption, ifMatch],
   );
   command(
     'deleted <namespace>',
-    'list the keys that are deleted now, each by the revision that deleted it',
+    'list deleted keys with the revision that deleted them; restore the one before',
     async () => (await import('./commands/deleted.ts')).deleted,
     [['--prefix <text>', 'only keys that start with this'], limitOption],
   );
-  command('watch [namespace]', 'print changes as they come', async () => (await import('./commands/watch.ts')).watch, [
+  command('watch [namespace]', 'print changes as they happen', async () => (await import('./commands/watch.ts')).watch, [
     ['--subtree', 'the namespaces below it, too'],
     ['--prefix <text>', 'only keys that start with this'],
     ['--since <version>', 'continue after this version'],
     ['--values', 'with the values'],
   ]);
-  command('audit [namespace] [key]', 'list who changed what, newest first', async () => (await import('./commands/audit.ts')).audit, [
+  command('audit [namespace] [key]', 'show the audit log, newest first', async () => (await import('./commands/audit.ts')).audit, [
     ['--subtree', 'the namespaces below it, too'],
-    ['--actor <name>', 'only changes by this key'],
+    ['--actor <name>', 'only changes by this user or API key'],
     ['--action <action>', 'only this action, such as config.updated'],
     ['--from <time>', 'not before this time (RFC 3339)'],
     ['--to <time>', 'not after this time (RFC 3339)'],
@@ -235,14 +230,14 @@ function addOperationCommands(command: Register, program: Command): void {
   addBackupCommands(command);
   addLogCommands(command, program);
 
-  const keys = program.command('keys').description('API keys');
+  const keys = program.command('keys').description('manage API keys');
   command('list', 'list API keys', async () => (await import('./commands/keys.ts')).listKeys, [], keys);
   command(
     'create <name>',
-    'make an API key; its secret is shown once',
+    'create an API key; its secret is shown once',
     async () => (await import('./commands/keys.ts')).createKey,
     [
-      new Option('--role <role>', 'what it may do').choices(ROLES),
+      new Option('--role <role>', 'role of the key').choices(ROLES),
       new Option('--backup-only', 'allow nothing but downloading backups').conflicts(['role', 'scope']),
       ['--scope <namespaces>', 'only these namespaces and those below them, separated by commas'],
       ['--expires <time>', 'when it expires (RFC 3339)'],
@@ -251,47 +246,53 @@ function addOperationCommands(command: Register, program: Command): void {
   );
   command(
     'recover <name>',
-    'make an administrator’s key when every other is lost: needs the cluster secret',
+    'create an admin key when all others are lost; needs the cluster secret',
     async () => (await import('./commands/recover-key.ts')).recoverKey,
-    [['--cluster-secret-file <file>', 'the secret of the nodes; by default what CONFMAN_CLUSTER_SECRET says']],
+    [['--cluster-secret-file <file>', 'file with the cluster secret; by default CONFMAN_CLUSTER_SECRET is used']],
     keys,
   );
   command('revoke <id>', 'revoke an API key', async () => (await import('./commands/keys.ts')).revokeKey, [yesOption], keys);
 
-  const access = program.command('access').description('who may do what with an account or a token');
+  const access = program.command('access').description('manage access rules (RBAC) for SSO users and workloads');
   command('list', 'list the access rules', async () => (await import('./commands/access.ts')).listRules, [], access);
   command(
     'put <name>',
-    'make or change an access rule',
+    'create or change an access rule',
     async () => (await import('./commands/access.ts')).putRule,
     [
-      new Option('--issuer <url>', 'who vouches for them, as its tokens name it').makeOptionMandatory(),
+      new Option('--issuer <url>', 'issuer of the tokens, as in their iss claim').makeOptionMandatory(),
       new Option(
         '--when <conditions>',
         'such as "groups = platform-team" or "sub starts with repo:acme/"; several are separated by ";" and all have to hold',
       ).makeOptionMandatory(),
-      new Option('--role <role>', 'what they may do').choices(ROLES).makeOptionMandatory(),
+      new Option('--role <role>', 'role that the rule grants').choices(ROLES).makeOptionMandatory(),
       ['--scope <namespaces>', 'only in these namespaces and those below them, separated by commas'],
       yesOption,
     ],
     access,
   );
   command('rm <name>', 'remove an access rule', async () => (await import('./commands/access.ts')).deleteRule, [yesOption], access);
-  command('people', 'list who has signed in with an account', async () => (await import('./commands/access.ts')).listPeople, [], access);
-  command('end-sessions <id>', 'end all sessions of a person', async () => (await import('./commands/access.ts')).endSessions, [], access);
+  command('people', 'list the users who have signed in', async () => (await import('./commands/access.ts')).listPeople, [], access);
+  command('end-sessions <id>', 'end all sessions of a user', async () => (await import('./commands/access.ts')).endSessions, [], access);
 
-  const token = program.command('token').description('the version that commands remember between calls');
-  command('show', 'print it, to hand it to another process', async () => (await import('./commands/token.ts')).showToken, [], token);
+  const token = program.command('token').description('manage the version token that is saved between commands');
+  command(
+    'show',
+    'print the saved version token, to pass it to another process',
+    async () => (await import('./commands/token.ts')).showToken,
+    [],
+    token,
+  );
   command(
     'set <version>',
-    'make later commands demand this version as well',
+    'make later commands require this version as well',
     async () => (await import('./commands/token.ts')).setToken,
     [],
     token,
   );
-  command('clear', 'forget it', async () => (await import('./commands/token.ts')).clearToken, [], token);
+  command('clear', 'delete the saved version token', async () => (await import('./commands/token.ts')).clearToken, [], token);
 
-  const config = program.command('config').description('settings');
+  const config = program.command('config').description('check settings');
   command(
     'check',
     'print the settings of a node (or, with --client, of commands) and where each comes from',
@@ -306,11 +307,13 @@ function addOperationCommands(command: Register, program: Command): void {
 
 function addShardCommands(command: Register, program: Command): void {
   const dryRun = ['--dry-run', 'only show what would move'] as const;
-  const groups = program.command('groups').description('the Raft groups and their replicas; without a command: list them');
-  command('list', 'list them', async () => (await import('./commands/status.ts')).groups, [], groups, { isDefault: true });
+  const groups = program.command('groups').description('list and manage Raft groups');
+  command('list', 'list the Raft groups and their replicas', async () => (await import('./commands/status.ts')).groups, [], groups, {
+    isDefault: true,
+  });
   command(
     'create <group>',
-    'start a group',
+    'create a Raft group',
     async () => (await import('./commands/shards.ts')).createGroup,
     [['--nodes <ids>', 'only on these nodes, separated by commas'], dryRun, yesOption],
     groups,
@@ -322,8 +325,10 @@ function addShardCommands(command: Register, program: Command): void {
     [dryRun, yesOption],
     groups,
   );
-  const routes = program.command('routes').description('where namespaces live; without a command: show it, and the moves under way');
-  command('list', 'show them', async () => (await import('./commands/shards.ts')).routes, [], routes, { isDefault: true });
+  const routes = program.command('routes').description('list and manage the routes from namespaces to groups');
+  command('list', 'list the routes and the moves in progress', async () => (await import('./commands/shards.ts')).routes, [], routes, {
+    isDefault: true,
+  });
   command(
     'set <prefix> <group>',
     'route a prefix to a group; what it covers moves there',
@@ -341,14 +346,14 @@ function addShardCommands(command: Register, program: Command): void {
     move,
     { isDefault: true },
   );
-  command('abort <move>', 'call off a move', async () => (await import('./commands/shards.ts')).abortMove, [yesOption], move);
+  command('abort <move>', 'cancel a move', async () => (await import('./commands/shards.ts')).abortMove, [yesOption], move);
   command('rebalance', 'spread the partitions evenly over the groups', async () => (await import('./commands/shards.ts')).rebalance, [
     dryRun,
     yesOption,
   ]);
   command(
     'where [namespace]',
-    'show which group keeps a namespace, or which entry a path means',
+    'show which group stores a namespace, or which entry a path means',
     async () => (await import('./commands/shards.ts')).where,
     [['--path <path>', 'a path of Consul’s protocol: namespace, "/" and key']],
   );
@@ -357,8 +362,10 @@ function addShardCommands(command: Register, program: Command): void {
 function addMemberCommands(command: Register, program: Command): void {
   const peer = ['--peer <host:port>', 'address of its peer port, as the other nodes reach it'] as const;
   const url = ['--url <url>', 'base URL of its public port, as clients reach it'] as const;
-  const members = program.command('members').description('the nodes of the cluster; without a command: list them');
-  command('list', 'list the nodes', async () => (await import('./commands/members.ts')).listMembers, [], members, { isDefault: true });
+  const members = program.command('members').description('list and manage the nodes of the cluster');
+  command('list', 'list the nodes with their roles and lag', async () => (await import('./commands/members.ts')).listMembers, [], members, {
+    isDefault: true,
+  });
   command(
     'add <id>',
     'add a node, and show how to start it',
@@ -370,7 +377,7 @@ function addMemberCommands(command: Register, program: Command): void {
     ],
     members,
   );
-  command('rm <id>', 'remove a node for good', async () => (await import('./commands/members.ts')).removeMember, [yesOption], members);
+  command('rm <id>', 'remove a node permanently', async () => (await import('./commands/members.ts')).removeMember, [yesOption], members);
   command(
     'replace <id>',
     'give a node whose disk is lost a new one, or let another node take its place',

@@ -1,32 +1,71 @@
-import { messageOption, yesOption } from './shared-options.ts';
+import { Option } from 'commander';
+import { confirmOption, exitCodeOption, messageOption, yesOption } from './shared-options.ts';
 import type { Register } from './program.ts';
+
+const sourceOptions = [
+  ['-n, --namespace <namespace>', 'namespace of a document, or of the files at the top of a folder; subfolders go below it'],
+  ['--prefix <namespace>', 'put the namespaces below this one'],
+  ['--documents', 'each file of the folder is a namespace, such as shop/prod.yaml, instead of a key'],
+  ['--from <format>', 'env, properties, json, yaml, toml, ini, consul, etcd, vault, kubernetes, apollo, nacos or spring'],
+  ['--split <n>', 'with --from: how many segments of a path make up the namespace'],
+  ['--flatten', 'make an entry for each value in the nested maps of a document'],
+  ['--separator <text>', 'with --flatten: what joins the keys (/)'],
+  ['--infer-types', 'give new entries the type number, boolean or json if their value is one'],
+  ['--retype', 'choose the types of existing entries as if they were new'],
+  ['--trim-newline', 'drop the line end of one-line values'],
+] as const;
+
+const applyOptions = [
+  ...sourceOptions,
+  ['--prune', 'delete entries that the files lack; needs --prefix or --namespace'],
+  ['--allow-split', 'write a namespace in several batches if it does not fit in one'],
+] as const;
 
 /** Adds the commands that import and export many entries. */
 export function addTreeCommands(command: Register): void {
   command(
     'import <path>',
-    'load a folder tree (folders become namespaces, files become entries), or with --from what another system has exported',
+    'import a folder, a document or the export of another system; "-" reads standard input',
     async () => (await import('./commands/import.ts')).importPath,
     [
-      ['--namespace <namespace>', 'for files at the top; folders go below it'],
-      ['--prefix <namespace>', 'put the namespaces of folders below this one instead'],
-      ['--delete', 'also delete entries of these namespaces that the tree has no file for'],
-      ['--from <system>', 'consul, etcd, vault, kubernetes, apollo, nacos, spring, json, yaml, env or properties'],
-      ['--split <n>', 'with --from: how many segments of a path make up the namespace'],
-      ['--skip-refused', 'with --from: import the rest when something is refused'],
-      ['--dry-run', 'only show what would change'],
+      ...sourceOptions,
+      ['--delete', 'delete entries that the source lacks, in the namespaces that it has'],
+      ['--skip-refused', 'with --from or --documents: import the rest when something is refused'],
+      ['--dry-run', 'only validate, and show what would change'],
+      exitCodeOption,
+      confirmOption(),
       messageOption,
       yesOption,
     ],
   );
   command(
-    'export <dir>',
-    'write entries as a folder tree, the inverse of import',
+    'export [path]',
+    'write entries as a folder, or print a namespace as one document',
     async () => (await import('./commands/export.ts')).exportTree,
     [
-      ['--namespace <namespace>', 'only this namespace, its entries at the top'],
+      ['-n, --namespace <namespace>', 'only this namespace, its entries at the top'],
       ['--prefix <namespace>', 'only namespaces below this one, without it in their names'],
-      ['--force', 'also into a folder that is not empty'],
+      new Option('--format <format>', 'write one document, to the path or to standard output').choices([
+        'env',
+        'json',
+        'yaml',
+        'properties',
+      ]),
+      ['--plain', 'with --format json or yaml: a map of keys to values, without types'],
+      ['--force', 'also into a folder that is not empty, or over an existing file'],
     ],
+  );
+  command('plan <path>', 'validate files, and show what apply would change', async () => (await import('./commands/apply.ts')).showPlan, [
+    ...applyOptions,
+    ['--out <file>', 'save the plan for apply; the file contains the new values, also of secrets'],
+    ['--read-only', 'skip the server-side validation, which needs write permission'],
+    exitCodeOption,
+    confirmOption(),
+  ]);
+  command(
+    'apply <path>',
+    'write files or a saved plan, in one atomic batch per namespace',
+    async () => (await import('./commands/apply.ts')).apply,
+    [...applyOptions, confirmOption(), messageOption, yesOption],
   );
 }

@@ -59,7 +59,7 @@ export const clientTable = {
   'min-version': optional({
     placeholder: 'VERSION',
     parse: parseVersion,
-    doc: 'Oldest version that a read may return, in addition to what earlier commands have seen.',
+    doc: 'Oldest version that a read may return, in addition to what earlier commands have seen. A write waits for it.',
   }),
   'max-wait': optional({
     placeholder: 'DURATION',
@@ -72,14 +72,14 @@ export const clientTable = {
     parse: oneOf(ON_TIMEOUT),
     doc: 'What a node does when that time is over: fail, redirect to the leader, or forward the read to it.',
   }),
-  node: optional({ placeholder: 'NAME', parse: parseNode, doc: 'Let this node answer, whichever is asked.' }),
+  node: optional({ placeholder: 'NAME', parse: parseNode, doc: 'Have this node serve the request, whichever endpoint receives it.' }),
   ca: optional({ placeholder: 'FILE', parse: nonEmpty, doc: 'Certificate authority (PEM) of the nodes’ certificates.' }),
   timeout: value({
     placeholder: 'DURATION',
     parse: parseDurationMs,
     fallback: waitMsMax,
     format: formatDuration,
-    doc: 'Time limit for a request, including all its repetitions.',
+    doc: 'Time limit for a request, including all retries.',
   }),
-  output: optional({ placeholder: 'FORMAT', parse: oneOf(OUTPUT_FORMATS), doc: 'Form of the answers: table, json or yaml.' }),
+  output: optional({ placeholder: 'FORMAT', parse: oneOf(OUTPUT_FORMATS), doc: 'Output format: table, json or yaml.' }),
 } as const;

@@ -27,14 +27,14 @@ export async function fileEntries(files: readonly TextFile[]): Promise<readonly 
     }
     const listed = manifest?.files.get(path);
     if ((manifest !== null && path === MANIFEST_NAME) || (listed === undefined && path.split('/').some(isLeftOut))) continue;
-    const { folder, key: name, type: stated } = entryOfPath(path, manifest);
+    const { folder, key: name, type: stated, description } = entryOfPath(path, manifest);
     const key = (folder === '' ? name : `${folder}/${name}`).normalize('NFC');
     if (text === null || typeof fault === 'string') {
       entries.push({ key, value: '', type: 'text', fault: fault ?? 'it is not UTF-8 text: save it as UTF-8' });
       continue;
     }
     const type = stated ?? (await typeOfFile(path, text, checkValue)).type;
-    entries.push({ key, value: valueOfFile(type, text), type, explicitType: stated !== null });
+    entries.push({ key, value: valueOfFile(type, text), type, explicitType: stated !== null, description });
   }
   return entries;
 }

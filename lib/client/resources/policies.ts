@@ -5,6 +5,18 @@ import { Listing } from '../listing.ts';
 import { query } from '../request.ts';
 import type { Answer, ReadOptions, ConditionalWriteOptions } from '../types.ts';
 
+export interface PolicyWriteOptions extends ConditionalWriteOptions {
+  /** Only validates the change, and reports its effect. */
+  readonly dryRun?: boolean | undefined;
+  /** Saves a review policy even if too few users could approve. */
+  readonly confirm?: boolean | undefined;
+}
+
+/** The empty path stands for the whole cluster. */
+function policyPath(path: string): string {
+  return path === '' ? '/api/v1/policy' : `${namespacePath(path)}/policy`;
+}
+
 /** Methods of `/policies` and `/namespaces/{path}/policy`: settings that apply to a path and everything below it. */
 export class Policies {
   readonly #exchange: Exchange;
@@ -29,16 +41,27 @@ export class Policies {
 
   /** Returns the policy of a path, and the settings in force there. */
   async get(path: string, options: ReadOptions = {}): Promise<Answer<PolicyAnswer>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: `${namespacePath(path)}/policy`, options, cacheable: true });
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: policyPath(path), options, cacheable: true });
   }
 
   /** Replaces the policy of a path. `ifMatch` takes the revision that the policy must have. */
-  async put(path: string, body: PutPolicyRequest, options: ConditionalWriteOptions = {}): Promise<Answer<PolicyChange>> {
+  async put(path: string, body: PutPolicyRequest, { dryRun, confirm, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
     return this.#exchange.call({
       kind: 'write',
       method: 'PUT',
-      path: `${namespacePath(path)}/policy`,
+      path: policyPath(path) + query({ dryRun, confirm }),
       body,
+      options,
+      repeatable: 'always',
+    });
+  }
+
+  /** Deletes the policy of a path. Its history is kept. */
+  async delete(path: string, { dryRun, confirm, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'DELETE',
+      path: policyPath(path) + query({ dryRun, confirm }),
       options,
       repeatable: 'always',
     });

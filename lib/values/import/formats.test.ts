@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseDocument, writePlainDocument } from '../documents.ts';
+import { parseDocument, TRANSFER_FORMATS, writeDocument, writePlainDocument } from '../documents.ts';
 import { readEnv } from '../env.ts';
 import { readIni } from '../ini.ts';
 import type { ImportFormat } from '../documents.ts';
@@ -77,4 +77,17 @@ test.each(['json', 'yaml'] as const)('a plain %s map is read back unchanged', as
     ...texts.map((value, at) => ({ key: `${at}`, type: 'text' as const, value })),
   ];
   expect(await parseDocument(format, writePlainDocument(format, entries))).toMatchObject({ entries });
+});
+
+test('the comment directly above a variable is its description, unless it is code or has a credential', () => {
+  const text = '# Title\n\n# -----\n# Pool size\n# per node\nA=1\n# Old\n# B=hunter2\nB=1\n# was pg://app:hunter2@db\nC=1\nD=1\n';
+  expect(readEnv(text).map(({ description }) => description)).toEqual(['Pool size\nper node', undefined, undefined, undefined]);
+});
+
+test.each(TRANSFER_FORMATS)('descriptions survive an export as %s', async (format) => {
+  const unit = fc.constantFrom('a', 'é', ' ', '\n', '\r\n', '=', '#', '\\', '---', 'confman: {"key":"x"}');
+  const entries = fc
+    .sample(fc.string({ unit, minLength: 1 }), { seed: 7, numRuns: 300 })
+    .map((description, at) => ({ key: `k${at}`, type: 'text' as const, value: '${A}', description }));
+  expect(await parseDocument(format, writeDocument(format, 'a', entries))).toMatchObject({ entries });
 });

@@ -17,7 +17,7 @@ export interface ImportRow {
   readonly reason: string | null;
   /** Line within the value that `reason` refers to. */
   readonly valueLine?: number | undefined;
-  /** The entry with the value and type that will be written. */
+  /** The entry with the value and type that will be written. It has a description only if that changes. */
   readonly wanted: ParsedEntry;
   /** Current entry; null if the key does not exist. */
   readonly now: Entry | null;
@@ -50,9 +50,10 @@ export async function planImport(
 export async function planEntry(entry: ParsedEntry, now: Entry | null, options: PlanOptions): Promise<ImportRow> {
   const type = typeOf(entry, now, options);
   const value = valueOfFile(type, entry.value);
-  const row = { key: entry.key, reason: entry.fault ?? keyFault(entry.key), wanted: { ...entry, type, value }, now };
+  const description = entry.description === (now?.description ?? '') ? undefined : entry.description;
+  const row = { key: entry.key, reason: entry.fault ?? keyFault(entry.key), wanted: { ...entry, type, value, description }, now };
   if (row.reason !== null) return { ...row, kind: 'refused' };
-  if (now?.value === value && now.type === type) return { ...row, kind: 'equal' };
+  if (now?.value === value && now.type === type && description === undefined) return { ...row, kind: 'equal' };
   const fault = await checkValue(type, value);
   if (fault === null) return { ...row, kind: now === null ? 'added' : 'changed' };
   const invalid = now?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
@@ -70,6 +71,6 @@ export function importOperations(rows: readonly ImportRow[], overwrite: boolean)
   return rows.filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite)).map(putOperation);
 }
 
-export function putOperation({ wanted: { key, value, type }, now }: ImportRow): BatchOperation {
-  return { op: 'put', key, value, type, ...(now === null ? { ifNoneMatch: '*' } : { ifMatch: now.version }) };
+export function putOperation({ wanted: { key, value, type, description }, now }: ImportRow): BatchOperation {
+  return { op: 'put', key, value, type, description, ...(now === null ? { ifNoneMatch: '*' } : { ifMatch: now.version }) };
 }

@@ -1,4 +1,5 @@
 import type { EntryType } from '../../contract/model.ts';
+import type { ParsedEntry } from '../entry.ts';
 
 /** A file of another system. */
 export interface SourceFile {
@@ -8,20 +9,20 @@ export interface SourceFile {
 }
 
 /** A setting of another system. */
-export interface FoundSetting {
+export interface FoundSetting extends Omit<ParsedEntry, 'key' | 'type'> {
   /** Original place of the setting, for messages. */
   readonly at: string;
   /** Path of the setting; it is divided into namespace and key later. */
   readonly path: string;
   /** The namespace, if the system has namespaces; `path` is then the key. */
   readonly namespace?: string | undefined;
-  readonly value: string;
   /** The type, if the system knows it; null to determine it by name and content. */
   readonly type: EntryType | null;
 }
 
 export interface Remark {
   readonly at: string;
+  readonly line?: number | undefined;
   readonly text: string;
 }
 

@@ -1,16 +1,15 @@
 /** Converts the configuration of other systems into entries. */
 import { keyFault, namespaceFault } from '../../contract/names.ts';
 import { ROOT_NAMESPACE, homeOf } from '../../contract/paths.ts';
-import type { EntryType } from '../../contract/model.ts';
 import { decodeText } from '../decode-text.ts';
-import { parseDocument, TRANSFER_FORMATS } from '../documents.ts';
-import type { TransferFormat } from '../documents.ts';
+import { parseDocument, IMPORT_FORMATS } from '../documents.ts';
+import type { ImportFormat } from '../documents.ts';
 import { jsonOf, readConsul, readEtcd, readKubernetes, readVault } from './answers.ts';
 import { readApollo, readNacos, unzip } from './archives.ts';
 import type { Found, FoundSetting, Remark, SourceFile } from './found.ts';
 import { SourceError } from './found.ts';
 
-export const SOURCES = ['consul', 'etcd', 'vault', 'kubernetes', 'apollo', 'nacos', 'spring', ...TRANSFER_FORMATS] as const;
+export const SOURCES = ['consul', 'etcd', 'vault', 'kubernetes', 'apollo', 'nacos', 'spring', ...IMPORT_FORMATS] as const;
 export type Source = (typeof SOURCES)[number];
 
 /** Folder in which Spring looks for configuration by default. */
@@ -23,19 +22,20 @@ export interface PlaceOptions {
   readonly split: number | null;
   /** Namespaces that the cluster has already. */
   readonly existing: ReadonlySet<string>;
+  /** Namespace below which all namespaces are put. */
+  readonly prefix?: string | null | undefined;
+  /** Joins the keys of nested maps, if documents are to be flattened. */
+  readonly separator?: string | null | undefined;
 }
 
-export interface MovedEntry {
-  /** Original place of the setting, for messages. */
-  readonly at: string;
+export interface MovedEntry extends Omit<FoundSetting, 'path'> {
   readonly namespace: string;
   readonly key: string;
-  readonly value: string;
-  /** The type, if the system knows it; null to determine it by name and content. */
-  readonly type: EntryType | null;
 }
 
 export interface Moved {
+  /** Namespace of a document, even if it is empty; null for other sources. */
+  readonly namespace: string | null;
   readonly entries: readonly MovedEntry[];
   readonly skipped: readonly Remark[];
   readonly refused: readonly Remark[];
@@ -48,43 +48,45 @@ export interface Moved {
  * @throws SourceError when the files are not in the format of the system
  */
 export async function readMoving(source: Source, files: readonly SourceFile[], options: PlaceOptions): Promise<Moved> {
-  const { found, namespace } = await readSource(source, files);
-  const place = { ...options, namespace: options.namespace ?? namespace };
-  if (place.namespace === null && (source === 'nacos' || source === 'kubernetes' || isFormat(source)))
-    throw new SourceError('it does not say which namespace its settings belong to: give --namespace');
+  const { found, namespace } = await readSource(source, files, options.separator ?? null);
+  const named = options.namespace ?? namespace;
+  const place = { ...options, namespace: named === null ? null : joinedPath(options.prefix, named) };
+  if (named === null && (source === 'nacos' || source === 'kubernetes' || isFormat(source)))
+    throw new SourceError('it does not name a namespace: give --namespace');
   const entries: MovedEntry[] = [];
   const refused = [...found.refused];
   const taken = new Map<string, string>();
   for (const setting of found.settings) {
     const placed = placeOf(setting, place);
     const reason = typeof placed === 'string' ? placed : (namespaceFault(placed.namespace) ?? keyFault(placed.key));
-    if (typeof placed === 'string' || reason !== null) refused.push({ at: setting.at, text: reason ?? '' });
+    if (typeof placed === 'string' || reason !== null) refused.push({ at: setting.at, line: setting.line, text: reason ?? '' });
     else {
       const name = `${placed.namespace} ${placed.key}`;
       const other = taken.get(name);
       taken.set(name, other ?? setting.at);
-      if (other === undefined) entries.push({ at: setting.at, ...placed, value: setting.value, type: setting.type });
+      if (other === undefined) entries.push({ ...setting, ...placed });
       else refused.push({ at: setting.at, text: `${other} would be the same entry, ${name}` });
     }
   }
-  return { entries, skipped: found.skipped, refused };
+  return { namespace: isFormat(source) ? place.namespace : null, entries, skipped: found.skipped, refused };
 }
 
-function isFormat(source: Source): source is TransferFormat {
-  return (TRANSFER_FORMATS as readonly string[]).includes(source);
+export function isFormat(source: Source): source is ImportFormat {
+  return (IMPORT_FORMATS as readonly string[]).includes(source);
 }
 
 async function readSource(
   source: Source,
   files: readonly SourceFile[],
+  separator: string | null,
 ): Promise<{ readonly found: Found; readonly namespace: string | null }> {
   const [only] = files;
   if (only === undefined) throw new SourceError('there is nothing in it');
-  if (isFormat(source)) return readFormat(source, textOf(only));
+  if (isFormat(source)) return readFormat(source, textOf(only), separator);
   return { found: readSystem(source, files, only), namespace: source === 'spring' ? SPRING_NAMESPACE : null };
 }
 
-function readSystem(source: Exclude<Source, TransferFormat>, files: readonly SourceFile[], only: SourceFile): Found {
+function readSystem(source: Exclude<Source, ImportFormat>, files: readonly SourceFile[], only: SourceFile): Found {
   switch (source) {
     case 'consul':
       return readConsul(jsonOf(textOf(only)));
@@ -121,7 +123,10 @@ function oneOfMany(file: SourceFile): Found {
 function springFile({ path, bytes }: SourceFile): Found {
   const { text, fault } = decodeText(bytes);
   if (text === null || fault !== null) return { settings: [], skipped: [], refused: [{ at: path, text: fault ?? '' }] };
-  return { settings: [{ at: path, path, value: text, type: null }], skipped: [], refused: [] };
+  const note = path.includes('/')
+    ? 'its key keeps the subfolder, where Spring does not look by default: move the file to the top, or add the folder to spring.cloud.consul.config.prefixes'
+    : undefined;
+  return { settings: [{ at: path, path, value: text, type: null, note }], skipped: [], refused: [] };
 }
 
 function joined(parts: readonly Found[]): Found {
@@ -138,17 +143,27 @@ function textOf({ path, bytes }: SourceFile): string {
   return text;
 }
 
-async function readFormat(format: TransferFormat, text: string): Promise<{ readonly found: Found; readonly namespace: string | null }> {
-  const parsed = await parseDocument(format, text);
+async function readFormat(
+  format: ImportFormat,
+  text: string,
+  separator: string | null,
+): Promise<{ readonly found: Found; readonly namespace: string | null }> {
+  const parsed = await parseDocument(format, text, separator);
   if (parsed.kind === 'fault') throw new SourceError(parsed.message);
   const good = parsed.entries.filter(({ fault }) => fault === undefined);
   // Programs that read such a document take the last of equal names.
   const last = new Map(good.map((entry) => [entry.key, entry]));
   const repeated = good.filter((entry) => last.get(entry.key) !== entry);
   const found = {
-    settings: [...last.values()].map(({ key, value, type }): FoundSetting => ({ at: key, namespace: '', path: key, value, type })),
-    skipped: repeated.map(({ key }) => ({ at: key, text: 'it occurs more than once: the last one counts' })),
-    refused: parsed.entries.flatMap(({ key, fault }) => (fault === undefined ? [] : [{ at: key, text: fault }])),
+    settings: [...last.values()].map(({ key, explicitType = false, ...entry }): FoundSetting => ({
+      ...entry,
+      explicitType,
+      at: key,
+      namespace: '',
+      path: key,
+    })),
+    skipped: repeated.map(({ key, line }) => ({ at: key, line, text: 'it occurs more than once: the last one counts' })),
+    refused: parsed.entries.flatMap(({ key, line, fault }) => (fault === undefined ? [] : [{ at: key, line, text: fault }])),
   };
   return { found, namespace: parsed.namespace ?? null };
 }
@@ -156,9 +171,9 @@ async function readFormat(format: TransferFormat, text: string): Promise<{ reado
 /** Returns namespace and key of a setting, or why it cannot have any. */
 function placeOf(
   setting: FoundSetting,
-  { namespace, split, existing }: PlaceOptions,
+  { namespace, prefix = null, split, existing }: PlaceOptions,
 ): { readonly namespace: string; readonly key: string } | string {
-  const below = (inner: string): string => [namespace ?? '', inner].filter((part) => part !== '').join('/');
+  const below = (inner: string): string => joinedPath(namespace ?? prefix, inner);
   if (setting.namespace !== undefined) return { namespace: below(setting.namespace), key: setting.path };
   if (split !== null) {
     const segments = setting.path.split('/');
@@ -166,5 +181,10 @@ function placeOf(
     return { namespace: below(segments.slice(0, split).join('/')), key: segments.slice(split).join('/') };
   }
   if (namespace !== null) return { namespace, key: setting.path };
-  return homeOf(setting.path, (name) => existing.has(name)) ?? { namespace: ROOT_NAMESPACE, key: setting.path };
+  const home = homeOf(setting.path, (name) => existing.has(below(name))) ?? { namespace: ROOT_NAMESPACE, key: setting.path };
+  return { namespace: prefix !== null && home.namespace === ROOT_NAMESPACE ? prefix : below(home.namespace), key: home.key };
+}
+
+function joinedPath(outer: string | null | undefined, inner: string): string {
+  return [outer ?? '', inner].filter((part) => part !== '').join('/');
 }

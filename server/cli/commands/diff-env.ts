@@ -4,10 +4,11 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { PolicyInForce } from '../../../lib/contract/policy.ts';
 import { isOwnKey, isSecretKey } from '../../../lib/contract/policy.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/schemas/common.ts';
-import { flagOption, keyArgument, namespaceArgument, textOption } from '../arguments.ts';
+import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, warnOfOptions } from '../arguments.ts';
 import type { Connection } from '../connect.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
+import type { Table } from '../print.ts';
 import type { Run } from '../program.ts';
 import { preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
@@ -21,34 +22,55 @@ interface Row extends ComparedKey {
   readonly secret: boolean;
 }
 
-/** Compares two namespaces. With `--bring`, copies the entries of the first one to the second, either the given keys or all that differ. */
-export async function diffEnv(run: Run, [fromText, toText, ...keyTexts]: readonly string[]): Promise<undefined> {
+/** Compares two namespaces. Environment-specific values are no drift. */
+export async function diffEnv(run: Run, args: readonly string[]): Promise<number | undefined> {
+  if (flagOption(run, 'bring')) {
+    await warnOfOptions(run, ['all', 'exitCode'], 'with --bring');
+    return promote(run, args);
+  }
+  await warnOfOptions(run, ['message', 'yes', 'confirm'], 'without --bring');
+  return withComparison(run, args, async ({ output }, from, to, rows) => {
+    const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
+    await print(run.io, output, shown.map(told), () =>
+      shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown),
+    );
+    return flagOption(run, 'exitCode') && rows.some(({ own, state }) => !own && state !== 'same') ? EXIT.drift : EXIT.ok;
+  });
+}
+
+/** Copies differences to the second namespace. Deletions, secrets and environment-specific values are included only if they are named. */
+export async function promote(run: Run, args: readonly string[]): Promise<undefined> {
+  const hasKeys = args.length > 2;
+  await withComparison(run, args, async (connection, from, to, rows) => {
+    const different = rows.filter(({ state }) => state !== 'same');
+    const candidates = different.filter(({ own, state }) => !own && state !== 'only-right');
+    const skipped = hasKeys ? [] : candidates.filter(({ secret }) => secret).map(({ key }) => key);
+    if (skipped.length > 0) await run.io.stderr.write(`confman: secrets are promoted only when named; skipped: ${skipped.join(', ')}\n`);
+    await bring(run, connection, from, to, hasKeys ? different : candidates.filter(({ secret }) => !secret));
+  });
+}
+
+async function withComparison<T>(
+  run: Run,
+  [fromText, toText, ...keyTexts]: readonly string[],
+  work: (connection: Connection, from: string, to: string, rows: readonly Row[]) => Promise<T>,
+): Promise<T> {
   const [from, to] = [namespaceArgument(fromText), namespaceArgument(toText)];
   const keys = keyTexts.map(keyArgument);
   if (from === to) throw new UsageError('name two different namespaces');
-  await withClient(run, async (connection) => {
+  return withClient(run, async (connection) => {
     const rows = await compare(connection, from, to);
     const unknown = keys.find((key) => !rows.some((row) => row.key === key));
     if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
-    const named = keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key));
-    if (flagOption(run, 'bring')) {
-      // Deletions, secrets and environment-specific values are included only if they are named.
-      const candidates = named.filter(({ own, state }) => !own && state !== 'only-right' && state !== 'same');
-      const skipped = keys.length > 0 ? [] : candidates.filter(({ secret }) => secret).map(({ key }) => key);
-      if (skipped.length > 0) await run.io.stderr.write(`confman: secrets are promoted only when named; skipped: ${skipped.join(', ')}\n`);
-      await bring(run, connection, from, to, keys.length > 0 ? named : candidates.filter(({ secret }) => !secret));
-      return;
-    }
-    const shown = flagOption(run, 'all') ? named : named.filter(({ state }) => state !== 'same');
-    await print(run.io, connection.output, shown.map(told), () =>
-      shown.length === 0
-        ? `${from} and ${to} are the same\n`
-        : {
-            header: ['KEY', 'DIFFERENCE', from, to],
-            rows: shown.map((row) => [row.key, words(row, to), side(row, row.left), side(row, row.right)]),
-          },
-    );
+    return work(connection, from, to, keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)));
   });
+}
+
+function tableOf(from: string, to: string, rows: readonly Row[]): Table {
+  return {
+    header: ['KEY', 'DIFFERENCE', from, to],
+    rows: rows.map((row) => [row.key, words(row, to), side(row, row.left), side(row, row.right)]),
+  };
 }
 
 async function compare({ client, read }: Connection, from: string, to: string): Promise<readonly Row[]> {
@@ -84,11 +106,17 @@ async function bring(run: Run, { client, write, output }: Connection, from: stri
   }
   if (operations.length > BATCH_OPERATIONS_MAX)
     throw new CommandError(`${operations.length} keys differ, and one change takes ${BATCH_OPERATIONS_MAX}: name the keys, in parts`);
-  const list = rows.filter(({ state }) => state !== 'same').map(({ key, left }) => `  ${key}${left === null ? ' (deleted)' : ''}\n`);
+  const body = { operations: [...operations], message: textOption(run, 'message') ?? `From ${from}` };
+  const options = { ...write, confirm: confirmOption(run, to) };
+  if (flagOption(run, 'dryRun')) {
+    await print(run.io, output, rows.map(told), () => tableOf(from, to, rows));
+    await client.config.dryRunBatch(to, body, options);
+    return;
+  }
+  const list = rows.map(({ key, left }) => `  ${key}${left === null ? ' (deleted)' : ''}\n`);
   if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list.join('')}`)))
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
-  const message = textOption(run, 'message') ?? `From ${from}`;
-  const { data } = await client.config.batch(to, { operations: [...operations], message }, write);
+  const { data } = await client.config.batch(to, body, options);
   await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n`);
 }
 

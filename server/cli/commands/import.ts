@@ -1,145 +1,113 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { flagOption, namespaceArgument, textOption } from '../arguments.ts';
+import { flagOption, refuseOptions, textOption } from '../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
-import { applyPlan } from '../tree/apply-plan.ts';
-import { deleteEntries } from '../tree/delete-entries.ts';
-import { makePlan } from '../tree/plan.ts';
-import { Progress } from '../tree/progress.ts';
-import { scanTree } from '../tree/scan.ts';
+import { printable } from '../text-table.ts';
+import { applyPlan, validatePlan } from '../tree/apply-plan.ts';
+import { openSource } from '../tree/open-source.ts';
+import { actionOf, keepsValue, makePlan, valueOptions } from '../tree/plan.ts';
+import { countsOf, errorLines, failureCode, typeText } from '../tree/show-plan.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
-import type { Applied } from '../tree/apply-plan.ts';
-import type { Deleted } from '../tree/delete-entries.ts';
-import type { Deletion, Plan, PlannedChange } from '../tree/plan.ts';
-import type { Refused, Scan } from '../tree/scan.ts';
 import type { Run } from '../program.ts';
+import type { Change, Plan } from '../tree/plan.ts';
+import type { Origin } from '../tree/source.ts';
 
-const previewLinesMax = 20;
+const LINES_MAX = 20;
 
-export async function importPath(run: Run, args: readonly string[]): Promise<number> {
-  if (textOption(run, 'from') !== undefined) return (await import('./import-from.ts')).importFrom(run, args);
-  for (const option of ['split', 'skipRefused'])
-    if (run.options[option] !== undefined) throw new UsageError('--split and --skip-refused work only with --from');
-  return importTree(run, args);
-}
-
-/** Imports a folder tree. The exit code is 1 if any file was refused, but the others are stored anyway. */
-async function importTree(run: Run, [directory = '']: readonly string[]): Promise<number> {
-  const root = resolve(run.io.cwd, directory);
-  const stat = statSync(root, { throwIfNoEntry: false });
-  if (stat?.isFile() === true)
-    throw new UsageError(`${directory} is a file: use --from to say what has written it, for example --from env`);
-  if (stat?.isDirectory() !== true) throw new UsageError(`${directory} is not a folder`);
-  const namespace = namespaceOption(run, 'namespace');
-  const scan = scanTree(root, { topNamespace: namespace, prefix: namespaceOption(run, 'prefix') ?? namespace });
-  return importFiles(run, scan);
-}
-
-/** Compares the files with the cluster, asks for confirmation, and stores them. @returns the exit code */
-export async function importFiles(run: Run, scan: Scan): Promise<number> {
+/**
+ * Imports a folder, a document or the export of another system. If anything is refused, a folder with a file per key is still stored as
+ * far as possible; other sources only with `--skip-refused`, and none with `--delete`.
+ */
+export async function importPath(run: Run, [path = '']: readonly string[]): Promise<number> {
+  const [dryRun, deletes, from] = [flagOption(run, 'dryRun'), flagOption(run, 'delete'), textOption(run, 'from')];
+  if (from === undefined && statSync(resolve(run.io.cwd, path), { throwIfNoEntry: false })?.isDirectory() === false)
+    throw new UsageError(`${path} is a file: use --from to name its format, for example --from env`);
+  if (!dryRun) refuseOptions(run, ['exitCode'], 'works only with --dry-run');
+  if (deletes) refuseOptions(run, ['skipRefused'], 'cannot be combined with --delete');
+  const partial = !deletes && (flagOption(run, 'skipRefused') || (from === undefined && !flagOption(run, 'documents')));
+  const source = openSource(run, path);
   return withClient(run, async (connection) => {
-    const plan = await makePlan(connection.client, scan.files, connection.read);
-    const refused = [...scan.refused, ...plan.refused];
-    const surplus = flagOption(run, 'delete') ? surplusOf(plan, refused) : [];
-    const task: Task = { run, connection, plan, scan, surplus };
-    if (flagOption(run, 'dryRun')) return report(task, { stored: plan.changes, refused: [], notes: [] }, { deleted: surplus, refused: [] });
-    await askFirst(task, refused);
-    const progress = new Progress(run.io, 'importing', plan.changes.length);
-    const message = textOption(run, 'message');
-    const applied = await applyPlan(connection.client, plan.changes, {
-      message,
-      write: connection.write,
-      onProgress: (files) => {
-        progress.advance(files);
-      },
-    });
-    await progress.end();
-    return report(task, applied, await deleteEntries(connection.client, surplus, message, connection.write));
+    const compared = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
+    // A partial import without a preview meets the same refusals when it writes.
+    const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
+    const plan = previews || !partial ? await validatePlan(run, connection, compared) : compared;
+    if (dryRun) return report(run, connection, plan);
+    if (!partial && plan.refused.length > 0) throw refusal(plan, deletes);
+    await askFirst(run, connection, plan);
+    return report(run, connection, await applyPlan(run, connection, plan, { atomic: !partial, split: true }));
   });
 }
 
-interface Task {
-  readonly run: Run;
-  readonly connection: Connection;
-  readonly plan: Plan;
-  readonly scan: Scan;
-  readonly surplus: readonly Deletion[];
+function refusal(plan: Plan, deletes: boolean): CommandError {
+  const count = `${plan.refused.length} refused, so nothing was imported`;
+  const lines = shortened(errorLines(plan));
+  if (deletes) return new CommandError(`${count}; --delete needs a source without errors\n${lines}`, failureCode(plan));
+  return new CommandError(`${count}; --skip-refused imports the rest\n${lines}`);
 }
 
-function namespaceOption(run: Run, name: string): string | null {
-  const text = textOption(run, name);
-  return text === undefined ? null : namespaceArgument(text);
+function shortened(lines: readonly string[]): string {
+  return [...lines.slice(0, LINES_MAX), ...(lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more`] : [])].join('\n');
 }
 
-/** Returns the entries to delete. @throws CommandError if any file was refused, because its entry would seem to be missing from the tree */
-function surplusOf(plan: Plan, refused: readonly Refused[]): readonly Deletion[] {
-  const [first] = refused;
-  if (first === undefined) return plan.surplus;
-  throw new CommandError(
-    `--delete needs a tree that can be read as a whole; ${refused.length} refused, the first is ${first.path}: ${first.reason}`,
-  );
+/** Asks for confirmation. Without a terminal and without --yes, an import may only add entries. */
+async function askFirst(run: Run, { endpoints }: Connection, plan: Plan): Promise<void> {
+  const onlyAdds = (change: Change): boolean => change.now === null || (keepsValue(change) && change.now.description === undefined);
+  const touched = plan.changes.filter((change) => !onlyAdds(change));
+  const canAsk = run.io.stdin.isTerminal && run.io.stderr.isTerminal;
+  if (plan.changes.length === 0 || flagOption(run, 'yes') || (!canAsk && touched.length === 0)) return;
+  const lines = [...touched, ...plan.changes.filter(onlyAdds)].map(changeLine);
+  await run.io.stderr.write(`${shortened(lines)}\n${counts(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`);
+  if (!canAsk)
+    throw new UsageError(`${touched.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`);
+  if (!(await confirm(run.io, `Store this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was imported');
 }
 
-/** Asks for confirmation. If there is no terminal and no --yes, only new entries are stored, and existing ones are not changed. */
-async function askFirst({ run, connection, plan, surplus }: Task, refused: readonly Refused[]): Promise<void> {
-  const changes = plan.changes.length + surplus.length;
-  if (changes === 0 || flagOption(run, 'yes')) return;
-  const touched = plan.changes.filter(({ replaces }) => replaces !== null).length + surplus.length;
-  const lines = [...changeLines(plan.changes), ...deletionLines(surplus)];
-  // Changes that replace or delete a value come first.
-  lines.sort((a, b) => Number(a.startsWith('add')) - Number(b.startsWith('add')));
-  const shown = lines.slice(0, previewLinesMax);
-  if (lines.length > shown.length) shown.push(`… and ${lines.length - shown.length} more`);
-  const preview = `${shown.join('\n')}\n${counts(plan.changes, plan, surplus)}${refused.length === 0 ? '' : `, ${refused.length} refused`}\n`;
-  if (!run.io.stdin.isTerminal || !run.io.stderr.isTerminal) {
-    if (touched === 0) return;
-    await run.io.stderr.write(preview);
-    throw new UsageError(`${touched} existing entries would change, and without a terminal this needs --yes; nothing was imported`);
-  }
-  await run.io.stderr.write(preview);
-  if (!(await confirm(run.io, `Store this through ${connection.endpoints[0] ?? ''}?`))) throw new CommandError('nothing was imported');
+function changeLine(change: Change): string {
+  const { namespace, operation } = change;
+  return `${actionOf(change).padEnd(6)}  ${namespace}  ${operation.key}${operation.op === 'put' ? `  ${keepsValue(change) ? 'description' : typeText(change)}` : ''}`;
 }
 
-function changeLines(changes: readonly PlannedChange[]): string[] {
-  return changes.map(({ file, type, replaces }) => `${replaces === null ? 'add   ' : 'change'}  ${file.namespace}  ${file.key}  ${type}`);
+function counts(plan: Plan): string {
+  const { added, changed, deleted } = countsOf(plan.changes);
+  return `${added} new, ${changed} changed, ${plan.equal} equal${deleted === 0 ? '' : `, ${deleted} deleted`}`;
 }
 
-function deletionLines(surplus: readonly Deletion[]): string[] {
-  return surplus.map(({ namespace, key }) => `delete  ${namespace}  ${key}`);
-}
-
-function counts(changes: readonly PlannedChange[], { equal }: Plan, surplus: readonly Deletion[]): string {
-  const added = changes.filter(({ replaces }) => replaces === null).length;
-  const deleted = surplus.length === 0 ? '' : `, ${surplus.length} deleted`;
-  return `${added} new, ${changes.length - added} changed, ${equal.length} equal${deleted}`;
-}
-
-async function report({ run, connection, plan, scan }: Task, applied: Applied, gone: Deleted): Promise<number> {
-  const { client, output } = connection;
+async function report(run: Run, { client, output }: Connection, plan: Plan): Promise<number> {
   const dryRun = flagOption(run, 'dryRun');
-  const byPath = (a: { readonly path: string }, b: { readonly path: string }): number => (a.path < b.path ? -1 : 1);
-  const refused = [...scan.refused, ...plan.refused, ...applied.refused, ...gone.refused].toSorted(byPath);
-  const notes = [...scan.notes, ...plan.notes, ...applied.notes].toSorted(byPath);
-  const filesOf = (changes: readonly PlannedChange[]): unknown =>
-    changes.map(({ file: { path, namespace, key, type } }) => ({ path, namespace, key, type }));
+  const byPath = (a: Origin, b: Origin): number => (a.path < b.path ? -1 : 1);
+  const [refused, notes] = [plan.refused.toSorted(byPath), plan.notes.toSorted(byPath)];
+  const listed = (action: ReturnType<typeof actionOf>): unknown =>
+    plan.changes
+      .filter((change) => actionOf(change) === action)
+      .map(({ path, namespace, operation }) => ({
+        namespace,
+        key: operation.key,
+        ...(operation.op === 'put' ? { path, type: operation.type } : {}),
+      }));
+  const { token } = client.session.export();
   const data = {
     dryRun,
-    added: filesOf(applied.stored.filter(({ replaces }) => replaces === null)),
-    changed: filesOf(applied.stored.filter(({ replaces }) => replaces !== null)),
-    deleted: gone.deleted.map(({ namespace, key }) => ({ namespace, key })),
-    equal: plan.equal.length,
+    added: listed('add'),
+    changed: listed('change'),
+    deleted: listed('delete'),
+    equal: plan.equal,
     refused,
     notes,
-    token: client.session.export().token,
+    token,
   };
+  const place = ({ path, file = path, line }: Origin): string =>
+    line === undefined || file.endsWith(path) ? path : `${path} (${file}:${line})`;
   await print(run.io, output, data, () => {
-    const lines = dryRun ? [...changeLines(applied.stored), ...deletionLines(gone.deleted)] : [];
-    for (const { path, text } of notes) lines.push(`note     ${path}: ${text}`);
-    for (const { path, reason } of refused) lines.push(`refused  ${path}: ${reason}`);
-    lines.push(`${counts(applied.stored, plan, gone.deleted)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);
-    return `${lines.join('\n')}\n`;
+    const lines = plan.changes
+      .filter(({ now, operation }) => dryRun || (now !== null && operation.op === 'put' && operation.type !== now.type))
+      .map(changeLine);
+    for (const note of notes) lines.push(`note     ${place(note)}: ${note.text}`);
+    for (const one of refused) lines.push(`refused  ${place(one)}: ${one.reason}`);
+    lines.push(`${counts(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);
+    return `${lines.map(printable).join('\n')}\n`;
   });
-  return refused.length === 0 ? EXIT.ok : EXIT.other;
+  if (refused.length > 0) return EXIT.other;
+  return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
 }

@@ -1,4 +1,4 @@
-import { flagOption, namespaceArgument, textOption } from '../arguments.ts';
+import { flagOption, namespaceArgument, textOption, warnOfOptions } from '../arguments.ts';
 import { printList } from '../print-list.ts';
 import { ago, preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
@@ -7,6 +7,7 @@ import type { Run } from '../program.ts';
 
 export async function ls(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? null : namespaceArgument(namespaceText);
+  if (namespace === null) await warnOfOptions(run, ['values'], 'without a namespace');
   await withClient(run, async (connection) => {
     if (namespace === null) await listNamespaces(run, connection);
     else await listEntries(run, connection, namespace);

@@ -4,6 +4,7 @@ import { loadNodeSettings } from '../../config/load-node-settings.ts';
 import { nodeTable } from '../../config/node-table.ts';
 import { variableName } from '../../config/sources.ts';
 import { UsageError } from '../exit.ts';
+import { examplesText } from '../help/add-help.ts';
 import type { SettingTable } from '../../config/setting.ts';
 import type { Io } from '../io.ts';
 
@@ -27,7 +28,7 @@ export function describeNodeSettings(): string {
       `      ${setting.doc}${fallback === '' || setting.shape === 'switch' ? '' : ` Default ${fallback}.`} ${variableName(name)}${setting.secret ? ` (or ${variableName(name)}_FILE)` : ''}`,
     ];
   });
-  return `Usage: ${COMMAND} node [settings]\n\nRuns one node of a cluster in this process.\n\nSettings, as flags, variables, or fields of --config FILE:\n${lines.join('\n')}\n`;
+  return `Usage: ${COMMAND} node [settings]\n\nRuns one node of a cluster in this process.\n\nSettings, as flags, variables, or fields of --config FILE:\n${lines.join('\n')}\n${examplesText('node')}\n`;
 }
 
 /** Rejects global flags before the command's name. It runs only if there are any. */

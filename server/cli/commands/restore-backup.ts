@@ -2,6 +2,7 @@ import { COMMAND } from '../../config/command-name.ts';
 import { resolve } from 'node:path';
 import { loadNodeSettings } from '../../config/load-node-settings.ts';
 import { UsageError } from '../exit.ts';
+import { examplesText } from '../help/add-help.ts';
 import { Progress } from '../tree/progress.ts';
 import type { Io } from '../io.ts';
 
@@ -60,6 +61,7 @@ export function describeRestoreBackup(): string {
     `which must be empty. The file is checked as a whole before anything is changed. Takes the settings of ${COMMAND} node`,
     '(--config FILE, --id, --listen, --peer-listen, --advertise-url, --advertise-peer): the node is known by them.',
     `For an external log, continue with: ${COMMAND} log create --log URL --from DIR`,
+    examplesText('restore-backup'),
     '',
   ].join('\n');
 }

@@ -1,4 +1,4 @@
-import { flagOption, keyArgument, namespaceArgument, textOption, versionOption } from '../arguments.ts';
+import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../arguments.ts';
 import { CommandError, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import { withClient } from './with-client.ts';
@@ -11,7 +11,8 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
   const recursive = flagOption(run, 'recursive');
   if (recursive === keys.length > 0)
     throw new UsageError('name the keys to delete, or use --recursive to delete the namespace with all its entries');
-  if (keys.length > 1 && versionOption(run, 'ifMatch') !== undefined) throw new UsageError('--if-match works only with a single key');
+  if (keys.length !== 1 && versionOption(run, 'ifMatch') !== undefined) throw new UsageError('--if-match works only with a single key');
+  if (recursive) await warnOfOptions(run, ['message'], 'with --recursive');
   await withClient(run, async (connection) => {
     if (recursive) await removeNamespace(run, connection, namespace);
     else await removeKeys(run, connection, namespace, keys);
@@ -22,7 +23,7 @@ async function removeNamespace(run: Run, { client, write, output }: Connection, 
   if (!flagOption(run, 'yes') && !(await confirm(run.io, `Delete the namespace ${namespace} with all its entries?`))) {
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was deleted' : 'without a terminal, deleting a namespace needs --yes');
   }
-  const { data } = await client.namespaces.delete(namespace, write);
+  const { data } = await client.namespaces.delete(namespace, { ...write, confirm: confirmOption(run, namespace) });
   const entries = data.entriesDeleted === 1 ? '1 entry' : `${data.entriesDeleted} entries`;
   await print(run.io, output, data, () => `${namespace}: deleted with ${entries}, version ${data.version}\n`);
 }
@@ -39,7 +40,7 @@ async function removeKeys(run: Run, { client, write, output }: Connection, names
   const { data } = await client.config.batch(
     namespace,
     { operations: keys.map((key) => ({ op: 'delete' as const, key, ifMatch })), message },
-    write,
+    { ...write, confirm: confirmOption(run, namespace) },
   );
   await print(run.io, output, data, () => keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}\n`).join(''));
 }

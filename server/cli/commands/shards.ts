@@ -120,14 +120,14 @@ export async function createGroup(run: Run, [name]: readonly string[]): Promise<
   const id = groupArgument(name);
   const members = textOption(run, 'nodes')?.split(',');
   if (members === undefined && run.flags['node'] !== undefined)
-    await run.io.stderr.write('confman: --node only says which node answers; --nodes puts the group on chosen ones\n');
+    await run.io.stderr.write('confman: --node only selects the node that responds; --nodes puts the group on chosen ones\n');
   const body = { id, ...(members === undefined ? {} : { members }) };
   return change(run, ({ client }, options) => client.shards.createGroup(body, options), `Start the group ${id}`);
 }
 
 export async function removeGroup(run: Run, [name]: readonly string[]): Promise<undefined> {
   const id = groupArgument(name);
-  return change(run, ({ client }, options) => client.shards.deleteGroup(id, options), `Retire the group ${id} for good`);
+  return change(run, ({ client }, options) => client.shards.deleteGroup(id, options), `Retire the group ${id} permanently`);
 }
 
 export async function putRoute(run: Run, [name, to]: readonly string[]): Promise<undefined> {
@@ -156,7 +156,7 @@ export async function move(run: Run, [numbers = '', group]: readonly string[]): 
 }
 
 export async function abortMove(run: Run, [id = '']: readonly string[]): Promise<undefined> {
-  return change(run, ({ client }, options) => client.shards.abortMove(id, options), `Call off the move ${id}`);
+  return change(run, ({ client }, options) => client.shards.abortMove(id, options), `Cancel the move ${id}`);
 }
 
 export async function rebalance(run: Run): Promise<undefined> {

@@ -16,7 +16,7 @@ export async function setToken(run: Run, [given = '']: readonly string[]): Promi
   try {
     if (parseToken(text).some(({ history }) => history === null)) {
       throw new UsageError(
-        'a version is remembered for its cluster, so it must say which: give the full token that "token show" prints; for one command --min-version takes a short one',
+        'tokens are saved per cluster, so this one must name its cluster: give the full token that "token show" prints; for one command --min-version takes a short one',
       );
     }
   } catch (error) {

@@ -10,15 +10,15 @@ import type { Run } from '../program.ts';
 /** Prints one line per change, or one JSON document per line, until interrupted. */
 export async function watch(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
-  await withClient(run, async ({ client, output }) => {
+  await withClient(run, async ({ client, read, output }) => {
     try {
       for await (const item of client.watch({
+        ...read,
         namespace,
         subtree: flagOption(run, 'subtree'),
         prefix: textOption(run, 'prefix'),
         since: versionOption(run, 'since'),
         values: flagOption(run, 'values'),
-        signal: run.io.interrupted,
       })) {
         if (item.type === 'compacted') throw new CommandError(`${item.message}; list again and watch from there`, EXIT.conflict);
         if (item.type === 'change') await run.io.stdout.write(await render(item.change, item.token, output));

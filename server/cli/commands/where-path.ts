@@ -26,7 +26,7 @@ export async function wherePath(run: Run, text: string): Promise<undefined> {
   if (fault !== null) throw new UsageError(fault);
   const candidates = candidatesOf(path);
   await withClient(run, async ({ client, read, output }) => {
-    const latest = { ...read, consistency: 'linearizable' } as const;
+    const latest = { ...read, consistency: read.consistency ?? 'linearizable' } as const;
     const entries: EntryName[] = [];
     const namespaces = new Set<string>();
     for (const { namespace, key } of candidates) {

@@ -20,11 +20,14 @@ export class TestNode {
   readonly server: ScriptedServer;
   /** Runs before each request. Returns a response to send instead of the API's, or null. */
   intercept: (asked: Asked) => Scripted | null = () => null;
+  /** Passes a request to the API. */
+  readonly pass: (asked: Asked) => Scripted;
 
   private constructor(apis: TestApis, server: ScriptedServer, upstream: string) {
     this.apis = apis;
     this.server = server;
-    server.script((asked) => this.intercept(asked) ?? { handle: (response) => forward(upstream, asked, response) });
+    this.pass = (asked) => ({ handle: (response) => forward(upstream, asked, response) });
+    server.script((asked) => this.intercept(asked) ?? this.pass(asked));
   }
 
   /** Starts a cluster. The proxy leads to its node `n1`. */
@@ -60,7 +63,7 @@ export class TestNode {
     return this.entries(namespace).find((entry) => entry.key === key) ?? null;
   }
 
-  /** Commits a value directly, without validation. */
+  /** Commits a value directly, without validation. This works only before the first policy or access rule is stored. */
   put(namespace: string, key: string, value: string, type: EntryType = 'text'): void {
     const operations = [{ op: 'put' as const, key, value, type, validFor: [type] }];
     this.#commit({ type: 'write', namespace, operations, message: '', createNamespace: true });

@@ -1,180 +1,152 @@
-/** Carries out the plan of an import. It sends several batches at a time, and a file that cannot be stored does not affect the others. */
-import { ConfmanError } from '../../../lib/client/errors.ts';
+/** Sends a plan to the cluster: as dry runs to validate it, and as writes. */
+import { culpritOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../lib/client/validate-batches.ts';
+import { inBatches } from '../../../lib/values/import/batches.ts';
+import { confirmOption, textOption } from '../arguments.ts';
+import { exitCodeOf, explain } from '../exit.ts';
 import { mapConcurrently } from './concurrently.ts';
 import { groupBy } from './group-by.ts';
-import { BATCH_BYTES_MAX, BATCH_OPERATIONS_MAX } from '../../../lib/contract/schemas/common.ts';
-import { valueOfFile } from '../../../lib/values/file-type.ts';
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
-import type { CallOptions } from '../../../lib/client/types.ts';
+import { keepsValue, NAMESPACES_AT_ONCE } from './plan.ts';
+import { Progress } from './progress.ts';
+import { originOf } from './source.ts';
+import type { ConfmanError } from '../../../lib/client/errors.ts';
+import type { BatchOptions, Refusals } from '../../../lib/client/validate-batches.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
-import type { PlannedChange } from './plan.ts';
-import type { Note, Refused } from './scan.ts';
+import type { Connection } from '../connect.ts';
+import type { Run } from '../program.ts';
+import type { Change, Plan } from './plan.ts';
+import type { Refused } from './source.ts';
 
-export interface ApplyOptions {
-  readonly message: string | undefined;
-  readonly write: CallOptions;
-  /** Called with the number of files that were stored or refused since the last call. */
-  readonly onProgress: (files: number) => void;
+export interface ApplyMode {
+  /** Whether a refusal stops all further writes to its namespace; otherwise only the refused operation is left out. */
+  readonly atomic: boolean;
+  /** Whether a batch may be halved if the cluster finds it too large. */
+  readonly split: boolean;
 }
 
-export interface Applied {
-  readonly stored: readonly PlannedChange[];
-  readonly refused: readonly Refused[];
-  readonly notes: readonly Note[];
+export const STALE = 'somebody has changed this entry since the plan was made: plan or import again';
+
+/** Returns the operations of a plan by namespace. */
+export function operationsOf({ changes }: Plan): readonly (readonly [string, readonly BatchOperation[]])[] {
+  return Array.from(
+    groupBy(changes, ({ namespace }) => namespace),
+    ([namespace, members]) => [namespace, members.map(({ operation }) => operation)],
+  );
 }
 
-const batchesAtOnce = 16;
-/** Bytes reserved for everything in a batch besides its operations. */
-const frameBytes = 16 * 1024;
-
-interface Loaded {
-  readonly change: PlannedChange;
-  readonly operation: BatchOperation & { readonly op: 'put' };
-  /** Size of the operation in the body of the request. */
-  readonly bytes: number;
+function batchOptions(run: Run, { write }: Connection, namespace: string): BatchOptions {
+  return { ...write, message: textOption(run, 'message'), confirm: confirmOption(run, namespace) };
 }
 
 /**
- * Stores the changes. @throws ConfmanError if the cluster does not answer any more; stored entries remain, and a second run continues from
- * there
+ * Has the server check permissions, confirmations, sizes, types and schemas. Returns the plan without the changes that it refuses.
+ *
+ * @param mayPropose whether a required review is only a note. The server reports it after all other errors.
  */
-export async function applyPlan(client: ConfmanClient, changes: readonly PlannedChange[], options: ApplyOptions): Promise<Applied> {
-  const stored: PlannedChange[] = [];
-  const refused: Refused[] = [];
-  const notes: Note[] = [];
-  const refuse = (change: PlannedChange, reason: string): void => {
-    refused.push({ path: change.file.path, reason });
-    options.onProgress(1);
-  };
-  const sender = new Sender(client, options, { stored, notes, refuse });
-  await mapConcurrently(batches(changes), batchesAtOnce, async (batch) => {
-    await sender.send(load(batch, refuse));
+export async function validatePlan(run: Run, connection: Connection, plan: Plan, mayPropose = false): Promise<Plan> {
+  const refusals = new Map<string, Refusals>();
+  const notes = [...plan.notes];
+  const outdated = new Set<string>();
+  await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
+    const found = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
+    const errors = found.filter(([, { code }]) => !mayPropose || code !== 'review-required');
+    if (errors.length < found.length) notes.push({ path: namespace, text: 'changes need review: apply them with --propose' });
+    if (errors.some(([, error]) => isOutdated(error))) outdated.add(namespace);
+    else refusals.set(namespace, new Map(errors));
   });
-  return { stored, refused, notes };
+  for (const path of outdated)
+    notes.push({ path, text: 'not validated on the server, and descriptions are left out: a node has an earlier version' });
+  const changes = plan.changes.flatMap((change) => (outdated.has(change.namespace) ? withoutDescription(change) : [change]));
+  return withoutRefused({ ...plan, changes, notes, equal: plan.equal + plan.changes.length - changes.length }, refusals);
 }
 
-/** Divides changes into batches of one namespace each, which stay within the limits as far as the sizes are known. */
-function batches(changes: readonly PlannedChange[]): readonly (readonly PlannedChange[])[] {
-  const all: PlannedChange[][] = [];
-  for (const members of groupBy(changes, ({ file }) => file.namespace).values()) {
-    let batch: PlannedChange[] = [];
-    let bytes = 0;
-    for (const change of members) {
-      if (batch.length === BATCH_OPERATIONS_MAX || (batch.length > 0 && bytes + change.bytes > BATCH_BYTES_MAX / 2)) {
-        all.push(batch);
-        [batch, bytes] = [[], 0];
+/** Earlier versions have neither dry runs of batches nor descriptions. */
+function isOutdated(error: ConfmanError): boolean {
+  return error.code === 'level-too-low' || (error.code === 'invalid-parameter' && explain(error).includes('dryRun'));
+}
+
+function withoutDescription(change: Change): readonly Change[] {
+  const { operation } = change;
+  if (operation.op !== 'put') return [change];
+  return keepsValue(change) ? [] : [{ ...change, operation: { ...operation, description: undefined } }];
+}
+
+/**
+ * Writes a plan, and returns it without the changes that were refused. If the cluster fails, the namespaces that were written are listed
+ * on standard error; a second run continues from there.
+ */
+export async function applyPlan(run: Run, connection: Connection, plan: Plan, { atomic, split }: ApplyMode): Promise<Plan> {
+  const progress = new Progress(run.io, 'writing', plan.changes.length);
+  const refusals = new Map<string, Refusals>();
+  const skipped = new Set<BatchOperation>(plan.changes.map(({ operation }) => operation));
+  const written = new Set<string>();
+  try {
+    await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
+      const found = new Map<string, ConfmanError>();
+      refusals.set(namespace, found);
+      const send = async (batch: readonly BatchOperation[]): Promise<void> => {
+        await sendBatch(connection.client, namespace, batch, batchOptions(run, connection, namespace));
+        written.add(namespace);
+        for (const operation of batch) skipped.delete(operation);
+        progress.advance(batch.length);
+      };
+      for (const batch of inBatches(operations)) {
+        const refused = atomic ? await sendWhole(batch, send, split) : await sendAccepted(batch, send);
+        for (const [key, error] of refused) found.set(key, error);
+        if (atomic && found.size > 0) return;
       }
-      batch.push(change);
-      bytes += change.bytes;
-    }
-    all.push(batch);
+    });
+  } catch (error) {
+    await progress.end();
+    if (written.size > 0) await run.io.stderr.write(`confman: written before the failure: ${[...written].toSorted().join(', ')}\n`);
+    throw error;
   }
-  return all;
+  await progress.end();
+  const { changes, refused } = withoutRefused(plan, refusals);
+  const unsent = groupBy(
+    changes.filter(({ operation }) => skipped.has(operation)),
+    ({ namespace }) => namespace,
+  );
+  const notes = Array.from(unsent, ([path, { length }]) => ({
+    path,
+    text: `${length} more of its changes were not written because of the error`,
+  }));
+  return { ...plan, changes: changes.filter(({ operation }) => !skipped.has(operation)), refused, notes: [...plan.notes, ...notes] };
 }
 
-function load(batch: readonly PlannedChange[], refuse: (change: PlannedChange, reason: string) => void): readonly Loaded[] {
-  return batch.flatMap((change) => {
-    try {
-      const { file, type, replaces } = change;
-      const condition = replaces === null ? { ifNoneMatch: '*' as const } : { ifMatch: replaces };
-      const operation = { op: 'put' as const, key: file.key, value: valueOfFile(type, file.read()), type, ...condition };
-      return [{ change, operation, bytes: Buffer.byteLength(JSON.stringify(operation)) }];
-    } catch (error) {
-      refuse(change, error instanceof Error ? error.message : String(error));
-      return [];
-    }
-  });
-}
-
-interface Outcome {
-  readonly stored: PlannedChange[];
-  readonly notes: Note[];
-  readonly refuse: (change: PlannedChange, reason: string) => void;
-}
-
-class Sender {
-  readonly #client: ConfmanClient;
-  readonly #options: ApplyOptions;
-  readonly #outcome: Outcome;
-
-  constructor(client: ConfmanClient, options: ApplyOptions, outcome: Outcome) {
-    this.#client = client;
-    this.#options = options;
-    this.#outcome = outcome;
-  }
-
-  /** Stores a batch. Batches are atomic, so if an operation is refused, it is removed and the rest is sent again. */
-  async send(batch: readonly Loaded[]): Promise<void> {
-    const [first] = batch;
-    if (first === undefined) return;
-    if (batch.length > 1 && batch.reduce((sum, { bytes }) => sum + bytes, frameBytes) > BATCH_BYTES_MAX) {
-      await this.#halves(batch);
-      return;
-    }
-    try {
-      await this.#write(batch, first);
-      this.#outcome.stored.push(...batch.map(({ change }) => change));
-      this.#options.onProgress(batch.length);
-    } catch (error) {
-      if (!(error instanceof ConfmanError) || isBeyondOneFile(error)) throw error;
-      await this.#withoutCulprit(batch, error);
-    }
-  }
-
-  async #write(batch: readonly Loaded[], first: Loaded): Promise<void> {
-    const { message, write } = this.#options;
-    const { namespace, key } = first.change.file;
-    // A single value may be larger than a batch, so it is sent by itself.
-    if (batch.length === 1 && first.bytes + frameBytes > BATCH_BYTES_MAX) {
-      const { value, type, ifMatch, ifNoneMatch } = first.operation;
-      await this.#client.config.put(namespace, key, { value, type, message }, { ...write, ifMatch, ifNoneMatch });
-    } else {
-      await this.#client.config.batch(namespace, { operations: batch.map(({ operation }) => operation), message }, write);
-    }
-  }
-
-  async #withoutCulprit(batch: readonly Loaded[], error: ConfmanError): Promise<void> {
-    const at = batch.length === 1 ? 0 : culpritOf(error);
-    const culprit = at === null ? undefined : batch[at];
-    if (culprit === undefined) {
-      await this.#halves(batch);
-      return;
-    }
-    const rest = batch.filter((one) => one !== culprit);
-    const { file, type } = culprit.change;
-    if (error.code === 'invalid-value' && file.type === null && type !== 'text') {
-      this.#outcome.notes.push({ path: file.path, text: `not valid ${type} (${error.message}), so it is kept as text` });
-      const change = { ...culprit.change, type: 'text' as const };
-      await this.send([...rest, { change, operation: { ...culprit.operation, type: 'text' }, bytes: culprit.bytes }]);
-      return;
-    }
-    this.#outcome.refuse(
-      culprit.change,
-      error.code === 'version-conflict'
-        ? 'somebody has changed this entry since the comparison: run the import again'
-        : `${error.message} (${error.code})`,
-    );
-    await this.send(rest);
-  }
-
-  async #halves(batch: readonly Loaded[]): Promise<void> {
-    const middle = Math.ceil(batch.length / 2);
-    await this.send(batch.slice(0, middle));
-    await this.send(batch.slice(middle));
+/** Sends a batch, and stops at the first refusal. An external log may limit a batch further than the API: then it may be halved. */
+async function sendWhole(
+  batch: readonly BatchOperation[],
+  send: (part: readonly BatchOperation[]) => Promise<void>,
+  split: boolean,
+): Promise<Refusals> {
+  try {
+    await send(batch);
+    return new Map();
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    const culprit = culpritOf(error, batch);
+    if (culprit !== undefined) return new Map([[culprit.key, error]]);
+    if (!split || error.status !== 413 || batch.length === 1) return new Map(batch.map(({ key }) => [key, error]));
+    const first = await sendWhole(batch.slice(0, batch.length >> 1), send, split);
+    return first.size > 0 ? first : sendWhole(batch.slice(batch.length >> 1), send, split);
   }
 }
 
-/** Whether an error concerns the cluster, the key or the caller. Then every other file would fail as well. */
-function isBeyondOneFile(error: ConfmanError): boolean {
-  return error.status === 0 || error.status === 401 || error.status >= 500 || error.status === 429;
+function withoutRefused(plan: Plan, refusals: ReadonlyMap<string, Refusals>): Plan {
+  const result: Plan = { ...plan, changes: [], refused: [...plan.refused] };
+  for (const change of plan.changes) {
+    const error = refusals.get(change.namespace)?.get(change.operation.key);
+    if (error === undefined) result.changes.push(change);
+    else result.refused.push(refusalOf(change, error));
+  }
+  return result;
 }
 
-/** Returns the position of the operation that the problem names; null if it names none. */
-function culpritOf(error: ConfmanError): number | null {
-  if (error.problem?.operation !== undefined) return error.problem.operation;
-  for (const { pointer } of error.problem?.errors ?? []) {
-    const index = /^\/operations\/(\d+)(?:\/|$)/.exec(pointer ?? '')?.[1];
-    if (index !== undefined) return Number(index);
-  }
-  return null;
+function refusalOf(change: Change, error: ConfmanError): Refused {
+  const line = change.wholeFile === true ? error.problem?.errors?.[0]?.line : change.line;
+  // Pointers into the batch mean nothing to somebody who wrote files.
+  const explained = explain(error)
+    .replaceAll(/\n +\/operations\/\d+\S*:/g, ';')
+    .replaceAll(/\n +/g, '; ');
+  return { ...originOf(change), line, reason: error.code === 'version-conflict' ? STALE : explained, exitCode: exitCodeOf(error) };
 }

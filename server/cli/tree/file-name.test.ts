@@ -28,9 +28,9 @@ describe('names and a foreign manifest', () => {
     const root = mkdtempSync(join(tmpdir(), 'confman-tree-'));
     writeFileSync(join(root, '.confman.json'), '{"name":"somebody else’s"}');
     writeFileSync(join(root, 'k'), 'x');
-    const scan = scanTree(root, { topNamespace: 'app', prefix: null });
+    const scan = scanTree(root, { topNamespace: 'app', prefix: null, shownAs: '.' });
     expect(scan.refused).toMatchObject([{ path: '.confman.json' }]);
-    expect(scan.files).toMatchObject([{ path: 'k', namespace: 'app', key: 'k', type: null }]);
+    expect(scan.entries).toMatchObject([{ path: 'k', namespace: 'app', key: 'k' }]);
     rmSync(root, { recursive: true });
   });
 });

@@ -1,105 +1,159 @@
-/** Plans an import by comparing each file with the cluster. */
-import { COMMAND } from '../../config/command-name.ts';
-import { groupBy } from './group-by.ts';
-import { mapConcurrently } from './concurrently.ts';
+/** Plans an import across namespaces: compares a source with the cluster. `lib/values/import` decides about each key. */
 import { isConfmanError } from '../../../lib/client/errors.ts';
-import type { ConfmanClient } from '../../../lib/client/create-client.ts';
-import type { Entry } from '../../../lib/contract/schemas/entries.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
-import { typeOfFile, valueOfFile } from '../../../lib/values/file-type.ts';
+import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
+import { faultAt } from '../../../lib/values/fault.ts';
+import { planEntry, putOperation } from '../../../lib/values/import/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
-import type { EntryType } from '../../../lib/contract/model.ts';
+import { COMMAND } from '../../config/command-name.ts';
+import { flagOption } from '../arguments.ts';
+import { CommandError } from '../exit.ts';
+import { mapConcurrently } from './concurrently.ts';
+import { groupBy } from './group-by.ts';
+import { locationOf, originOf } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
-import type { FoundFile, Note, Refused } from './scan.ts';
+import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
+import type { PlanOptions as TypeOptions } from '../../../lib/values/import/plan-import.ts';
+import type { Connection } from '../connect.ts';
+import type { Run } from '../program.ts';
+import type { SourceReader } from './open-source.ts';
+import type { Note, Origin, Refused, Source, SourceEntry } from './source.ts';
 
-export interface PlannedChange {
-  readonly file: FoundFile;
-  readonly type: EntryType;
-  /** Version of the entry when the plan was made; null if there was none. */
-  readonly replaces: string | null;
-  /** Size of the value in UTF-8. */
-  readonly bytes: number;
-}
-
-/** An entry for which the tree has no file. */
-export interface Deletion {
+export interface Change extends Origin {
   readonly namespace: string;
-  readonly key: string;
-  readonly version: string;
+  /** The write, conditional on the version of `now`. */
+  readonly operation: BatchOperation;
+  readonly now: Entry | null;
+  readonly wholeFile?: boolean | undefined;
 }
 
 export interface Plan {
-  readonly changes: readonly PlannedChange[];
-  /** Files whose value is the same in the cluster. */
-  readonly equal: readonly FoundFile[];
-  readonly refused: readonly Refused[];
-  readonly notes: readonly Note[];
-  /** Entries without a file, in the namespaces for which the tree has files. */
-  readonly surplus: readonly Deletion[];
-}
-
-/** A plan that is not complete yet. */
-interface Draft {
-  readonly changes: PlannedChange[];
-  readonly equal: FoundFile[];
+  /** Sorted by namespace; within each, deletions come last. */
+  readonly changes: Change[];
+  /** Number of entries that already have the wanted value. */
+  equal: number;
   readonly refused: Refused[];
   readonly notes: Note[];
-  readonly surplus: Deletion[];
 }
 
-const namespacesAtOnce = 8;
+export interface PlanOptions extends TypeOptions {
+  /** Where entries that the source lacks are deleted: nowhere, in the namespaces that it has, or everywhere below its prefix. */
+  readonly deletes: 'none' | 'namespaces' | 'prefix';
+  /** Whether a broken file is refused even where it could be stored as text. */
+  readonly strict: boolean;
+  readonly trimNewline: boolean;
+}
 
-/** Compares the files with the cluster, and reads each existing namespace once. @throws ConfmanError */
-export async function makePlan(client: ConfmanClient, files: readonly FoundFile[], read: ReadOptions): Promise<Plan> {
-  const byNamespace = groupBy(files, ({ namespace }) => namespace);
-  const existing = new Set((await client.namespaces.list({ ...read, limit: 1000 }).all()).map(({ namespace }) => namespace));
-  const plan: Draft = { changes: [], equal: [], refused: [], notes: [], surplus: [] };
-  await mapConcurrently([...byNamespace], namespacesAtOnce, async ([namespace, members]) => {
-    const entries = existing.has(namespace) ? await readNamespace(client, namespace, read) : new Map<string, Entry>();
-    const wanted = new Map<string, FoundFile>();
-    for (const file of members) {
-      const other = wanted.get(file.key);
-      wanted.set(file.key, other ?? file);
-      if (other === undefined) await planFile(file, entries.get(file.key), plan);
-      else plan.refused.push({ path: file.path, reason: `${other.path} is the same entry, ${file.namespace} ${file.key}` });
+export const NAMESPACES_AT_ONCE = 16;
+
+export function valueOptions(run: Run): Omit<PlanOptions, 'deletes' | 'strict'> {
+  return { inferTypes: flagOption(run, 'inferTypes'), retype: flagOption(run, 'retype'), trimNewline: flagOption(run, 'trimNewline') };
+}
+
+/** Plans read linearizably by default: a lagging replica could report as equal what has changed since. */
+export function planReads({ read }: Connection): ReadOptions & { readonly limit: number } {
+  return { ...read, consistency: read.consistency ?? 'linearizable', limit: 1000 };
+}
+
+/** Compares a source with the cluster, and reads each existing namespace once. @throws ConfmanError */
+export async function makePlan(connection: Connection, readSource: SourceReader, options: PlanOptions): Promise<Plan> {
+  const listed = await connection.client.namespaces.list(planReads(connection)).all();
+  const existing = new Set(listed.map(({ namespace }) => namespace));
+  const source = await readSource(existing);
+  const members = groupBy(source.entries, ({ namespace }) => namespace);
+  const covered = new Set([...members.keys(), ...source.namespaces]);
+  if (options.deletes === 'prefix' && covered.size + source.refused.length === 0)
+    throw new CommandError(`there are no files, so --prune would delete everything: check the path, or use ${COMMAND} rm --recursive`);
+  // The entry of an unreadable file would seem to be missing from the source.
+  const deletes = source.refused.length > 0 ? 'none' : options.deletes;
+  const below = deletes === 'none' || source.prefix === null ? [] : [...existing].filter((name) => name.startsWith(`${source.prefix}/`));
+  const plan: Plan = { changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
+  await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
+    const current = existing.has(namespace) ? await readNamespace(connection, namespace) : new Map<string, Entry>();
+    const wanted = new Map<string, SourceEntry>();
+    for (const entry of members.get(namespace) ?? []) {
+      const other = wanted.get(entry.key);
+      wanted.set(entry.key, other ?? entry);
+      if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options);
+      else plan.refused.push({ ...originOf(entry), reason: `${locationOf(other)} is the same entry, ${namespace} ${entry.key}` });
     }
-    for (const { key, version } of entries.values()) if (!wanted.has(key)) plan.surplus.push({ namespace, key, version });
+    const surplus =
+      deletes === 'none'
+        ? []
+        : deletionsOf(
+            source,
+            [...current.values()].filter(({ key }) => !wanted.has(key)),
+          );
+    if (deletes === 'prefix' || covered.has(namespace)) for (const change of surplus) plan.changes.push(change);
+    else if (surplus.length > 0)
+      plan.notes.push({
+        path: namespace,
+        text: `this namespace has no files, so it is kept; ${COMMAND} apply --prefix ${source.prefix} --prune deletes its entries`,
+      });
   });
+  plan.changes.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
   return plan;
 }
 
-/** Reads the entries of a namespace; none if it was deleted meanwhile. */
-async function readNamespace(client: ConfmanClient, namespace: string, read: ReadOptions): Promise<ReadonlyMap<string, Entry>> {
+function deletionsOf(source: Source, surplus: readonly Entry[]): readonly Change[] {
+  return surplus.flatMap((now) => {
+    const { namespace, key, version } = now;
+    return source.ignores(namespace, key)
+      ? []
+      : [{ path: `${namespace} ${key}`, namespace, now, operation: { op: 'delete', key, ifMatch: version } }];
+  });
+}
+
+/** Reads the entries of a namespace; none if it does not exist. */
+export async function readNamespace(connection: Connection, namespace: string): Promise<ReadonlyMap<string, Entry>> {
   try {
-    return new Map((await client.config.list(namespace, { ...read, limit: 1000 }).all()).map((entry) => [entry.key, entry]));
+    return new Map((await connection.client.config.list(namespace, planReads(connection)).all()).map((entry) => [entry.key, entry]));
   } catch (error) {
     if (isConfmanError(error, 'namespace-not-found')) return new Map();
     throw error;
   }
 }
 
-async function planFile(file: FoundFile, entry: Entry | undefined, plan: Draft): Promise<void> {
+async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions): Promise<void> {
+  const { namespace, path, wholeFile } = entry;
+  const origin = originOf(entry);
+  const refuse = (reason: string, valueLine?: number): void =>
+    void plan.refused.push({ ...origin, line: wholeFile === true ? valueLine : origin.line, reason });
+  let value: string;
   try {
-    const text = file.read();
-    if (entry?.value === text && (file.type === null || file.type === entry.type)) {
-      plan.equal.push(file);
-      return;
-    }
-    const { type, note } = file.type === null ? await typeOfFile(file.path, text, valueFault) : { type: file.type, note: null };
-    const value = valueOfFile(type, text);
-    const format = formatOfExport(text);
-    if (format !== null)
-      plan.notes.push({
-        path: file.path,
-        text: `becomes one entry; for one per key, use ${COMMAND} import --from ${format}`,
-      });
-    if (entry?.value === value && type === entry.type) {
-      plan.equal.push(file);
-      return;
-    }
-    if (note !== null) plan.notes.push({ path: file.path, text: note });
-    plan.changes.push({ file, type, replaces: entry?.version ?? null, bytes: Buffer.byteLength(value) });
+    value = options.trimNewline ? entry.read().replace(/^([^\r\n]*)\r?\n$/, '$1') : entry.read();
   } catch (error) {
-    plan.refused.push({ path: file.path, reason: error instanceof Error ? error.message : String(error) });
+    refuse(error instanceof Error ? error.message : String(error));
+    return;
   }
+  const mayBeText = entry.type === undefined && !options.strict && (now === null || options.retype === true);
+  const { type, note } = mayBeText ? await typeOfFile(path, value, valueFault) : { type: entry.type ?? typeOfName(path), note: null };
+  const row = await planEntry({ ...entry, value, type }, now, options);
+  const conflict = options.strict ? conflictLine(value) : null;
+  if (row.kind === 'equal') plan.equal += 1;
+  else if (row.reason !== null) refuse(row.reason, row.valueLine);
+  else if (conflict !== null) refuse('it contains the markers of a merge conflict', conflict);
+  else {
+    plan.changes.push({ ...origin, namespace, wholeFile, now, operation: putOperation(row) });
+    for (const text of [note, entry.note, exportNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
+  }
+}
+
+function conflictLine(value: string): number | null {
+  const start = value.search(/^<{7} /m);
+  return start >= 0 && /^>{7} /m.test(value) ? faultAt(value, start, '').line : null;
+}
+
+function exportNote(value: string): string | null {
+  const format = formatOfExport(value);
+  return format === null ? null : `becomes one entry; for one per key, use ${COMMAND} import --from ${format}`;
+}
+
+export function actionOf({ operation, now }: Change): 'add' | 'change' | 'delete' {
+  return operation.op === 'delete' ? 'delete' : now === null ? 'add' : 'change';
+}
+
+/** Whether a change affects at most the description. */
+export function keepsValue({ operation, now }: Pick<Change, 'operation' | 'now'>): boolean {
+  return operation.op === 'put' && operation.value === now?.value && operation.type === now.type;
 }

@@ -14,9 +14,9 @@ test('an export keeps its keys on file systems that write accents as separate ch
     for (const key of keys) writer.write({ namespace: 'app', key, value: '1', type: 'number', ...about }, '');
     writer.finish();
     for (const name of readdirSync(root)) renameSync(join(root, name), join(root, name.normalize('NFD')));
-    const { files, refused } = scanTree(root, { topNamespace: 'app', prefix: null });
+    const { entries, refused } = scanTree(root, { topNamespace: 'app', prefix: null, shownAs: root });
     expect(refused).toEqual([]);
-    expect(files.map(({ key, type }) => [key, type]).toSorted(([a], [b]) => (a! < b! ? -1 : 1))).toEqual(
+    expect(entries.map(({ key, type }) => [key, type]).toSorted(([a], [b]) => (a! < b! ? -1 : 1))).toEqual(
       keys.map((key) => [key, 'number']),
     );
   } finally {

@@ -1,43 +1,16 @@
-/** Finds the files of a tree, and the entry for each of them. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+/** Reads a folder with one file per key, or with one document per namespace. */
+import { readFileSync, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { readFileIfAny } from '../../../lib/client/node/atomic-file.ts';
 import { keyFault, namespaceFault } from '../../../lib/contract/names.ts';
 import { VALUE_BYTES_HARD_MAX } from '../../../lib/contract/schemas/common.ts';
 import { decodeText } from '../../../lib/values/decode-text.ts';
-import { isLeftOut } from '../../../lib/values/file-type.ts';
-import { MANIFEST_NAME, parseManifest } from '../../../lib/values/manifest.ts';
-import type { Dirent } from 'node:fs';
-import type { EntryType } from '../../../lib/contract/model.ts';
-import type { Manifest } from '../../../lib/values/manifest.ts';
-
-export interface FoundFile {
-  /** Path within the tree, with `/` as separator. */
-  readonly path: string;
-  readonly namespace: string;
-  readonly key: string;
-  /** Type in the manifest; null if it has none. */
-  readonly type: EntryType | null;
-  /** Reads the text of the file. @throws Error if it cannot be read, is larger than any value may be, or is not UTF-8 */
-  readonly read: () => string;
-}
-
-/** Information about a file that is not an error. */
-export interface Note {
-  readonly path: string;
-  readonly text: string;
-}
-
-export interface Refused {
-  readonly path: string;
-  readonly reason: string;
-}
-
-export interface Scan {
-  readonly files: readonly FoundFile[];
-  readonly refused: readonly Refused[];
-  readonly notes: readonly Note[];
-}
+import { formatOfName, IMPORT_FORMATS } from '../../../lib/values/documents.ts';
+import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../../lib/values/manifest.ts';
+import { fileNameOf } from './file-name.ts';
+import { parseSource } from './read-from.ts';
+import { walkFolder } from './walk.ts';
+import type { Origin, Source, SourceEntry } from './source.ts';
 
 export interface ScanOptions {
   /**
@@ -47,93 +20,97 @@ export interface ScanOptions {
   readonly topNamespace: string | null;
   /** Prefix for the namespaces of folders. */
   readonly prefix: string | null;
+  /** The folder as the user has named it, for messages. */
+  readonly shownAs: string;
 }
 
-/** Scans a tree. @throws Error if the folder itself cannot be read */
-export function scanTree(root: string, options: ScanOptions): Scan {
-  const files: FoundFile[] = [];
-  const refused: Refused[] = [];
-  const notes: Note[] = [];
+const AT_TOP = 'it is at the top of the tree, in no folder that could name its namespace: give --namespace, or list it in .confmanignore';
+const NO_MANIFEST = `it looks like a file of confman export, whose ${MANIFEST_NAME} is missing here: the key is taken as it is, though it may mean another one`;
+const EXTENSIONS = [...IMPORT_FORMATS, 'yml'].map((name) => `.${name}`);
+
+/** Reads folders as namespaces and files as keys. @throws Error if the folder itself cannot be read */
+export function scanTree(root: string, given: ScanOptions): Source {
   const manifestText = readFileIfAny(join(root, MANIFEST_NAME));
   const manifest = manifestText === null ? null : parseManifest(manifestText);
+  const walked = walkFolder(root, (path) => manifest?.files.has(path) === true);
+  const [refused, notes] = [[...walked.refused], [...walked.notes]];
   if (manifestText !== null && manifest === null)
-    refused.push({ path: MANIFEST_NAME, reason: 'this name is reserved for a file that confman export writes, and this is another one' });
+    refused.push({ path: MANIFEST_NAME, reason: 'this name is reserved for the manifest of confman export, and this is not a valid one' });
   const isBelowPrefix = manifest?.scope?.startsWith('prefix ') === true;
-  const placing = { ...options, topNamespace: options.topNamespace ?? (isBelowPrefix ? options.prefix : null) };
-
-  const walk = (directory: string): void => {
-    for (const item of readDirectory(join(root, directory))) {
-      const name = item.name.toString('utf8');
-      const path = directory === '' ? name : `${directory}/${name}`;
-      if (path === MANIFEST_NAME) continue;
-      if (isLeftOut(name) && manifest?.files.has(path) !== true) {
-        notes.push({ path, text: 'left out: it is not configuration' });
-        continue;
-      }
-      const odd = oddKind(item, name);
-      if (odd !== null) refused.push({ path, reason: odd });
-      else if (item.isDirectory()) walkInto(path, walk, refused);
-      else {
-        const placed = place(root, path, placing, manifest);
-        if ('file' in placed) files.push(placed.file);
-        else refused.push(placed.refused);
-      }
+  const options = { ...given, topNamespace: given.topNamespace ?? (isBelowPrefix ? given.prefix : null) };
+  const entries: SourceEntry[] = [];
+  for (const path of walked.paths.filter((each) => each !== MANIFEST_NAME)) {
+    const { folder, key, type, description } = entryOfPath(path, manifest);
+    const namespace = namespaceOf(folder, options);
+    const reason = namespace === null ? AT_TOP : (namespaceFault(namespace) ?? keyFault(key));
+    if (namespace === null || reason !== null) {
+      refused.push({ path, reason: reason ?? '' });
+      continue;
     }
+    if (type === null && /%2F|%~[0-9a-f]{16}$/.test(key))
+      notes.push({ path, text: manifest === null ? NO_MANIFEST : `${MANIFEST_NAME} does not list it, so its key is ${key}` });
+    const typed = type === null ? {} : { type, explicitType: true };
+    entries.push({ path, namespace, key, ...typed, description, wholeFile: true, read: () => readText(join(root, path)) });
+  }
+  return {
+    entries: inFolder(entries, options),
+    namespaces: [],
+    prefix: options.prefix,
+    ignores: (namespace, key) => walked.ignores(posix.join(folderOf(namespace, options), fileNameOf(key, false))),
+    refused: inFolder(refused, options),
+    notes: inFolder(notes, options),
   };
-  walk('');
-  notes.push(...missingManifest(manifest, files));
-  return { files, refused, notes };
 }
 
-/**
- * Returns a note if escaped names show that the manifest is missing. Some tools do not copy hidden files, and without the manifest the keys
- * are unknown.
- */
-function missingManifest(manifest: Manifest | null, files: readonly FoundFile[]): readonly Note[] {
-  const escaped = manifest === null ? files.filter(({ key }) => /%2F|%~[0-9a-f]{16}$/.test(key)) : [];
-  const text = `it looks like a file of confman export, whose ${MANIFEST_NAME} is missing here: the key is taken as it is, though it may mean another one`;
-  return escaped.map(({ path }) => ({ path, text }));
-}
-
-/** Reads a directory with names as bytes, because file systems allow names that are not valid text. */
-function readDirectory(directory: string): readonly Dirent<Buffer>[] {
-  return readdirSync(directory, { withFileTypes: true, encoding: 'buffer' }).toSorted((a, b) => Buffer.compare(a.name, b.name));
-}
-
-function oddKind(item: Dirent<Buffer>, name: string): string | null {
-  if (!Buffer.from(name).equals(item.name)) return 'its name is not UTF-8';
-  if (item.isSymbolicLink()) return 'it is a symbolic link, which is not followed';
-  return item.isFile() || item.isDirectory() ? null : 'it is neither a file nor a folder';
-}
-
-function walkInto(path: string, walk: (directory: string) => void, refused: Refused[]): void {
-  try {
-    walk(path);
-  } catch (error) {
-    refused.push({ path, reason: `the folder cannot be read: ${error instanceof Error ? error.message : String(error)}` });
+/** Reads each file as one namespace: `shop/prod.yaml`, `shop/.env.prod` and `shop/prod/.env` all describe `shop/prod`. */
+export async function scanDocuments(root: string, options: ScanOptions, separator: string | null): Promise<Source> {
+  const walked = walkFolder(root);
+  const refused = [...walked.refused];
+  const parts: Source[] = [];
+  for (const path of walked.paths) {
+    const format = formatOfName(path);
+    const name = posix.basename(path);
+    const stem = name.startsWith('.env.') ? name.slice('.env.'.length) : name.replace(/\.[^.]*$/, '');
+    const namespace = namespaceOf([...path.split('/').slice(0, -1), ...(stem === '' ? [] : [stem])].join('/'), options);
+    const fault = namespace === null ? AT_TOP : namespaceFault(namespace);
+    if (format === null || (stem === '' && name !== '.env'))
+      refused.push({ path, reason: `its name is not NAME${EXTENSIONS.join(', ')}: rename it, or list it in .confmanignore` });
+    else if (fault !== null) refused.push({ path, reason: fault });
+    else {
+      const files = [{ path, bytes: readFileSync(join(root, path)) }];
+      parts.push(
+        await parseSource(format, files, posix.join(options.shownAs, path), { namespace, separator, split: null, existing: new Set() }),
+      );
+    }
   }
+  const namespaces = new Set(parts.flatMap((part) => part.namespaces));
+  return {
+    entries: parts.flatMap(({ entries }) => entries),
+    namespaces: [...namespaces],
+    prefix: options.prefix,
+    ignores: (namespace) => !namespaces.has(namespace) && documentPaths(folderOf(namespace, options)).some(walked.ignores),
+    refused: [...inFolder(refused, options), ...parts.flatMap((part) => part.refused)],
+    notes: [...inFolder(walked.notes, options), ...parts.flatMap(({ notes }) => notes)],
+  };
 }
 
-/** Returns the entry for a file, or the reason why it cannot become one. */
-function place(
-  root: string,
-  path: string,
-  options: ScanOptions,
-  manifest: Manifest | null,
-): { readonly file: FoundFile } | { readonly refused: Refused } {
-  const slash = path.lastIndexOf('/');
-  // Some file systems return names with their accents as separate characters.
-  const composed = path.normalize('NFC');
-  const listed = manifest?.files.get(path) ?? manifest?.files.get(composed);
-  const folder = listed?.folder ?? path.slice(0, Math.max(0, slash));
-  const key = listed?.key ?? (listed === undefined ? path : composed).slice(slash + 1);
-  const namespace = folder === '' ? options.topNamespace : options.prefix === null ? folder : `${options.prefix}/${folder}`;
-  if (namespace === null) {
-    return { refused: { path, reason: 'it is at the top of the tree, in no folder that could name its namespace: give --namespace' } };
-  }
-  const reason = namespaceFault(namespace) ?? keyFault(key);
-  if (reason !== null) return { refused: { path, reason } };
-  return { file: { path, namespace, key, type: listed?.type ?? null, read: () => readText(join(root, path)) } };
+/** Returns the paths of all documents that could describe a folder's namespace. */
+function documentPaths(folder: string): readonly string[] {
+  return [...EXTENSIONS.map((extension) => folder + extension), `${folder}/.env`, folder.replace(/[^/]+$/, '.env.$&')];
+}
+
+function inFolder<T extends Origin>(items: readonly T[], { shownAs }: ScanOptions): readonly T[] {
+  return items.map((item) => ({ ...item, file: posix.join(shownAs, item.path) }));
+}
+
+function namespaceOf(folder: string, { topNamespace, prefix }: ScanOptions): string | null {
+  if (folder === '') return topNamespace;
+  return prefix === null ? folder : `${prefix}/${folder}`;
+}
+
+function folderOf(namespace: string, { topNamespace, prefix }: ScanOptions): string {
+  if (namespace === topNamespace) return '';
+  return prefix === null ? namespace : namespace.slice(prefix.length + 1);
 }
 
 function readText(file: string): string {

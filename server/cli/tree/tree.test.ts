@@ -149,7 +149,7 @@ describe('import', () => {
     expect(ended.stdout).toContain('0 new, 0 changed, 1 equal, 2 deleted (imported), 0 refused');
     expect([...api.entries('app'), ...api.entries('other')].map(({ key }) => key)).toEqual(['a', 'z']);
     plant({ 'app/odd': new Uint8Array([0x61, 0xf6, 0x0a]) });
-    expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--delete needs a tree that can be read as a whole');
+    expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--delete needs a source without errors');
   });
 
   test('says what it sees of other tools and exports', async () => {
@@ -203,7 +203,7 @@ describe('import', () => {
     expect((await confman(['import', 'tree'])).code).toBe(0);
     expect(api.entries('app')).toHaveLength(300);
     expect(Math.max(...batches().map(({ operations }) => operations.length))).toBeLessThanOrEqual(128);
-    expect(api.server.asked.every(({ body }) => Buffer.byteLength(body) <= 4 * 1024 * 1024)).toBe(true);
+    expect(api.server.asked.every(({ body }) => Buffer.byteLength(body) <= 8 * 1024 * 1024)).toBe(true);
   });
 
   test('takes what the node refuses out of its batch, and stores the rest', async () => {
@@ -222,9 +222,9 @@ describe('import', () => {
   test('finds the culprit also where the node does not name it', async () => {
     plant(Object.fromEntries(Array.from({ length: 9 }, (_, number) => [`app/${number}`, number === 6 ? 'poison' : 'x'])));
     api.intercept = ({ body, path }) =>
-      path.endsWith('/batch') && body.includes('poison') ? problem('forbidden', { detail: 'not this' }) : null;
+      path.endsWith('/batch') && body.includes('poison') ? problem('value-too-large', { detail: 'not this' }) : null;
     const ended = await confman(['import', 'tree']);
-    expect(ended.stdout).toContain('refused  app/6: not this (forbidden)');
+    expect(ended.stdout).toContain('refused  app/6: not this (value-too-large)');
     expect(api.entries('app')).toHaveLength(8);
   });
 
@@ -253,11 +253,11 @@ describe('import --from', () => {
     plant({ 'etcd.json': JSON.stringify({ header: {}, kvs, count: 2 }), '.env': 'A=1\n' });
     const refused = await confman(['import', '--from', 'etcd', 'tree/etcd.json']);
     expect(refused.code).toBe(1);
-    expect(refused.stderr).toContain('1 settings cannot be imported, so nothing was;');
+    expect(refused.stderr).toContain('1 refused, so nothing was imported');
     expect(api.namespaces()).toHaveLength(0);
     await confman(['import', '--from', 'etcd', 'tree/etcd.json', '--skip-refused']);
     expect(api.entries('shop')).toMatchObject([{ key: 'limits.json', type: 'json', value: '{"max": 1}' }]);
-    expect((await confman(['import', 'tree/.env'])).stderr).toContain('use --from to say what has written it');
+    expect((await confman(['import', 'tree/.env'])).stderr).toContain('use --from to name its format');
     expect((await confman(['import', '--from', 'env', 'tree/.env', '--namespace', 'app'])).code).toBe(0);
     expect(api.entries('app')).toMatchObject([{ key: 'A', value: '1' }]);
   });

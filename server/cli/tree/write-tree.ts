@@ -79,6 +79,7 @@ export class TreeWriter {
       ...(directory === folder ? {} : { folder }),
       ...(name === key ? {} : { key }),
       ...(type === typeOfName(path) ? {} : { type }),
+      description: entry.description,
     });
   }
 

@@ -1,0 +1,30 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { writeDocument, writePlainDocument } from '../../../lib/values/documents.ts';
+import { flagOption, namespaceOption, refuseOptions } from '../arguments.ts';
+import { UsageError } from '../exit.ts';
+import { print } from '../print.ts';
+import { writeWholeFile } from '../tree/write-file.ts';
+import { withClient } from './with-client.ts';
+import type { TransferFormat } from '../../../lib/values/documents.ts';
+import type { Run } from '../program.ts';
+
+/** Writes a namespace as one document to a file, or to standard output for `-`. */
+export async function exportDocument(run: Run, format: TransferFormat, path: string): Promise<undefined> {
+  const namespace = namespaceOption(run, 'namespace');
+  if (namespace === null) throw new UsageError('--format needs --namespace');
+  refuseOptions(run, ['prefix'], 'cannot be combined with --format');
+  const isMap = format === 'json' || format === 'yaml';
+  if (!isMap) refuseOptions(run, ['plain'], 'works only with --format json or yaml');
+  if (path === '-' && (run.flags['output'] ?? format) !== format) throw new UsageError('--output contradicts --format');
+  const [file, overwrite] = [resolve(run.io.cwd, path), flagOption(run, 'force')];
+  if (path !== '-' && !overwrite && existsSync(file)) throw new UsageError(`${path} exists: name a new file, or use --force`);
+  await withClient(run, async ({ client, read, output }) => {
+    const listed = await client.config.list(namespace, { ...read, limit: 1000 }).all();
+    const entries = listed.map((entry) => ({ ...entry, value: entry.value ?? '' }));
+    const text = isMap && flagOption(run, 'plain') ? writePlainDocument(format, entries) : writeDocument(format, namespace, entries);
+    if (path === '-') return run.io.stdout.write(text);
+    writeWholeFile(file, text, { overwrite });
+    return print(run.io, output, { written: entries.length, file }, () => `${entries.length} written to ${file}\n`);
+  });
+}

@@ -1,0 +1,55 @@
+/** Applies the catalogue to the program: grouped help, examples, and the check of global options. */
+import { COMMAND } from '../../config/command-name.ts';
+import { COMMANDS } from './catalogue.ts';
+import { checkGlobalOptions, unusedOptions } from './global-options.ts';
+import type { Command } from 'commander';
+import type { Flags } from '../connect.ts';
+import type { Io } from '../io.ts';
+import type { CommandInfo } from './catalogue.ts';
+
+/** Returns the commands below one, by their full names. */
+export function commandsByName(parent: Command, prefix = ''): ReadonlyMap<string, Command> {
+  return new Map(
+    parent.commands.flatMap((command) => [[prefix + command.name(), command], ...commandsByName(command, `${prefix}${command.name()} `)]),
+  );
+}
+
+/** Returns the rows of a command, or those of its subcommands. */
+function rowsOf(name: string): readonly CommandInfo[] {
+  return COMMANDS.filter((row) => row.name === name || row.name.startsWith(`${name} `));
+}
+
+export function examplesText(name: string): string {
+  return `\nExamples:\n${rowsOf(name)
+    .flatMap(({ examples }) => examples.map((line) => `  ${COMMAND} ${line}`))
+    .join('\n')}`;
+}
+
+export function addHelp(program: Command, io: Io, flags: () => Flags): void {
+  const sections = [...new Set(COMMANDS.map(({ section }) => `${section}:`))];
+  program.commandsGroup(sections.at(-1) ?? '').helpCommand('help [command]', 'show the options and examples of a command');
+  program.configureHelp({
+    subcommandTerm: (command) => command.name(),
+    // Commander would order the sections as the commands were registered.
+    groupItems: (_, visible, groupOf) =>
+      new Map(
+        [...new Set([...sections, ...visible.map(groupOf)])].map((group) => [group, visible.filter((item) => groupOf(item) === group)]),
+      ),
+  });
+  for (const [name, command] of commandsByName(program)) {
+    const [row] = rowsOf(name);
+    if (row === undefined) continue;
+    if (command.parent === program) command.helpGroup(`${row.section}:`);
+    command.addHelpText('after', () => examplesText(name));
+    if (row.name !== name) continue;
+    const hidden = new Set(['version', ...unusedOptions(row.kind)]);
+    command.configureHelp({
+      showGlobalOptions: true,
+      visibleGlobalOptions: () => program.options.filter((option) => !hidden.has(option.name())),
+    });
+    command.hook('preAction', async () => {
+      if (program.getOptionValue('version') === true) await io.stderr.write(`confman: --version has no effect on ${name}\n`);
+      await checkGlobalOptions(io, name, row.kind, flags());
+    });
+  }
+}

@@ -1,0 +1,112 @@
+/** Runs every command with every global option, and checks that the option either has its effect or is reported. */
+import { rmSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
+import { problem, ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
+import { createProgram } from '../program.ts';
+import { CliFixture } from '../testing/cli-fixture.ts';
+import { captureIo } from '../testing/test-io.ts';
+import { apiKey } from '../testing/test-node.ts';
+import { COMMANDS } from './catalogue.ts';
+import type { Asked } from '../../../lib/client/testing/scripted-server.ts';
+import type { Ended } from '../testing/test-io.ts';
+
+const cli = new CliFixture();
+
+/** Replaces the examples that would start a server or a program, or connect to a database. */
+const INVOCATIONS: Readonly<Record<string, string>> = {
+  up: 'up --nodes 0',
+  run: 'run -n shop/prod --once -- /usr/bin/true',
+  render: 'render -n shop/prod --once app.liquid:app.conf',
+  'verify-backup': 'verify-backup saved',
+  'members replace': 'members replace n1 --peer n1:1',
+  'log create': 'log create --log invalid',
+};
+
+type Effect = (asked: readonly Asked[], ended: Ended) => boolean;
+const sends =
+  (header: string, value: string): Effect =>
+  (asked) =>
+    asked.length > 0 && asked.every(({ headers }) => String(headers[header]).includes(value));
+const reads =
+  (header: string, value: string): Effect =>
+  (asked, ended) =>
+    sends(header, value)(
+      asked.filter(({ method, path }) => method === 'GET' || path.endsWith('/backup')),
+      ended,
+    );
+
+/** For each option, a value and how its effect shows. `--output` comes first, while the examples can still succeed. */
+const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>> = {
+  // A watch prints nothing before the first change.
+  output: ['json', (asked, { stdout, stderr }) => /^[[{]/m.test(stdout || stderr) || asked[0]?.path.includes('/watch') === true],
+  version: ['', () => false],
+  config: ['absent.yaml', (_, { stderr }) => stderr.includes('absent.yaml')],
+  endpoint: ['nowhere', (_, { stderr }) => stderr.includes('endpoint')],
+  ca: ['absent.pem', (_, { stderr }) => stderr.includes('absent.pem')],
+  key: ['other', sends('authorization', 'other')],
+  'key-file': ['FILE', sends('authorization', 'from-a-file')],
+  'token-file': ['FILE', sends('authorization', 'from-a-file')],
+  consistency: ['read-your-writes', reads('x-confman-consistency', 'read-your-writes')],
+  'on-timeout': ['forward', reads('x-confman-on-timeout', 'forward')],
+  'min-version': ['1:2', sends('x-confman-min-version', '1:')],
+  'max-wait': ['7s', sends('x-confman-max-wait', '7000ms')],
+  node: ['n1', sends('x-confman-node', 'n1')],
+  timeout: ['1ms', (_, { stderr }) => /deadline|unreachable|no node/.test(stderr)],
+};
+
+test('the table has every global option', () => {
+  const { options } = createProgram(captureIo('.', {}).io, { exitCode: 0 });
+  expect(Object.keys(OPTIONS).toSorted()).toEqual(options.map((option) => option.name()).toSorted());
+});
+
+test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
+  '$name obeys or reports each global option',
+  async ({ name, kind, examples }) => {
+    for (const value of ['10', '20']) cli.api.put('shop/prod', 'db/pool', value, 'number');
+    cli.api.put('shop/staging', 'db/pool', '40', 'number');
+    cli.write({ 'config/eu/prod.env': 'A=1', 'app.liquid': 'x', 'cluster-secret': 'secret', credential: 'from-a-file' });
+    if (kind === 'file') await cli.confman('backup saved');
+    const silent: string[] = [];
+    for (const [option, [value, hasEffect]] of Object.entries(OPTIONS)) {
+      for (const path of ['state', 'out', 'confman.backup']) rmSync(cli.path(path), { recursive: true, force: true });
+
+      const stop = new AbortController();
+      // Each run has its own proxy, because requests of a failed command may arrive after it has ended.
+      const proxy = await ScriptedServer.start((asked) => {
+        if (kind === 'watch') stop.abort();
+        if (option === 'timeout' && kind !== 'download') return { handle: () => undefined };
+        return asked.headers.authorization === `Bearer ${apiKey}` ? cli.api.pass(asked) : problem('unauthenticated');
+      });
+      onTestFinished(() => proxy.stop());
+      // These commands retry until --wait is over.
+      const wait = option === 'timeout' && ['run', 'render'].includes(name) ? ' --wait 200ms' : '';
+      const line = `${name}${wait} --${option} ${value.replace('FILE', cli.path('credential'))}${(INVOCATIONS[name] ?? examples[0])?.slice(name.length)}`;
+      const env = { CONFMAN_ENDPOINT: proxy.url, EDITOR: 'echo 50 >', ...(option === 'token-file' ? { CONFMAN_KEY: '' } : {}) };
+      const ended = await cli.confman(line, { env, interrupted: stop.signal });
+      const reported = new RegExp(`--${option} (has no effect on|does not work with) ${name}`).test(ended.stderr);
+      if (!reported && !hasEffect(proxy.asked, ended)) silent.push(`--${option}: ${ended.stderr}`);
+    }
+    expect(silent).toEqual([]);
+  },
+);
+
+test.each<[string, number, string]>([
+  ['status --min-version 1:1', 2, '--min-version does not work'],
+  ['watch --node n1', 2, '--node does not work'],
+  ['put a k 2 --min-version bbbbbbbb.00000001/1:1', 4, 'version-of-another-cluster'],
+  ['rm a --recursive --yes --if-match 9:9', 2, '--if-match'],
+  ['ls --values', 0, '--values has no effect'],
+  ['ls --token-file token', 0, '--token-file has no effect'],
+  ['diff-env a b --yes', 0, '--yes has no effect'],
+  ['import --from env - -n a --split 1', 2, '--split'],
+  ['import --from consul - -n a --prefix p', 2, '--prefix'],
+  ['import --from consul - --flatten', 2, '--flatten'],
+  ['import . --exit-code', 2, '--exit-code'],
+  ['plan . --separator _', 2, '--separator'],
+  ['export out --plain', 2, '--plain'],
+])('%s exits with %i and writes nothing', async (line, code, message) => {
+  for (const namespace of ['a', 'b']) cli.api.put(namespace, 'k', '1');
+  const ended = await cli.confman(line);
+  expect(ended.stderr).toContain(message);
+  expect([ended.code, cli.stored()]).toEqual([code, ['a k=1', 'b k=1']]);
+});

@@ -1,0 +1,45 @@
+/** Gives each test of a file a new cluster and working directory. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach } from 'vitest';
+import { TestBed } from './test-io.ts';
+import { apiKey, TestNode } from './test-node.ts';
+import type { TestApiOptions } from '../../http/testing/test-api.ts';
+import type { Ended, TestProcess } from './test-io.ts';
+
+export class CliFixture {
+  api!: TestNode;
+  bed!: TestBed;
+
+  constructor(options: TestApiOptions = {}) {
+    beforeEach(async () => {
+      this.api = await TestNode.start(options);
+      this.bed = new TestBed();
+    });
+    afterEach(async () => {
+      await this.api.stop();
+      this.bed.remove();
+    });
+  }
+
+  /** Runs a command line as an administrator. Single quotes group words. */
+  readonly confman = (line: string, process: TestProcess = {}): Promise<Ended> => {
+    const argv = (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ''));
+    return this.bed.run(argv, { ...process, env: { CONFMAN_ENDPOINT: this.api.url, CONFMAN_KEY: apiKey, ...process.env } });
+  };
+
+  readonly write = (files: Readonly<Record<string, string>>): void => {
+    for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(this.path(path)), { recursive: true });
+      writeFileSync(this.path(path), content);
+    }
+  };
+
+  path(path: string): string {
+    return join(this.bed.cwd, path);
+  }
+
+  /** Returns `namespace key=value` for all entries. */
+  readonly stored = (): readonly string[] =>
+    this.api.namespaces().flatMap((namespace) => this.api.entries(namespace).map(({ key, value }) => `${namespace} ${key}=${value}`));
+}

@@ -1,0 +1,55 @@
+/** Chooses how `import`, `plan` and `apply` read their argument, and refuses options that do not apply to it. */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { formatOfName } from '../../../lib/values/documents.ts';
+import { isFormat, SOURCES } from '../../../lib/values/moving/moving.ts';
+import { flagOption, namespaceOption, numberArgument, refuseOptions, textOption } from '../arguments.ts';
+import { UsageError } from '../exit.ts';
+import { readFrom } from './read-from.ts';
+import { scanDocuments, scanTree } from './scan.ts';
+import type { Run } from '../program.ts';
+import type { Source } from './source.ts';
+
+/** Reads a source. The namespaces that exist decide where the paths of other systems are split. */
+export type SourceReader = (existing: ReadonlySet<string>) => Source | Promise<Source>;
+
+/** @throws UsageError */
+export function openSource(run: Run, path: string): SourceReader {
+  const root = resolve(run.io.cwd, path);
+  const stat = path === '-' ? null : statSync(root, { throwIfNoEntry: false });
+  if (stat === undefined || path === '') throw new UsageError(`there is no file or folder "${path}"`);
+  if (textOption(run, 'from') !== undefined || stat?.isDirectory() !== true) return openFile(run, path);
+  refuseOptions(run, ['split'], 'works only with --from');
+  const topNamespace = namespaceOption(run, 'namespace');
+  const options = { topNamespace, prefix: namespaceOption(run, 'prefix') ?? topNamespace, shownAs: path };
+  const separator = separatorOption(run);
+  if (flagOption(run, 'documents')) return () => scanDocuments(root, options, separator);
+  refuseOptions(run, ['flatten', 'skipRefused'], 'works only with --from or --documents');
+  return () => scanTree(root, options);
+}
+
+function openFile(run: Run, path: string): SourceReader {
+  const system = SOURCES.find((known) => known === (textOption(run, 'from') ?? formatOfName(path)));
+  if (system === undefined) throw new UsageError(`name the format of ${path}: --from takes one of ${SOURCES.join(', ')}`);
+  refuseOptions(run, ['documents'], 'works only with a folder, and without --from');
+  if (isFormat(system) || system === 'apollo') refuseOptions(run, ['split'], `does not work with ${system}, which has no paths to split`);
+  if (!isFormat(system)) refuseOptions(run, ['flatten'], `does not work with --from ${system}`);
+  const [namespace, prefix, split] = [namespaceOption(run, 'namespace'), namespaceOption(run, 'prefix'), textOption(run, 'split')];
+  if (namespace !== null)
+    refuseOptions(run, ['prefix'], `cannot be combined with --namespace here: use --namespace ${prefix}/${namespace}`);
+  const options = {
+    namespace,
+    prefix,
+    separator: separatorOption(run),
+    split: split === undefined ? null : numberArgument(split, '--split', 1, 8),
+  };
+  return (existing) => readFrom(run.io, system, path, { ...options, existing });
+}
+
+function separatorOption(run: Run): string | null {
+  const separator = textOption(run, 'separator') ?? '/';
+  if (separator === '') throw new UsageError('--separator may not be empty');
+  if (flagOption(run, 'flatten')) return separator;
+  refuseOptions(run, ['separator'], 'works only with --flatten');
+  return null;
+}

@@ -1,0 +1,120 @@
+/** Formats a plan as a diff of values, with secrets masked. */
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import { isSecretKey, policyInForce } from '../../../lib/contract/policy.ts';
+import { EXIT } from '../exit.ts';
+import { unifiedDiff } from '../line-diff.ts';
+import { printable } from '../text-table.ts';
+import { groupBy } from './group-by.ts';
+import { actionOf, planReads } from './plan.ts';
+import { locationOf } from './source.ts';
+import type { Connection } from '../connect.ts';
+import type { Change, Plan } from './plan.ts';
+
+export type IsSecret = (change: Change) => boolean;
+
+const SIGNS = { add: '+', change: '~', delete: '-' } as const;
+
+/** Reads the policies that decide which values are masked. */
+export async function readSecrecy(connection: Connection): Promise<IsSecret> {
+  const items = await connection.client.policies.list(planReads(connection)).then(
+    ({ data }) => data.items,
+    (error: unknown) => {
+      // The node has an earlier version, without policies.
+      if (isConfmanError(error, 'not-found')) return [];
+      throw error;
+    },
+  );
+  const policies = new Map(items.map(({ path, policy }) => [path, policy ?? undefined]));
+  return (change) =>
+    isSecretKey(
+      policyInForce(change.namespace, (path) => policies.get(path)),
+      change.operation.key,
+      ...valuesOf(change),
+    );
+}
+
+function valuesOf({ now, operation }: Change): readonly [before: string | null, after: string | null] {
+  return [now?.value ?? null, operation.op === 'put' ? operation.value : null];
+}
+
+export function countsOf(changes: readonly Change[]): Readonly<Record<'added' | 'changed' | 'deleted', number>> {
+  const groups = groupBy(changes, actionOf);
+  return { added: groups.get('add')?.length ?? 0, changed: groups.get('change')?.length ?? 0, deleted: groups.get('delete')?.length ?? 0 };
+}
+
+/** Returns the type of an entry, or `number -> text` if it changes. */
+export function typeText({ now, operation }: Change): string {
+  const types = new Set([now?.type, operation.op === 'put' ? operation.type : undefined]);
+  return [...types].filter((type) => type !== undefined).join(' -> ');
+}
+
+/** Returns the exit code of a plan with errors: their common one, or 1. */
+export function failureCode({ refused }: Plan): number {
+  const [only = EXIT.other, ...others] = new Set(refused.map(({ exitCode }) => exitCode));
+  return others.length === 0 ? only : EXIT.other;
+}
+
+export function errorLines({ refused }: Plan): readonly string[] {
+  return refused.map((one) => printable(`${locationOf(one)}: ${one.reason}`)).toSorted(new Intl.Collator('en', { numeric: true }).compare);
+}
+
+/** Returns a plan for `--output json` and `yaml`. Secret values are left out. */
+export function planData({ changes, equal, refused, notes }: Plan, isSecret: IsSecret): object {
+  const shown = changes.map((change) => {
+    const { namespace, operation, now, file, line } = change;
+    const [before, after] = valuesOf(change);
+    const secret = isSecret(change);
+    const types = { type: operation.op === 'put' ? operation.type : null, previousType: now?.type ?? null };
+    return {
+      action: actionOf(change),
+      namespace,
+      key: operation.key,
+      ...types,
+      description: operation.op === 'delete' ? undefined : operation.description,
+      secret,
+      ...(secret ? {} : { before, after }),
+      file,
+      line,
+    };
+  });
+  return { changes: shown, unchanged: equal, errors: refused, notes };
+}
+
+export function planText(plan: Plan, isSecret: IsSecret): string {
+  const diffs = [...groupBy(plan.changes, ({ namespace }) => namespace)].flatMap(([namespace, changes]) => [
+    namespace,
+    ...changes.flatMap((change) => [...changeLines(change, isSecret(change)), ...descriptionLines(change)]),
+    '',
+  ]);
+  const { added, changed, deleted } = countsOf(plan.changes);
+  const summary =
+    plan.changes.length + plan.refused.length === 0
+      ? `No changes: ${plan.equal} unchanged.`
+      : `Plan: ${added} to add, ${changed} to change, ${deleted} to delete, ${plan.equal} unchanged${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}.`;
+  return `${[...diffs, ...plan.notes.map((note) => `note: ${locationOf(note)}: ${note.text}`), summary].map(printable).join('\n')}\n`;
+}
+
+function changeLines(change: Change, secret: boolean): readonly string[] {
+  const head = `  ${SIGNS[actionOf(change)]} ${change.operation.key} (${typeText(change)})`;
+  const [before, after] = valuesOf(change);
+  if (before === after) return [head];
+  if (secret) return [`${head}: ********`];
+  const values = [before, after].filter((value) => value !== null);
+  // Quotes show white space and a final line end.
+  if (values.every((value) => !value.trimEnd().includes('\n')))
+    return [`${head}: ${values.map((value) => JSON.stringify(value)).join(' -> ')}`];
+  // The bar keeps a line of a value from being read as a command to the CI system.
+  return [
+    head,
+    ...unifiedDiff(before ?? '', after ?? '')
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => `    | ${line}`),
+  ];
+}
+
+function descriptionLines({ operation }: Change): readonly string[] {
+  return operation.op === 'delete' || operation.description === undefined
+    ? []
+    : [`      description: ${JSON.stringify(operation.description)}`];
+}

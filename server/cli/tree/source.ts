@@ -1,0 +1,51 @@
+/** The entries that an import wants to store, whether they come from a folder, a document or another system. */
+import type { ParsedEntry } from '../../../lib/values/entry.ts';
+
+export interface Origin {
+  /** Path within the folder, or the entry's name in the document or system that it comes from. */
+  readonly path: string;
+  /** File to name in error messages, as seen from the working directory. */
+  readonly file?: string | undefined;
+  readonly line?: number | undefined;
+}
+
+/** An entry to import. Without a `type`, the extension of `path` suggests one. */
+export interface SourceEntry extends Origin, Partial<Omit<ParsedEntry, 'value'>> {
+  readonly namespace: string;
+  readonly key: string;
+  /** Whether the value is all of `file`. */
+  readonly wholeFile?: boolean | undefined;
+  /** Reads the value. @throws Error if it cannot be read, is larger than any value may be, or is not UTF-8 */
+  readonly read: () => string;
+}
+
+export interface Note extends Origin {
+  readonly text: string;
+}
+
+export interface Refused extends Origin {
+  readonly reason: string;
+  /** Exit code of `plan` and `apply`, if it is more specific than 1. */
+  readonly exitCode?: number | undefined;
+}
+
+export interface Source {
+  readonly entries: readonly SourceEntry[];
+  /** Namespaces that the source describes even if it has no entries for them, as an empty document does. */
+  readonly namespaces: readonly string[];
+  /** Namespace below which the source is a complete tree; null if there is none. */
+  readonly prefix: string | null;
+  /** Whether `.confmanignore` excludes the file that an entry would have. Such an entry is never deleted. */
+  readonly ignores: (namespace: string, key: string) => boolean;
+  readonly refused: readonly Refused[];
+  readonly notes: readonly Note[];
+}
+
+export function originOf({ path, file, line }: Origin): Origin {
+  return { path, file, line };
+}
+
+/** Formats an origin as `file:line: name`, the form that editors and CI systems link. */
+export function locationOf({ path, file = path, line }: Origin): string {
+  return `${file}${line === undefined ? '' : `:${line}`}${file === path || file.endsWith(`/${path}`) ? '' : `: ${path}`}`;
+}
