@@ -1,5 +1,5 @@
 /** First segments of addresses in the configuration. The namespace follows after them. */
-const VIEWS = ['namespace', 'entry', 'history', 'new', 'deleted'] as const;
+const VIEWS = ['namespace', 'entry', 'history', 'new', 'deleted', 'service', 'text', 'clients'] as const;
 type View = (typeof VIEWS)[number];
 
 /**
@@ -19,6 +19,12 @@ export const paths = {
   home: '/',
   signIn: (next?: string) => (next === undefined || next === '/' ? '/sign-in' : `/sign-in?next=${encodeURIComponent(next)}`),
   namespace: (namespace: string) => about('namespace', namespace),
+  /** The environments below a path, side by side. */
+  service: (path: string) => about('service', path),
+  text: (namespace: string) => about('text', namespace),
+  clients: (namespace: string, key?: string) => about('clients', namespace, { key }),
+  /** One change, with its diff. */
+  change: (namespace: string, version: string) => about('history', namespace, { change: version }),
   newEntry: (namespace: string, key?: string) => about('new', namespace, { key }),
   entry: (namespace: string, key: string) => about('entry', namespace, { key }),
   history: (namespace: string, key: string, compare?: { readonly from?: number | undefined; readonly to?: number | undefined }) =>

@@ -6,8 +6,12 @@ import type { ReactElement, ReactNode } from 'react';
 import { useMemo } from 'react';
 import { EnvironmentProvider } from '@/components/config/environment.tsx';
 import { SecretsProvider } from '@/components/config/secret.tsx';
+import type { PolicyContent } from '@/lib/contract/policy.ts';
 import { policiesQuery } from '@/lib/queries/policies.ts';
 import { useConsole } from './console.tsx';
+
+/** Until the policies are loaded, any value may be a secret. */
+const MASK_ALL: ReadonlyMap<string, PolicyContent> = new Map([['', { secret: ['**'] }]]);
 
 /**
  * Loads the policies of all paths for components that show or change values. They contain labels and colours, and tell which values are
@@ -15,8 +19,11 @@ import { useConsole } from './console.tsx';
  */
 export function Environments({ children }: { readonly children: ReactNode }): ReactElement {
   const { reader } = useConsole();
-  const { data } = useQuery(policiesQuery(reader));
-  const policies = useMemo(() => new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}])), [data]);
+  const { data, isPending } = useQuery(policiesQuery(reader));
+  const policies = useMemo(
+    () => (isPending ? MASK_ALL : new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]))),
+    [data, isPending],
+  );
   return (
     <EnvironmentProvider policies={policies}>
       <SecretsProvider page={usePathname()}>{children}</SecretsProvider>

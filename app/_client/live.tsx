@@ -63,7 +63,7 @@ export function LiveProvider({
         onEvent: (event, data) => {
           if (event === 'change') invalidateChanged((data as WatchEvent).changes);
           if (event === 'moves') takeMoves(data as MovesEvent);
-          if (event === 'audit') invalidateToldBy((data as AuditEvent).action);
+          if (event === 'audit') invalidateToldBy(data as AuditEvent);
         },
       }),
   );
@@ -76,7 +76,11 @@ export function LiveProvider({
     else queries.setQueryData(keys.registry(), { ...known, data: { ...known.data, moves } });
   }
 
-  function invalidateToldBy(action: AuditEvent['action']): void {
+  function invalidateToldBy({ action, namespace }: AuditEvent): void {
+    if (action === 'config.described' && namespace !== null) {
+      invalidateMatrices(queries, namespace);
+      void queries.invalidateQueries({ queryKey: ['entry', namespace] });
+    }
     if (action.startsWith('policy.')) for (const queryKey of [keys.policies(), ['matrix']]) void queries.invalidateQueries({ queryKey });
     if (action.startsWith('key.')) void queries.invalidateQueries({ queryKey: keys.apiKeys() });
     if (!/^(?:group|routes|move|range)\./.test(action)) return;

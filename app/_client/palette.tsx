@@ -156,9 +156,9 @@ function fits(wanted: string): (command: Command) => boolean {
 }
 
 function usePages(): readonly Command[] {
-  const { session } = useConsole();
   const router = useRouter();
-  return pagesFor(session.role).map((page) => ({
+  // Every user may open the pages that only administrators have in their navigation.
+  return pagesFor('admin').map((page) => ({
     id: `page ${page.href}`,
     label: page.label,
     Icon: iconOf(page),

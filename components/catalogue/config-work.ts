@@ -126,8 +126,7 @@ export const workText = {
     kinds: { added: 'New', changed: 'Changed', equal: 'Unchanged', refused: 'Invalid' },
     nothing: 'Nothing to import yet. Choose a file or paste a document.',
     overwrite: (n: number) => `Overwrite ${count(n, 'existing entry', 'existing entries')}`,
-    message: 'Why? (optional)',
-    done: (n: number) => `${count(n, 'entry', 'entries')} imported`,
+
     submit: (n: number) => `Import ${count(n, 'entry', 'entries')}`,
     comparing: 'Comparing with existing entries',
     preview: 'Preview',

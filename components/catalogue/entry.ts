@@ -45,22 +45,20 @@ export const entryText = {
   review: {
     title: 'Review changes',
     titleCreate: 'Review new entry',
-    now: 'Current value',
-    nothing: 'Does not exist yet',
-    mine: 'New value',
+
     message: 'Why are you making this change? (optional)',
     messagePlaceholder: 'Shown in the history',
     save: 'Save',
     saving: 'Saving',
     saveShortcut: 'Ctrl ⏎',
-    same: 'The value has not changed. Saving adds a revision with your message.',
+
     typeChange: (from: string, to: string) => `Type: ${from} → ${to}`,
     endings: 'The line endings differ (CRLF or LF), which this comparison does not show.',
   },
 
   saved: {
     title: 'Saved',
-    isNow: (key: string, value: string) => `${key} is now ${value}`,
+
     version: (version: string) => `Version ${version}`,
     applied: (k: number, n: number) => `on ${k} of ${n} nodes`,
     restored: (version: string) => `Saved as version ${version}, but the cluster has been restored since`,

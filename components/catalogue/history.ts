@@ -40,25 +40,18 @@ export const historyText = {
       `The value of revision ${number(from)} becomes revision ${number(to)} (${type}). All revisions stay in the history.`,
     sentenceBack: (from: number, to: number, type: string) =>
       `The key comes back with the value of revision ${number(from)}, as revision ${number(to)} (${type}).`,
-    typeChange: (from: string, to: string) => `The type changes from ${from} to ${to}.`,
+
     same: 'This is already the current value. Restoring it adds a revision with your message.',
-    now: (n: number) => `Now: revision ${number(n)}`,
-    gone: 'Deleted',
-    will: (n: number) => `After: revision ${number(n)}`,
     submit: 'Restore',
-    submitting: 'Restoring',
-    conflict: 'Somebody else has just changed this key',
-    conflictBody: 'Nothing was restored. The comparison now shows the latest value. Restore again if you still want to.',
   },
 
-  done: (n: number) => `Restored as revision ${number(n)}`,
   /** What a restore says of itself where nobody gives a reason. */
   restoredFrom: (n: number) => `Restored from revision ${number(n)}`,
 
   /** The history of a namespace as a whole. */
   namespace: {
     title: 'History',
-    lead: 'See what this namespace was at any time, and go back to it.',
+
     changes: 'Changes',
     together: (n: number) => `${count(n, 'entry', 'entries')} changed together`,
     more: (n: number) => `and ${number(n)} more`,
@@ -66,13 +59,11 @@ export const historyText = {
     older: 'Show older changes',
     end: 'Older changes are no longer kept, or there are none.',
     at: 'As it was on',
-    choose: 'Choose a change or a time',
-    chooseHint: 'You will see what the namespace was then, and what has changed since.',
   },
 
   deletedKeys: {
     title: 'Deleted keys',
-    lead: 'Deleted keys can be restored, with their history.',
+
     label: (namespace: string) => `Deleted keys of ${namespace}`,
     columns: { key: 'Key', value: 'Last value', type: 'Type', time: 'Deleted', author: 'By', message: 'Message', restore: 'Restore' },
     restore: (key: string) => `Restore ${key}`,

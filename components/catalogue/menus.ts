@@ -9,6 +9,8 @@ export const menusText = {
     roleMeaning: { viewer: 'can read', editor: 'can read and change entries', admin: 'can do everything' },
   },
 
+  clusterPage: 'Open the cluster page',
+
   theme: { label: 'Theme', light: 'Light', dark: 'Dark', system: 'System' },
 
   reading: {

@@ -1,12 +1,17 @@
-import { count, number } from './words.ts';
+import { number } from './words.ts';
 
-/** Who has an entry as it is now. */
+/** Clients, and the versions that they run. */
 export const readersText = {
-  has: (n: number) => `${number(n)} ${n === 1 ? 'has' : 'have'} it`,
-  told: (n: number) => `${number(n)} told`,
-  behind: (n: number) => `${number(n)} behind`,
+  label: (environment: string | null) => (environment === null ? 'Clients:' : `Clients in ${environment}:`),
+  states: { has: 'up to date', told: 'unconfirmed', behind: 'behind', stalled: 'stopped confirming' },
   others: (n: number) => `and ${number(n)} more`,
-  missing: (nodes: readonly string[]) => `without the readers of ${nodes.join(', ')}`,
-  hint: (n: number) =>
-    `${count(n, 'program follows', 'programs follow')} this namespace. Programs that have the value have confirmed that they use it; the others were only sent it.`,
+  missing: (nodes: readonly string[]) => `clients of ${nodes.join(', ')} not counted`,
+  checking: 'Checking clients',
+  noneForKey: 'No client is watching this key.',
+  none: 'No clients',
+  noneHint: 'Programs appear here while they watch this namespace, for example with confman run or confman render.',
+  columns: { name: 'Client', state: 'Status', running: 'In use', since: 'Since', reported: 'Last report' },
+  disconnected: 'disconnected',
+  never: 'Does not report',
+  allKeys: 'Show all keys',
 } as const;

@@ -84,6 +84,7 @@ function EditRow({ edit, alone, onSkip }: Pick<EditListProps, 'onSkip'> & { read
           ) : null}
         </span>
       </div>
+      {edit.description ? <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description}</p> : null}
       {warning === undefined ? null : (
         <Notice
           look="warn"

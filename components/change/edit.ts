@@ -20,6 +20,8 @@ export interface Edit {
   readonly before: StoredContent | null;
   /** null deletes the key. */
   readonly after: Content | null;
+  /** New description of the key; by default it keeps its own. */
+  readonly description?: string | undefined;
   /** Masks the values even if the policy of `namespace` would not, because their source does. */
   readonly secret?: boolean | undefined;
   /** Warning that the review shows beside the edit. */
@@ -55,13 +57,14 @@ export function changesNothing({ before, after }: Pick<Edit, 'before' | 'after'>
   return before?.value === after?.value && before?.type === after?.type;
 }
 
-export function operationOf({ key, before, after }: Edit): BatchOperation {
+export function operationOf({ key, before, after, description }: Edit): BatchOperation {
   if (after === null) return { op: 'delete', key, ifMatch: before?.version };
   return {
     op: 'put',
     key,
     value: after.value,
     type: after.type,
+    description,
     ...(before === null ? { ifNoneMatch: '*' } : { ifMatch: before.version }),
   };
 }
@@ -91,12 +94,14 @@ export function batchesOf(all: readonly Edit[], last?: string): readonly EditBat
 /** Returns the edits that undo saved batches. They conflict with any later change of the same keys. */
 export function undoEdits(saved: readonly SavedBatch[]): readonly Edit[] {
   return saved.flatMap(({ version, edits }) =>
-    edits.map(({ namespace, key, before, after, secret }) => ({
-      namespace,
-      key,
-      secret,
-      before: after && { ...after, version },
-      after: before,
-    })),
+    edits
+      .filter((edit) => !changesNothing(edit))
+      .map(({ namespace, key, before, after, secret }) => ({
+        namespace,
+        key,
+        secret,
+        before: after && { ...after, version },
+        after: before,
+      })),
   );
 }

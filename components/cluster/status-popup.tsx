@@ -3,7 +3,11 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { text } from '../catalogue.ts';
+import { menusText } from '../catalogue/menus.ts';
+import { paths } from '../paths.ts';
 import { ageText } from '../time.tsx';
+import { buttonStyle } from '../ui/button.tsx';
+import { Link } from '../ui/link.tsx';
 import type { PopupProps } from '../ui/on-demand.tsx';
 import { Popover } from '../ui/popover.tsx';
 import { summarize } from './summary.ts';
@@ -53,6 +57,9 @@ export function Popup({ trigger, status }: PopupProps & { readonly status: Clust
           {served === null ? null : ` · ${text.cluster.servedBy} ${served.id}`}
           {applied === null ? null : ` · ${text.cluster.applied(applied)}`}
         </p>
+        <Link href={paths.cluster} className={buttonStyle({ size: 'sm' })}>
+          {menusText.clusterPage}
+        </Link>
       </div>
     </Popover>
   );

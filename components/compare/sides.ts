@@ -57,6 +57,13 @@ export function promotionOf(
     title: moment === null ? compareText.promote(rows.length, names.to) : compareText.times.title(rows.length, to),
     lead: moment === null ? compareText.source(from) : compareText.times.lead(moment),
     message,
-    edits: rows.map(({ key, left, right, secret }) => ({ namespace: to, key, before: right, after: left, secret })),
+    edits: rows.map(({ key, left, right, secret }) => ({
+      namespace: to,
+      key,
+      before: right,
+      after: left,
+      description: right === null ? left?.description : undefined,
+      secret,
+    })),
   };
 }

@@ -2,20 +2,21 @@
 
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import { useRouter } from 'next/navigation';
-import type { ComponentProps, ReactElement } from 'react';
+import type { ComponentProps, ReactElement, ReactNode } from 'react';
 import { memo, useCallback, useEffect, useMemo, useRef } from 'react';
 import type { Entry } from '../../lib/contract/model.ts';
+import type { ListedEntry } from '../../lib/queries/entries.ts';
 import { text } from '../catalogue.ts';
+import { storedOf } from '../change/edit.ts';
 import { paths } from '../paths.ts';
 import { Ago } from '../time.tsx';
 import { cx } from '../ui/cx.ts';
 import { useRowKeys } from '../ui/row-keys.ts';
-import { isSecretKey } from '../../lib/contract/policy.ts';
-import { useEnvironment } from './environment.tsx';
 import type { SortColumn, Sorting } from './sort-entries.ts';
 import { nextSorting, sortEntries } from './sort-entries.ts';
 import type { OptionalColumn } from './table-view.ts';
 import { TypeTag } from './type-tag.tsx';
+import type { CellEditing, CellValue } from './value-cell.tsx';
 import { ValueCell } from './value-cell.tsx';
 
 const ROW_PX = 36;
@@ -46,8 +47,9 @@ export interface EntriesTableProps {
   /** Order of the entries; null for the order in which they arrive. */
   readonly sorting: Sorting | null;
   readonly onSort: (sorting: Sorting | null) => void;
-  /** Requests another value for an entry, which is reviewed before it is saved; undefined if the reader may not change entries. */
-  readonly onChange?: ((entry: Entry, value: string) => void) | undefined;
+  /** undefined if the user may not change entries. */
+  readonly editing: CellEditing | undefined;
+  readonly renderActions: (cell: CellValue, tabIndex: number) => ReactNode;
   /** Selected entries; undefined if none can be selected. */
   readonly selection?: Selection | undefined;
   /** Called when the reader approaches the last row and more entries may exist. */
@@ -64,12 +66,13 @@ export function EntriesTable({
   columns: shown,
   sorting,
   onSort,
-  onChange,
+  editing,
+  renderActions,
   selection,
   onEndInSight,
 }: EntriesTableProps): ReactElement {
   const columns = useMemo((): readonly SortColumn[] => ['key', ...shown], [shown]);
-  const environment = useEnvironment(namespace);
+
   const rows = useMemo(() => sortEntries(entries, sorting), [entries, sorting]);
   const scroller = useRef<HTMLDivElement>(null);
   // With Shift, all rows from the one selected last to the current one are selected.
@@ -122,6 +125,9 @@ export function EntriesTable({
             {columns.map((column) => (
               <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
             ))}
+            <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken">
+              <span className="sr-only">{text.table.actions}</span>
+            </th>
           </tr>
         </thead>
         <tbody>
@@ -138,8 +144,8 @@ export function EntriesTable({
                 tabbable={index === tabbable}
                 onFocus={onFocus}
                 columns={columns}
-                secret={isSecretKey(environment, entry.key, entry.value)}
-                onChange={onChange}
+                editing={editing}
+                renderActions={renderActions}
               />
             );
           })}
@@ -215,8 +221,8 @@ function ChooseAll({ rows, selection }: { readonly rows: readonly Entry[]; reado
   );
 }
 
-interface EntryLineProps {
-  readonly entry: Entry;
+interface EntryLineProps extends Pick<EntriesTableProps, 'editing' | 'renderActions'> {
+  readonly entry: ListedEntry;
   readonly index: number;
   /** Whether the entry is selected; null if none can be selected. */
   readonly chosen: boolean | null;
@@ -224,8 +230,6 @@ interface EntryLineProps {
   readonly onFocus: (index: number) => void;
   readonly onChoose: (index: number, on: boolean, range: boolean) => void;
   readonly columns: readonly SortColumn[];
-  readonly secret: boolean;
-  readonly onChange: ((entry: Entry, value: string) => void) | undefined;
 }
 
 /** Row of one entry. It is rendered again only if its own properties change, because scrolling moves dozens of rows. */
@@ -237,11 +241,18 @@ const EntryLine = memo(function EntryLine({
   onFocus,
   onChoose,
   columns,
-  secret,
-  onChange,
+  editing,
+  renderActions,
 }: EntryLineProps): ReactElement {
   const has = (column: SortColumn): boolean => columns.includes(column);
   const cell = 'h-9 truncate border-b border-line/60 px-2';
+  const value: CellValue = {
+    namespace: entry.namespace,
+    key: entry.key,
+    type: entry.type,
+    stored: storedOf(entry),
+    truncated: entry.truncated === true,
+  };
   const leafAt = entry.key.lastIndexOf('/') + 1;
   return (
     <tr
@@ -267,7 +278,7 @@ const EntryLine = memo(function EntryLine({
           </label>
         </td>
       )}
-      <td className={cx(cell, cellStyles.key)} title={entry.key}>
+      <td className={cx(cell, cellStyles.key)} title={[entry.key, entry.description ?? []].flat().join('\n')}>
         {/* The link covers its row, so that the whole row can be clicked. */}
         <RowLink
           href={paths.entry(entry.namespace, entry.key)}
@@ -284,7 +295,7 @@ const EntryLine = memo(function EntryLine({
       </td>
       {has('value') ? (
         <td className={cx(cell, cellStyles.value)}>
-          <ValueCell entry={entry} secret={secret} tabIndex={tabbable ? 0 : -1} onChange={onChange} />
+          <ValueCell cell={value} name={entry.key} tabIndex={tabbable ? 0 : -1} editing={editing} />
         </td>
       ) : null}
       {has('type') ? (
@@ -303,6 +314,7 @@ const EntryLine = memo(function EntryLine({
         </td>
       ) : null}
       {has('revision') ? <td className={cx(cell, 'tnum text-ink-soft', cellStyles.revision)}>{text.number(entry.revision)}</td> : null}
+      <td className="border-b border-line/60">{renderActions(value, tabbable ? 0 : -1)}</td>
     </tr>
   );
 });

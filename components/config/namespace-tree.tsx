@@ -151,16 +151,16 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
         <span className="w-6 shrink-0" />
       )}
       {row.namespace === null ? (
-        <button
-          type="button"
+        <Link
           data-main
-          onClick={() => onToggle(row.path, !row.open)}
-          aria-expanded={row.open}
-          className={cx(lineStyle, 'text-ink-soft')}
+          href={paths.service(row.path)}
+          aria-current={selected ? 'page' : undefined}
+          {...(onOpen === undefined ? {} : { onClick: onOpen })}
+          className={cx(lineStyle, 'font-medium', selected && 'text-accent')}
         >
           <Folder className="size-3.5 shrink-0 text-ink-faint" aria-hidden />
           <span className="truncate">{row.label}</span>
-        </button>
+        </Link>
       ) : (
         <Link
           data-main

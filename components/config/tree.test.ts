@@ -22,6 +22,10 @@ describe('the namespace tree', () => {
     expect(lines(['teams', 'teams/payments/prod'])).toEqual(['teams', '  payments/prod']);
   });
 
+  test('orders environments by stage', () => {
+    expect(lines(['a/prod', 'a/products', 'a/staging', 'a/dev'])).toEqual(['a/', '  dev', '  products', '  staging', '  prod']);
+  });
+
   test('hides what lies in a closed folder', () => {
     expect(lines(['a/x', 'a/y', 'b'], ['a'])).toEqual(['a/', 'b']);
   });

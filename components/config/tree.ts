@@ -1,4 +1,5 @@
 import type { Namespace } from '../../lib/contract/model.ts';
+import { byStage } from './stages.ts';
 
 /** A row of the tree: a namespace, or a folder that only contains other namespaces. */
 export interface TreeRow {
@@ -50,7 +51,7 @@ export function treeRows(namespaces: readonly Namespace[], closed: ReadonlySet<s
   const kept = wanted === '' ? namespaces : namespaces.filter(({ namespace }) => namespace.toLowerCase().includes(wanted));
   const rows: TreeRow[] = [];
   const walk = (branch: Branch, depth: number): void => {
-    for (const child of [...branch.children.values()].toSorted((a, b) => byName(a.label, b.label))) {
+    for (const child of [...branch.children.values()].toSorted((a, b) => (depth === 0 ? byName : byStage)(a.label, b.label))) {
       let shown = child;
       let label = child.label;
       for (let only = onlyChild(shown); only !== null; only = onlyChild(shown)) {

@@ -1,95 +1,182 @@
 'use client';
 
-import { Pencil } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { useState } from 'react';
-import type { Entry } from '../../lib/contract/model.ts';
+import { useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import type { EntryType } from '../../lib/contract/model.ts';
+import { isSecretKey } from '../../lib/contract/policy.ts';
+import { previewOf } from '../../lib/contract/preview.ts';
 import { text } from '../catalogue.ts';
+import type { Edit, StoredContent } from '../change/edit.ts';
+import { editId } from '../change/edit.ts';
+import { Badge } from '../ui/badge.tsx';
+import { cx } from '../ui/cx.ts';
 import { Switch } from '../ui/switch.tsx';
+import { useEnvironment } from './environment.tsx';
 import { PlainValue } from './plain-value.tsx';
 import { SecretLine } from './secret.tsx';
 
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
 
-export interface ValueCellProps {
-  readonly entry: Entry;
-  readonly secret: boolean;
-  /** Tab index of the controls: 0 in the row that the Tab key reaches, and -1 in all others. */
-  readonly tabIndex: number;
-  /** Requests a change, which is reviewed before it is saved; undefined if the reader may not change entries. */
-  readonly onChange: ((entry: Entry, value: string) => void) | undefined;
+/** A key in one namespace, as a table shows it. */
+export interface CellValue {
+  readonly namespace: string;
+  readonly key: string;
+  /** null if the key is missing. */
+  readonly stored: StoredContent | null;
+  /** Whether `stored` has only the start of the value. */
+  readonly truncated: boolean;
+  /** Type of the value, or the type that a missing one would get. */
+  readonly type: EntryType;
 }
 
-/** Value of an entry on one line. Switches and numbers can be changed directly in the table, and secrets are shown on request. */
-export function ValueCell({ entry, secret, tabIndex, onChange }: ValueCellProps): ReactElement {
-  const { value = '', type, key } = entry;
-  if (secret) {
-    return (
-      <SecretLine entryKey={key} tabIndex={tabIndex}>
-        <PlainValue value={value} type={type} />
-      </SecretLine>
+/** Collects the edits of a table for one review. */
+export interface CellEditing {
+  /** Unsaved edits, by `editId`. */
+  readonly pending: ReadonlyMap<string, Edit>;
+  /** Sets the unsaved value of a cell; undefined drops it. */
+  readonly onChange: (cell: CellValue, value: string | undefined) => void;
+  /** Opens an editor for a value that does not fit on one line. */
+  readonly onOpen: (cell: CellValue) => void;
+}
+
+export interface ValueCellProps {
+  readonly cell: CellValue;
+  /** Name of the cell for screen readers. */
+  readonly name: string;
+  readonly tabIndex: number;
+  /** undefined if the user may not write. */
+  readonly editing: CellEditing | undefined;
+}
+
+/** A value on one line that is edited in place. Secrets are shown on request. */
+export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): ReactElement {
+  const place = useRef<HTMLSpanElement>(null);
+  const [typing, setTyping] = useState(false);
+  const unsaved = editing?.pending.get(editId(cell))?.after?.value;
+  const value = unsaved ?? cell.stored?.value;
+  const secret = isSecretKey(useEnvironment(cell.namespace), cell.key, value);
+  const leave = (refocus: boolean): void => {
+    if (!refocus) return setTyping(false);
+    flushSync(() => setTyping(false));
+    place.current?.querySelector('button')?.focus();
+  };
+  const shown = <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />;
+  return (
+    <span
+      ref={place}
+      className={cx(
+        '-mx-1.5 flex h-7 min-w-0 flex-1 items-center rounded-sm px-1.5',
+        unsaved !== undefined && 'bg-accent-wash ring-1 ring-accent/50 ring-inset',
+      )}
+    >
+      {typing && editing !== undefined ? (
+        <CellInput cell={cell} name={name} unsaved={unsaved} onChange={editing.onChange} onLeave={leave} />
+      ) : secret && value !== undefined ? (
+        <SecretLine entryKey={name} tabIndex={tabIndex}>
+          {shown}
+        </SecretLine>
+      ) : (
+        shown
+      )}
+    </span>
+  );
+}
+
+function ShownValue({
+  cell,
+  name,
+  tabIndex,
+  editing,
+  value,
+  onType,
+}: ValueCellProps & { readonly value: string | undefined; readonly onType: () => void }): ReactElement {
+  const { type } = cell;
+  const line =
+    value === undefined ? (
+      <Badge tone="warn" className="border-dashed">
+        {text.table.missingValue}
+      </Badge>
+    ) : (
+      <PlainValue value={value} type={type} />
     );
-  }
-  if (type === 'boolean' && onChange !== undefined) {
+  if (editing === undefined) return line;
+  if (type === 'boolean' && value !== undefined)
     return (
       <span className="relative z-1">
         <Switch
-          label={text.table.switch(key)}
+          label={text.table.switch(name)}
           checked={value === 'true'}
           words={value}
-          onChange={(on) => onChange(entry, String(on))}
+          onChange={(on) => editing.onChange(cell, String(on))}
           tabIndex={tabIndex}
         />
       </span>
     );
-  }
-  if (type === 'number' && onChange !== undefined) return <NumberField entry={entry} tabIndex={tabIndex} onChange={onChange} />;
-  return <PlainValue value={value} type={type} />;
-}
-
-function NumberField({
-  entry,
-  tabIndex,
-  onChange,
-}: Required<Pick<ValueCellProps, 'entry' | 'tabIndex'>> & { readonly onChange: (entry: Entry, value: string) => void }): ReactElement {
-  const { value = '', key } = entry;
-  const [typed, setTyped] = useState<string | null>(null);
-  if (typed === null) {
-    return (
-      <button
-        type="button"
-        tabIndex={tabIndex}
-        aria-label={text.table.editNumber(key, value)}
-        onClick={() => setTyped(value)}
-        className="group relative z-1 -ml-1.5 inline-flex h-7 max-w-full items-center gap-1.5 rounded-sm px-1.5 font-mono text-xs text-ink-soft hover:bg-ink/6 hover:text-ink"
-      >
-        <span className="truncate">{value}</span>
-        <Pencil className="size-3 text-ink-faint opacity-0 group-hover:opacity-100 group-focus-visible:opacity-100" aria-hidden />
-      </button>
-    );
-  }
-  const valid = NUMBER.test(typed.trim());
-  const submit = (): void => {
-    if (!valid) return;
-    if (typed.trim() !== value) onChange(entry, typed.trim());
-    setTyped(null);
+  const edit = (): void => {
+    if (type === 'boolean') editing.onChange(cell, 'false');
+    else if (cell.truncated || type === 'json' || type === 'yaml' || /[\r\n]/.test(value ?? '')) editing.onOpen(cell);
+    else onType();
   };
   return (
-    <input
-      // oxlint-disable-next-line jsx-a11y/no-autofocus -- the field replaces the button that had the focus
-      autoFocus
-      aria-label={text.table.newValue(key)}
-      aria-invalid={valid ? undefined : true}
-      title={text.table.numberKeys}
-      inputMode="decimal"
-      value={typed}
-      onChange={(event) => setTyped(event.target.value)}
-      onBlur={submit}
-      onKeyDown={(event) => {
-        if (event.key === 'Enter') submit();
-        if (event.key === 'Escape') setTyped(null);
-      }}
-      className="field-box relative z-1 -ml-1.5 h-7 max-w-40 px-1.5! font-mono"
-    />
+    <button
+      type="button"
+      tabIndex={tabIndex}
+      aria-label={value === undefined ? text.table.add(name) : text.table.edit(name, previewOf(value))}
+      onClick={edit}
+      className="relative z-1 -mx-1.5 flex h-7 min-w-0 flex-1 cursor-text items-center rounded-sm px-1.5 -outline-offset-2 hover:ring-1 hover:ring-line-strong hover:ring-inset"
+    >
+      {line}
+    </button>
+  );
+}
+
+interface CellInputProps extends Pick<ValueCellProps, 'cell' | 'name'>, Pick<CellEditing, 'onChange'> {
+  readonly unsaved: string | undefined;
+  readonly onLeave: (refocus: boolean) => void;
+}
+
+/** Reports every valid keystroke, so that nothing is lost when its row scrolls out of the document. */
+function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): ReactElement {
+  // The edit stays bound to the version that the user started from, even if the table is updated meanwhile.
+  const [{ cell, unsaved }] = useState(current);
+  const [typed, setTyped] = useState(unsaved ?? cell.stored?.value ?? '');
+  const valueOf = (input: string): string | undefined =>
+    cell.type !== 'number' ? input : NUMBER.test(input.trim()) ? input.trim() : undefined;
+  const invalid = typed !== '' && valueOf(typed) === undefined;
+  return (
+    <>
+      {/* Unlike an input, a textarea keeps the line breaks of pasted text. */}
+      <textarea
+        // oxlint-disable-next-line jsx-a11y/no-autofocus -- the field replaces the button that had the focus
+        autoFocus
+        rows={1}
+        wrap="off"
+        spellCheck={false}
+        autoCapitalize="none"
+        aria-label={text.table.newValue(name)}
+        aria-invalid={invalid}
+        title={text.table.editKeys}
+        value={typed}
+        onFocus={(event) => event.target.select()}
+        onChange={({ target }) => {
+          setTyped(target.value);
+          onChange(cell, valueOf(target.value) ?? unsaved);
+        }}
+        onBlur={() => (invalid ? undefined : onLeave(false))}
+        onKeyDown={(event) => {
+          if (event.nativeEvent.isComposing || (event.key !== 'Enter' && event.key !== 'Escape')) return;
+          event.preventDefault();
+          if (event.key === 'Escape') onChange(cell, unsaved);
+          if (event.key === 'Escape' || !invalid) onLeave(true);
+        }}
+        className="field-box relative z-1 -mx-1.5 h-7 min-w-0 flex-1 resize-none overflow-hidden px-1.5 py-1 font-mono text-xs"
+      />
+      {invalid ? (
+        <span role="alert" className="ml-3 shrink-0 text-2xs text-bad">
+          {text.table.invalid(text.types.number)}
+        </span>
+      ) : null}
+    </>
   );
 }

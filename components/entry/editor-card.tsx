@@ -54,7 +54,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
   };
 
   return (
-    <div className="flex min-h-48 flex-1 flex-col overflow-hidden rounded-lg border bg-surface shadow-card focus-within:border-accent">
+    <div className="flex min-h-28 flex-1 flex-col overflow-hidden rounded-lg border bg-surface shadow-card focus-within:border-accent">
       {draft.type === 'boolean' || draft.type === 'number' ? (
         <PlainValue
           draft={draft}

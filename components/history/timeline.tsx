@@ -1,7 +1,6 @@
 'use client';
 
 import { Trash2 } from 'lucide-react';
-import { Link } from '../ui/link.tsx';
 import type { MouseEvent, ReactElement } from 'react';
 import type { Revision } from '../../lib/contract/model.ts';
 import { historyText } from '../catalogue/history.ts';
@@ -10,8 +9,10 @@ import { Ago } from '../time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
+import { Link } from '../ui/link.tsx';
 import { arrowsBetweenLinks } from './arrows.ts';
 import type { Pair, Source } from './plan.ts';
+import { RevisionValue } from './revision-value.tsx';
 
 export interface TimelineProps {
   /** Revisions, the newest first. */
@@ -104,6 +105,7 @@ function Line({ revision, current, role, source, href, onChoose }: LineProps): R
           <Link
             href={href}
             onClick={choose}
+            title={historyText.namespace.version(revision.version)}
             aria-current={role === 'to' ? 'true' : undefined}
             className="text-sm font-medium after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
           >
@@ -118,8 +120,8 @@ function Line({ revision, current, role, source, href, onChoose }: LineProps): R
           ) : (
             <TypeTag type={revision.type} />
           )}
-          <span className="tnum ml-auto font-mono text-2xs text-ink-soft">{revision.version}</span>
         </div>
+        {revision.deleted ? null : <RevisionValue revision={revision} />}
         <p className={cx('text-sm break-words', revision.message === '' ? 'text-ink-faint' : 'text-ink')}>
           {revision.message === '' ? historyText.noMessage : revision.message}
         </p>

@@ -19,7 +19,7 @@ export function Popup({ trigger, parts }: PopupProps & { readonly parts: readonl
         {/* All visible content must be in a landmark, because some people navigate by landmarks. */}
         <Base.Portal render={<section aria-label={text.menu} />}>
           <Base.Positioner align="end" sideOffset={6} className="z-50 outline-none">
-            <Base.Popup className="max-w-[min(22rem,92vw)] min-w-52 rounded-lg border bg-raised p-1 text-sm shadow-float transition duration-100 outline-none data-ending-style:opacity-0 data-starting-style:opacity-0">
+            <Base.Popup className="max-w-[min(22rem,92vw)] max-h-(--available-height) min-w-52 overflow-auto rounded-lg border bg-raised p-1 text-sm shadow-float transition duration-100 outline-none data-ending-style:opacity-0 data-starting-style:opacity-0">
               {parts.map((part, at) => (
                 <Part key={at} part={part} />
               ))}

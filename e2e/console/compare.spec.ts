@@ -1,5 +1,6 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/paths.ts';
+import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectUsable, LOOKS } from '../support/looks.ts';
@@ -50,7 +51,7 @@ test('promotes five values from staging to production in one change, unless some
   await expect(viewer.getByRole('checkbox')).toHaveCount(0);
 });
 
-test('compares ten thousand keys, and is used by keyboard', async ({ as, api, namespace }) => {
+test('compares and edits ten thousand keys in three environments by keyboard', async ({ as, api, namespace }) => {
   test.slow();
   const [staging, production] = [`${namespace}/staging`, `${namespace}/prod`];
   for (let from = 0; from < 10_000; from += 125) {
@@ -59,7 +60,7 @@ test('compares ten thousand keys, and is used by keyboard', async ({ as, api, na
       key: `key-${String(from + at).padStart(5, '0')}`,
       value: `v${from + at}`,
     }));
-    await Promise.all([staging, production].map((target) => api.client.config.batch(target, { operations })));
+    await Promise.all([`${namespace}/dev`, staging, production].map((target) => api.client.config.batch(target, { operations })));
   }
   await api.client.config.put(staging, 'key-05000', { value: 'changed' });
   const page = await as('editor');
@@ -75,4 +76,24 @@ test('compares ten thousand keys, and is used by keyboard', async ({ as, api, na
   await page.keyboard.press('Enter');
   await expect(dialogOf(page)).toHaveCount(0);
   expect((await api.entry(production, 'key-05000')).value).toBe('changed');
+
+  // The service page loads a window of rows, never a namespace.
+  const requests: string[] = [];
+  await page.goto('about:blank');
+  page.on('request', (request) => requests.push(request.url()));
+  await page.goto(paths.service(namespace));
+  const service = new ServicePage(page);
+  await expect(page.getByText('10,000 keys · 1 different')).toBeVisible();
+  await service.cell('key-00000 in dev').press('End');
+  await expect(service.cell('key-09999 in dev')).toBeFocused();
+  for (const key of ['ArrowRight', 'ArrowRight', 'Enter', 'x', 'Enter', 'ArrowUp', 'Enter', 'y', 'ControlOrMeta+s'])
+    await page.keyboard.press(key);
+  await expect(service.dialog.getByRole('textbox')).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(service.dialog).toHaveCount(0);
+  expect([(await api.entry(production, 'key-09999')).value, (await api.entry(production, 'key-09998')).value]).toEqual(['x', 'y']);
+  expect(await page.getByRole('row').count()).toBeLessThan(60);
+  expect(requests.filter((url) => url.includes('/config?'))).toEqual([]);
+  await page.getByRole('checkbox', { name: 'Only differences' }).press('Space');
+  await expect(page.getByRole('rowheader')).toHaveText([/key-05000/, /key-09998/, /key-09999/]);
 });

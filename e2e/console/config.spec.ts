@@ -195,5 +195,6 @@ test('reviews a number that was typed into the table, however its field is left'
   await number.click();
   await field.fill('20');
   await field.press('Tab');
+  await page.getByRole('button', { name: /^Review/ }).click();
   await expect(page.getByRole('dialog')).toContainText('20');
 });

@@ -58,9 +58,9 @@ test('counts the programs that have what was saved, and names the one that has n
   const page = await as('viewer');
   const entry = new EntryPage(page);
   await entry.open(namespace, 'shared');
-  await expect(page.getByTestId('readers')).toContainText('1 has it');
+  await expect(page.getByTestId('readers')).toContainText('1 up to date');
   const next = await api.client.config.put(namespace, 'shared', { value: 'two' });
-  await expect(page.getByTestId('readers')).toContainText('1 behind: ');
+  await expect(page.getByTestId('readers')).toContainText('1 behind (');
   await api.client.readers.report(namespace, next.data.version);
-  await expect(page.getByTestId('readers')).toContainText('1 has it');
+  await expect(page.getByTestId('readers')).toContainText('1 up to date');
 });

@@ -154,7 +154,7 @@ test('edits and deletes a namespace, and says what goes with it', async ({ as, a
   await submit.click();
   // Home, which looks otherwise where this was the only namespace of the cluster.
   await expect(page).toHaveURL((url) => url.pathname === '/');
-  await expect(page.getByRole('heading', { level: 1, name: /^(Configuration|Create your first namespace)$/ })).toBeVisible();
+  await expect(page.getByRole('heading', { level: 1, name: /^(Configuration|Create your first service)$/ })).toBeVisible();
   await expect(config.inTree(namespace)).toHaveCount(0);
   await expect(api.client.namespaces.get(namespace, { consistency: 'linearizable' })).rejects.toMatchObject({
     code: 'namespace-not-found',

@@ -27,6 +27,7 @@ test('shows what a namespace was, and goes back to it in one change', async ({ a
   const changes = page.getByRole('region', { name: 'Changes' });
   await expect(changes.getByRole('link')).toHaveText(['3 entries changed together', '3 entries changed together']);
   await changes.getByRole('link').last().click();
+  await page.getByRole('button', { name: 'Restore to this point' }).click();
   const table = page.getByRole('table', { name: 'Comparison' });
   for (const row of ['added: Added since', 'changed: Changed since', 'deleted: Deleted since'])
     await expect(table.getByRole('button', { name: row })).toBeVisible();

@@ -1,7 +1,8 @@
 import { paths } from '../../components/paths.ts';
 import { EntryPage } from '../pages/entry-page.ts';
+import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
-import { expect } from '../support/fixtures.ts';
+import { expect, expectAccessible } from '../support/fixtures.ts';
 import { test } from '../support/processes.ts';
 
 test('shows waiting, then what was saved, never the old value as new, on a node that is behind', async ({
@@ -43,6 +44,42 @@ test('shows waiting, then what was saved, never the old value as new, on a node 
   } finally {
     await api.holdApply(follower, false);
   }
+});
+
+test('after a save on a lagging node, shows neither old client counts nor an old service page', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  const { data } = await api.client.config.put(prod, 'limit', { value: 'old' });
+  await api.client.readers.report(prod, data.version);
+  const { follower } = await api.roles();
+  const page = await as('editor', { node: follower, at: paths.entry(prod, 'limit') });
+  const [entry, service] = [new EntryPage(page), new ServicePage(page)];
+  await expect(page.getByTestId('readers')).toHaveText('1 up to date');
+  try {
+    await api.holdApply(follower, true);
+    await entry.replaceValue('new');
+    await entry.reviewAndSave();
+    await expect(page.getByText('revision 2')).toBeVisible();
+    await expect(page.getByText('Checking clients')).toBeVisible();
+    await api.holdApply(follower, false);
+    await page.getByRole('link', { name: 'View all: Clients' }).click();
+    await expect(page.getByRole('table', { name: 'Clients' })).toContainText(/Revision 1/);
+    await expectAccessible(page);
+
+    await page.getByRole('heading', { level: 1 }).getByRole('link').click();
+    await service.edit('limit in prod', 'newer');
+    await api.holdApply(follower, true);
+    await service.review.click();
+    await service.save.click();
+    await expect(entry.freshness).toContainText('Does not include your change');
+    await page.reload();
+    await expect(entry.waiting).toBeVisible();
+    await expect(page.getByRole('table')).toHaveCount(0);
+  } finally {
+    await api.holdApply(follower, false);
+  }
+  await expect(service.cell('limit in prod')).toHaveText('newer');
+  const { version } = await api.entry(prod, 'limit');
+  await expect(entry.freshness).toContainText(`Includes your change ${version} · served by ${follower} (follower) · commit lag`);
 });
 
 test('reads from the leader on request while its own node is behind', async ({ as, api, cluster, namespace }) => {

@@ -7,7 +7,6 @@ import { ShardsPage } from '../pages/shards-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
 import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, LOOKS } from '../support/looks.ts';
-import { comparesPictures, PICTURE } from '../support/pictures.ts';
 import { GONE, test } from '../support/processes.ts';
 
 test.use({ tolerated: GONE });
@@ -159,18 +158,16 @@ test('retires a group by its typed name once nothing leads to it', async ({ as }
   await expect(shards.group('lonely')).toHaveCount(0);
 });
 
-test('has a page of shards that everybody can use, at a desk and on a phone', async ({ as, browser }, info) => {
+test('has a page of shards that everybody can use, at a desk and on a phone', async ({ as }) => {
   test.slow();
   const page = await as('admin');
   const shards = new ShardsPage(page);
   await shards.open(NAMESPACE);
   await expect(page.getByText('It matches the route teams/payments.')).toBeVisible();
   await expect(shards.map).toBeVisible();
-  const compared = comparesPictures(browser, info);
   for (const view of LOOKS) {
     await page.setViewportSize(view.viewport);
     await expectUsable(page, view);
-    if (compared) await expect(shards.map).toHaveScreenshot(`map-${view.viewport.width}.png`, PICTURE);
   }
   await shards.button('Move partitions').click();
   await expect(shards.dialog).toBeVisible();

@@ -10,6 +10,7 @@ export interface Compared {
   readonly revision: number;
   readonly updatedAt: string;
   readonly updatedBy: string;
+  readonly description?: string | undefined;
 }
 
 /**
@@ -30,8 +31,8 @@ export interface ComparedKey {
 /** Length from which equal values are unlikely to be a coincidence. */
 const TELLING_CHARS = 12;
 
-function comparedOf({ value = '', type, version, revision, updatedAt, updatedBy }: Entry): Compared {
-  return { value, type, version, revision, updatedAt, updatedBy };
+function comparedOf({ value = '', type, version, revision, updatedAt, updatedBy, description }: Entry): Compared {
+  return { value, type, version, revision, updatedAt, updatedBy, description };
 }
 
 function stateOf(left: Compared | null, right: Compared | null): ComparedState {

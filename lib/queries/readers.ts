@@ -1,18 +1,35 @@
-import { queryOptions } from '@tanstack/react-query';
+import type { UseQueryOptions } from '@tanstack/react-query';
+import type { Answer } from '../client/types.ts';
+import type { ReaderList } from '../contract/schemas/readers.ts';
 import type { Reader } from './reader.ts';
 import { failuresOf } from './retry.ts';
 
-/** Interval between reads, in case the event stream, which announces changes, is lost. */
+/** Interval between reads, in case the event stream is lost. */
 const IDLE_MS = 30_000;
+/** Interval while clients are outdated. No event announces that one has stalled. */
+const ROLLOUT_MS = 10_000;
 
-export const allReaders = ['readers'] as const;
-
-/** Query for the readers of an entry's namespace, and whether each has the present value. */
-export function readersQuery(reader: Reader, namespace: string, key: string) {
-  return queryOptions({
-    queryKey: [...allReaders, namespace, key],
+/**
+ * Query for the clients of a namespace, or of one key.
+ *
+ * @param minVersion version that the page shows. Counts for an older version are never returned for it
+ */
+export function readersQuery(
+  reader: Reader,
+  namespace: string,
+  key: string | undefined,
+  minVersion: string | undefined,
+): UseQueryOptions<Answer<ReaderList>> {
+  return {
+    queryKey: ['readers', namespace, key, minVersion],
     queryFn: ({ client, queryKey, signal }) =>
-      reader.client.readers.list(namespace, { ...reader.options(failuresOf(client, queryKey)), key, signal }),
-    refetchInterval: IDLE_MS,
-  });
+      reader.client.readers.list(namespace, {
+        ...reader.options(failuresOf(client, queryKey)),
+        consistency: 'read-your-writes',
+        key,
+        minVersion,
+        signal,
+      }),
+    refetchInterval: ({ state }) => (state.data?.data.readers.some((row) => row.state !== 'has') === true ? ROLLOUT_MS : IDLE_MS),
+  };
 }

@@ -4,6 +4,7 @@ import type { EntryState, RevisionRow } from './types.ts';
 /** An entry with a hash of its value, so that equal values have equal prints. */
 export interface PrintRow extends EntryState {
   readonly print: string;
+  readonly description?: string | undefined;
   /** Length of the value in characters of JavaScript. */
   readonly length: number;
   /** Start of the value, if the query asks for it. */

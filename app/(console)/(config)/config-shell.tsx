@@ -53,7 +53,7 @@ export function ConfigShell({ children }: { readonly children: ReactNode }): Rea
         <div className="relative flex min-h-0 flex-1">
           <aside
             className={cx(
-              'w-72 shrink-0 flex-col border-r bg-surface max-md:absolute max-md:inset-0 max-md:z-30 max-md:w-full max-md:border-0',
+              'w-64 shrink-0 flex-col border-r bg-surface max-md:absolute max-md:inset-0 max-md:z-30 max-md:w-full max-md:border-0',
               treeOpen ? 'flex' : 'flex max-md:hidden',
             )}
           >

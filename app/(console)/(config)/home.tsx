@@ -1,7 +1,7 @@
 'use client';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { Link } from '@/components/ui/link.tsx';
+import { Plus } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
@@ -9,46 +9,90 @@ import { readState } from '@/app/_client/read-state.ts';
 import { actionText } from '@/components/audit/describe.ts';
 import { text } from '@/components/catalogue.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
+import { EnvironmentBadge } from '@/components/config/environment.tsx';
 import { paths } from '@/components/paths.ts';
+import { ServiceCards } from '@/components/service/service-cards.tsx';
 import { Ago } from '@/components/time.tsx';
+import { Button } from '@/components/ui/button.tsx';
+import { Link } from '@/components/ui/link.tsx';
+import { Panel } from '@/components/ui/page.tsx';
+import { SkeletonLines } from '@/components/ui/skeleton.tsx';
+import { useHydrated } from '@/components/ui/use-hydrated.ts';
 import type { LatestChange } from '@/lib/queries/latest.ts';
 import { latestQuery } from '@/lib/queries/latest.ts';
 import { namespacesQuery } from '@/lib/queries/namespaces.ts';
+import { useWork } from './_parts/use-work.tsx';
 
-/** First page of the configuration. It lists the namespaces that have changed last, or explains how to create the first one. */
+/** First page of the configuration: the services and their latest changes, or the way to the first service. */
 export function ConfigHome(): ReactElement {
-  const { reader } = useConsole();
-  const list = useInfiniteQuery(namespacesQuery(reader));
+  const { reader, session, command } = useConsole();
+  const namespaces = useInfiniteQuery(namespacesQuery(reader)).data?.pages.flatMap(({ data }) => data.items);
   const options = latestQuery(reader);
   const latest = useQuery(options);
-  if (list.data?.pages.every(({ data }) => data.items.length === 0) === true) return <FirstNamespace />;
+  const [open, dialog] = useWork('');
+  const hydrated = useHydrated();
+  const words = text.home;
+  const create =
+    session.role === 'admin' ? (
+      <Button look="primary" disabled={!hydrated} onClick={() => open({ kind: 'new-service' })}>
+        <Plus aria-hidden />
+        {words.newService}
+      </Button>
+    ) : null;
   return (
-    <div className="scroll-thin min-h-0 flex-1 overflow-auto bg-ground p-4 sm:p-6">
-      <h1 className="text-xl font-semibold">{text.home.title}</h1>
-      <p className="mb-5 text-ink-soft">{text.home.lead}</p>
-      <div className="mb-3 empty:hidden">
-        <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} />
-      </div>
-      <ul className="grid max-w-4xl grid-cols-1 gap-3 sm:grid-cols-2">
-        {latest.data === undefined
-          ? [1, 2, 3, 4].map((at) => <li key={at} aria-hidden className="skeleton h-24 rounded-lg" />)
-          : latest.data.map((change) => <ChangeCard key={change.namespace} change={change} />)}
-      </ul>
-    </div>
+    <>
+      {namespaces?.length !== 0 ? (
+        <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4 sm:p-6">
+          <div className="mx-auto max-w-6xl">
+            <div className="mb-4 flex items-center justify-between gap-3">
+              <h1 className="text-xl font-semibold">{words.title}</h1>
+              {create}
+            </div>
+            <div className="mb-3 empty:hidden">
+              <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} />
+            </div>
+            <ServiceCards namespaces={namespaces ?? []} />
+            <Panel title={words.lead} flush className="mt-6">
+              {latest.data === undefined ? (
+                <SkeletonLines className="p-4" />
+              ) : (
+                <ul className="divide-y">
+                  {latest.data.map((change) => (
+                    <ChangeLine key={change.namespace} change={change} />
+                  ))}
+                </ul>
+              )}
+            </Panel>
+          </div>
+        </div>
+      ) : create === null ? (
+        <EmptyState heading="h1" title={words.nothingTitle} lead={words.nothingLead} />
+      ) : (
+        <EmptyState heading="h1" title={words.firstTitle} lead={words.firstLead}>
+          {create}
+          <p className="mt-6 mb-1 text-sm text-ink-soft">{words.orCli}</p>
+          <pre className="rounded-md border bg-sunken px-3 py-2 text-left font-mono text-xs whitespace-pre-wrap">
+            {command} put payments/dev greeting hello
+          </pre>
+        </EmptyState>
+      )}
+      {dialog}
+    </>
   );
 }
 
-function ChangeCard({ change: { namespace, event, entries } }: { readonly change: LatestChange }): ReactElement {
+function ChangeLine({ change: { namespace, event, entries } }: { readonly change: LatestChange }): ReactElement {
   return (
     <li>
       <Link
-        href={paths.namespace(namespace)}
-        className="flex h-full flex-col gap-1 rounded-lg border bg-surface p-3.5 shadow-card hover:border-line-strong"
+        href={event.key === null ? paths.namespace(namespace) : paths.change(namespace, event.version)}
+        className="grid items-center gap-x-4 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4 lg:grid-cols-[16rem_1fr_auto]"
       >
-        <span className="truncate font-medium" title={namespace}>
-          {namespace}
+        <span className="flex min-w-0 items-center gap-2">
+          <span className="truncate font-medium">{namespace}</span>
+          <EnvironmentBadge namespace={namespace} />
         </span>
-        <span className="truncate text-sm text-ink-soft">
+        <span className="truncate text-ink-soft">
           {entries > 1 ? (
             text.home.changedTogether(entries)
           ) : (
@@ -56,24 +100,12 @@ function ChangeCard({ change: { namespace, event, entries } }: { readonly change
               {actionText(event.action)} <span className="font-mono text-[0.8125rem] text-ink">{event.key}</span>
             </>
           )}
-        </span>
-        <span className="tnum mt-auto truncate text-xs text-ink-faint">
-          {event.actor} · <Ago time={event.time} />
           {event.message === '' ? null : ` · “${event.message}”`}
+        </span>
+        <span className="tnum truncate text-xs text-ink-faint">
+          {event.actor} · <Ago time={event.time} />
         </span>
       </Link>
     </li>
-  );
-}
-
-function FirstNamespace(): ReactElement {
-  const { command } = useConsole();
-  return (
-    <EmptyState heading="h1" title={text.home.firstTitle} lead={text.home.firstLead}>
-      <p className="mb-1 text-sm text-ink-soft">{text.home.orCli}</p>
-      <pre className="rounded-md border bg-sunken px-3 py-2 text-left font-mono text-xs whitespace-pre-wrap">
-        {command} put teams/payments/prod greeting hello
-      </pre>
-    </EmptyState>
   );
 }

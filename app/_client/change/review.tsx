@@ -1,11 +1,11 @@
 'use client';
 
 import type { ReactElement, ReactNode } from 'react';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import { text } from '@/components/catalogue.ts';
 import { changeText } from '@/components/catalogue/change.ts';
 import type { Edit } from '@/components/change/edit.ts';
-import { byNamespace } from '@/components/change/edit.ts';
+import { byNamespace, editId } from '@/components/change/edit.ts';
 import { ReviewDialog } from '@/components/change/review-dialog.tsx';
 import { SaveFailure } from '@/components/entry/save-failure.tsx';
 import { Button } from '@/components/ui/button.tsx';
@@ -16,6 +16,7 @@ import type { Proposal } from './proposal.ts';
 import { toastSaved } from './saved-toast.ts';
 import type { ChangeRun } from './use-change-run.ts';
 import { useChangeRun } from './use-change-run.ts';
+import { useValidation } from './use-validation.ts';
 
 export interface ReviewProps extends Proposal {
   /** Fields that produce the edits. */
@@ -31,6 +32,12 @@ export function Review({ children, onClose, ...proposal }: ReviewProps): ReactEl
   const [confirmed, setConfirmed] = useState<readonly string[]>([]);
   const message = typed ?? proposal.message ?? '';
   const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
+  const refusals = useValidation(proposal.edits, !inFlight);
+  const shown = useMemo(
+    () => remaining.map((edit) => ({ ...edit, warning: refusals.get(editId(edit)) ?? edit.warning })),
+    [remaining, refusals],
+  );
+  const invalid = remaining.filter((edit) => refusals.has(editId(edit))).length;
   const save = async (names: readonly string[]): Promise<void> => {
     setConfirmed(names);
     const all = await run.save(message.trim(), names);
@@ -47,17 +54,18 @@ export function Review({ children, onClose, ...proposal }: ReviewProps): ReactEl
     <ReviewDialog
       title={proposal.title ?? changeText.title(remaining.length)}
       lead={proposal.lead}
-      edits={remaining}
+      edits={shown}
       deletes={proposal.deletes}
       notices={
         <>
           <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(confirmed)} />
+          {invalid === 0 ? null : <Notice look="bad" live="polite" title={changeText.invalid(invalid)} />}
           <RunProgress run={run} />
         </>
       }
       message={message}
       submit={proposal.submit ?? changeText.submit(remaining.length)}
-      ready={proposal.ready ?? remaining.length + saved.length > 0}
+      ready={invalid === 0 && (proposal.ready ?? remaining.length + saved.length > 0)}
       saving={outcome.kind === 'saving'}
       locked={inFlight || saved.length > 0}
       onMessage={setTyped}

@@ -10,7 +10,7 @@ export function toastSaved(saved: readonly SavedBatch[], title?: string, undoabl
   const versions = saved.map(({ version }) => version).join(', ');
   const run = (): void => openReview({ edits, title: changeText.undoTitle(edits.length), message: changeText.revertMessage(versions) });
   toast({
-    title: title ?? changeText.saved(edits.length),
+    title: title ?? changeText.saved(saved.flatMap((batch) => batch.edits).length),
     detail: [...new Set(saved.map(({ namespace }) => namespace))].join(', '),
     action: undoable && edits.length > 0 ? { label: changeText.undo, run } : undefined,
   });

@@ -4,9 +4,10 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useMemo, useRef, useState } from 'react';
 import { changeText } from '@/components/catalogue/change.ts';
 import type { Edit, SavedBatch } from '@/components/change/edit.ts';
-import { batchesOf, editId, storedOf } from '@/components/change/edit.ts';
+import { batchesOf, editId, operationOf, storedOf } from '@/components/change/edit.ts';
 import type { SaveOutcome } from '@/components/entry/save-outcome.ts';
 import { isConfmanError } from '@/lib/client/errors.ts';
+import { culpritOf } from '@/lib/client/validate-batches.ts';
 import { currentEntries } from '@/lib/queries/change.ts';
 import { useConsole } from '../console.tsx';
 import { outcomeOf } from '../use-save.ts';
@@ -62,9 +63,9 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   };
 
   const fail = async (error: unknown, edits: readonly Edit[]): Promise<void> => {
-    const at = isConfmanError(error) ? error.problem?.operation : undefined;
+    const named = isConfmanError(error) ? culpritOf(error, edits.map(operationOf)) : undefined;
     const failed: SaveOutcome = isConfmanError(error, 'entry-not-found') ? { kind: 'conflict', current: null } : outcomeOf(error);
-    setCulprit(edits[at ?? (failed.kind === 'conflict' ? 0 : -1)] ?? null);
+    setCulprit(edits.find(({ key }) => (named === undefined ? failed.kind === 'conflict' : key === named.key)) ?? null);
     try {
       if (failed.kind === 'conflict' && proposal.indivisible !== true) await rebase(edits);
       setOutcome(failed);

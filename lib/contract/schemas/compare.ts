@@ -35,6 +35,7 @@ export const ComparedCell = z
     version: Version.nullable(),
     changedAt: Time.nullable().meta({ description: 'Of a missing entry: when it was deleted' }),
     changedBy: z.string().nullable(),
+    description: z.string().optional(),
     preview: z.string().optional().meta({ description: 'With `previews=true`: the start of the value' }),
     truncated: z.boolean().optional().meta({ description: 'Whether the value is longer than `preview`' }),
     renamed: z

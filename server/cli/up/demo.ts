@@ -61,6 +61,16 @@ const SERVICES: readonly Service[] = [
   },
 ];
 
+const DESCRIPTIONS: Readonly<Record<string, string>> = {
+  'db/pool-size': 'Database connections per instance',
+  'features/express': 'One-click checkout',
+  'features/gift-cards': 'Accept gift cards as payment',
+  limits: 'Rate limit per customer',
+  'payments/timeout-ms': 'Timeout of the payment provider',
+  'page-size': 'Results per page',
+  maintenance: 'Shows the maintenance page to all visitors',
+};
+
 /** Later changes, so that there is history to look at. null deletes a key. */
 const CHANGES: readonly (readonly [namespace: string, message: string, values: Readonly<Record<string, string | null>>])[] = [
   ['shop/checkout/prod', 'Raise the rate limit for the launch', { limits: limits(300, 20) }],
@@ -81,7 +91,7 @@ export async function loadDemo({ config, namespaces, policies }: ConfmanClient):
     for (const [column, environment] of ENVIRONMENTS.entries()) {
       const operations = rows.flatMap(([key, type, ...values]) => {
         const value = values[values.length === 1 ? 0 : column] ?? null;
-        return value === null ? [] : [{ op: 'put' as const, key, type, value }];
+        return value === null ? [] : [{ op: 'put' as const, key, type, value, description: DESCRIPTIONS[key] }];
       });
       await namespaces.put(`${path}/${environment}`, about);
       await config.batch(`${path}/${environment}`, { operations, message: 'Initial configuration' });

@@ -93,7 +93,17 @@ function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Revis
     const { type, revision, position, updatedAtMs, updatedBy, preview, length } = entry;
     const shown = preview === undefined ? {} : { preview, truncated: preview.length < length };
     const version = formatVersion(entry.group ?? group, position);
-    return { state: 'present', type, revision, version, changedAt: timeOf(updatedAtMs), changedBy: updatedBy, renamed: null, ...shown };
+    return {
+      state: 'present',
+      type,
+      revision,
+      version,
+      changedAt: timeOf(updatedAtMs),
+      changedBy: updatedBy,
+      renamed: null,
+      ...shown,
+      description: entry.description,
+    };
   }
   const renamed = renamedIn(side, sides, key);
   if (deletion === undefined)

@@ -52,6 +52,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
       key,
       before: null,
       after: entry,
+      description: entry.description,
       secret,
       warning: administers ? undefined : unmasked ? words.unmasked : unpinned ? words.unpinned : undefined,
     });

@@ -61,7 +61,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       const { key, value } = entry;
       const secret = isSecretKey(source, key, value);
       const warning = secret && !administers && !isSecretKey(destination, key, value) ? workText.copyEntry.unmasked : undefined;
-      const copy: Edit = { namespace: target, key, before: null, after: storedOf(entry), secret, warning };
+      const copy: Edit = { namespace: target, key, before: null, after: storedOf(entry), description: entry.description, secret, warning };
       if (rename) return [copy, { namespace, key, before: storedOf(entry), after: null }];
       return secret && !withSecrets ? [] : [copy];
     });

@@ -2,26 +2,28 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { useMemo, useState } from 'react';
-import { entryText } from '@/components/catalogue/entry.ts';
+import { useConsole } from '@/app/_client/console.tsx';
+import { useValueFocus } from '@/app/_client/focus-value.ts';
+import { useDraft } from '@/app/_client/use-draft.ts';
+import { useMay } from '@/app/_client/use-may.ts';
+import type { Saved } from '@/app/_client/use-save.ts';
+import { useSave } from '@/app/_client/use-save.ts';
 import { text } from '@/components/catalogue.ts';
+import { entryText } from '@/components/catalogue/entry.ts';
+import { Secret } from '@/components/config/secret.tsx';
+import type { Draft } from '@/components/entry/draft.ts';
 import { isDirty } from '@/components/entry/draft.ts';
 import { EditorCard } from '@/components/entry/editor-card.tsx';
-import { Secret } from '@/components/config/secret.tsx';
+import type { Seen } from '@/components/entry/since-seen.ts';
+import { changedSince, seenOf } from '@/components/entry/since-seen.ts';
 import { paths } from '@/components/paths.ts';
+import { cx } from '@/components/ui/cx.ts';
 import { NativeSelect } from '@/components/ui/field.tsx';
 import type { Entry, EntryType } from '@/lib/contract/model.ts';
 import { ENTRY_TYPES } from '@/lib/contract/model.ts';
-import { useMay } from '@/app/_client/use-may.ts';
-import { useConsole } from '@/app/_client/console.tsx';
-import { useDraft } from '@/app/_client/use-draft.ts';
-import { useValueFocus } from '@/app/_client/focus-value.ts';
-import type { Saved } from '@/app/_client/use-save.ts';
-import { useSave } from '@/app/_client/use-save.ts';
-import type { Seen } from '@/components/entry/since-seen.ts';
-import { changedSince, seenOf } from '@/components/entry/since-seen.ts';
+import { DraftNotices } from './draft-notices.tsx';
 import type { OpenDialog } from './entry-dialogs.tsx';
 import { baseOf, EntryDialogs } from './entry-dialogs.tsx';
-import { DraftNotices } from './draft-notices.tsx';
 
 export interface EntryWorkbenchProps {
   readonly namespace: string;
@@ -32,6 +34,8 @@ export interface EntryWorkbenchProps {
   readonly gone?: boolean | undefined;
   /** Content beside the type, such as who has changed the entry when, and how fresh the data is. */
   readonly about?: ReactNode;
+  /** Panels below the editor. */
+  readonly context?: ReactNode;
   /** Notices above the editor about reading the entry. */
   readonly notices?: ReactNode;
   /** Why the entry cannot be saved yet; null if it can. */
@@ -90,7 +94,7 @@ export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
   );
 
   return (
-    <div className="scroll-thin flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground px-4 py-3 sm:py-4">
+    <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground px-4 py-3 sm:py-4">
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
         <TypeChoice type={draft.type} readOnly={readOnly} onChange={(entryType) => act({ type: 'type-chosen', entryType })} />
         {about}
@@ -110,19 +114,22 @@ export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
         onMerge={review}
         onSeen={see}
       />
-      {entry === null ? (
-        editor
-      ) : (
-        <Secret
-          namespace={namespace}
-          entryKey={entryKey}
-          values={[entry.value]}
-          takesFocus={chosenByName}
-          onReveal={() => setRevealed(true)}
-        >
-          {editor}
-        </Secret>
-      )}
+      <div className={cx('flex shrink-0 flex-col', heightOf(draft))}>
+        {entry === null ? (
+          editor
+        ) : (
+          <Secret
+            namespace={namespace}
+            entryKey={entryKey}
+            values={[entry.value]}
+            takesFocus={chosenByName}
+            onReveal={() => setRevealed(true)}
+          >
+            {editor}
+          </Secret>
+        )}
+      </div>
+      {props.context}
       <EntryDialogs
         namespace={namespace}
         entryKey={entryKey}
@@ -136,6 +143,13 @@ export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
       />
     </div>
   );
+}
+
+/** Returns a height for the editor that suits its value. */
+function heightOf({ base, type, value }: Draft): string {
+  if (type === 'boolean' || type === 'number') return '';
+  const lines = value.split('\n', 20).length + value.length / 100;
+  return lines > 9 ? 'h-[60vh]' : lines > 3 || base === null ? 'h-64' : 'h-36';
 }
 
 interface TypeChoiceProps {

@@ -7,6 +7,7 @@ import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
 import { ownChange } from '@/components/entry/own-change.ts';
 import { useHydrated } from '@/components/ui/use-hydrated.ts';
 import type { AnswerMeta } from '@/lib/client/types.ts';
+import { ClientsLink } from './clients.tsx';
 
 export interface VersionLineProps {
   /** Response that the page shows. */
@@ -19,11 +20,13 @@ export interface VersionLineProps {
 /** Status bar at the bottom of a page. It says whether the page includes the user's last change. */
 export function VersionLine({ read, namespaces, children }: VersionLineProps): ReactElement {
   const { clusterId } = useConsole();
+  const [only] = namespaces;
   const saves = useHydrated() ? lastSaves(clusterId, namespaces) : [];
   return (
-    <div className="order-last mt-auto flex min-h-8 shrink-0 flex-wrap items-center justify-between gap-x-4 border-t bg-surface pr-4 pl-2.5">
+    <div className="mt-auto flex min-h-8 shrink-0 flex-wrap items-center justify-between gap-x-4 border-t bg-surface pr-4 pl-2.5">
       {read === undefined ? <span /> : <FreshnessBadge read={read} own={ownChange(read.token, saves)} />}
-      {children}
+      {children ??
+        (only === undefined || namespaces.length > 1 ? null : <ClientsLink namespace={only} version={read?.token ?? undefined} />)}
     </div>
   );
 }

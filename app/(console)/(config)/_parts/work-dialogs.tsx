@@ -23,12 +23,16 @@ import { toast } from '@/components/ui/toast.ts';
 import type { Entry, Namespace } from '@/lib/contract/model.ts';
 import { currentEntries } from '@/lib/queries/change.ts';
 import type { ListedEntry } from '@/lib/queries/entries.ts';
+import { ConnectDialog } from './connect-dialog.tsx';
 import { CopyEntry } from './copy-entry.tsx';
 import { CopyNamespace } from './copy-namespace.tsx';
+import { NewKey } from './new-key.tsx';
+import { NewService } from './new-service.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type Work =
-  | { readonly kind: 'import' | 'policy' | 'duplicate-namespace' | 'rename-namespace' }
+  | { readonly kind: 'import' | 'policy' | 'duplicate-namespace' | 'rename-namespace' | 'new-service' }
+  | { readonly kind: 'new-key' | 'connect'; readonly environments: readonly string[] }
   /** `only` contains the keys to export; null for all entries. */
   | { readonly kind: 'export'; readonly only: ReadonlySet<string> | null; readonly count: number }
   | { readonly kind: 'delete'; readonly entries: readonly Entry[] }
@@ -48,6 +52,12 @@ export function WorkDialog({ work, ...props }: WorkDialogProps): ReactElement {
   switch (work.kind) {
     case 'import':
       return <Import {...props} />;
+    case 'new-service':
+      return <NewService parent={props.namespace} onClose={props.onClose} />;
+    case 'new-key':
+      return <NewKey environments={work.environments} onClose={props.onClose} />;
+    case 'connect':
+      return <ConnectDialog environments={work.environments} onClose={props.onClose} />;
     case 'policy':
       return <Policy {...props} />;
     case 'export':

@@ -3,24 +3,23 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useMemo, useState } from 'react';
-import { historyText } from '@/components/catalogue/history.ts';
-import { EmptyState } from '@/components/config/empty-state.tsx';
-import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
-import { DeletedTable } from '@/components/history/deleted-table.tsx';
-import { Button } from '@/components/ui/button.tsx';
-import { TextInput } from '@/components/ui/field.tsx';
-import { SkeletonLines } from '@/components/ui/skeleton.tsx';
-import { deletedQuery } from '@/lib/queries/history.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
 import type { FirstFailure } from '@/app/_client/read-state.ts';
 import { readState } from '@/app/_client/read-state.ts';
-import { useMore } from '@/app/_client/use-more.ts';
 import { useMay } from '@/app/_client/use-may.ts';
+import { useMore } from '@/app/_client/use-more.ts';
+import { historyText } from '@/components/catalogue/history.ts';
+import { EmptyState } from '@/components/config/empty-state.tsx';
+import { DeletedTable } from '@/components/history/deleted-table.tsx';
+import { Button } from '@/components/ui/button.tsx';
+import { TextInput } from '@/components/ui/field.tsx';
+import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import type { Revision } from '@/lib/contract/model.ts';
+import { deletedQuery } from '@/lib/queries/history.ts';
+import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
+import { VersionLine } from '../../_parts/version-line.tsx';
 import { LastValue, RestoreLast } from './last-value.tsx';
-import { NamespaceTabs } from '../../_parts/namespace-tabs.tsx';
-import { Crumbs } from '@/app/(console)/(config)/_parts/crumbs.tsx';
 
 const said = historyText.deletedKeys;
 
@@ -40,14 +39,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
   const read = list.data?.pages[0]?.meta;
   return (
     <>
-      <Crumbs namespace={namespace}>
-        <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
-          <h1 className="text-base font-semibold">{said.title}</h1>
-          {read === undefined ? null : <FreshnessBadge read={read} />}
-        </div>
-        <p className="text-sm text-ink-soft">{said.lead}</p>
-        <NamespaceTabs namespace={namespace} current="deleted" />
-      </Crumbs>
+      <NamespaceHeader namespace={namespace} current="deleted" />
       <div className="flex flex-wrap items-center gap-2 border-b px-4 py-2">
         <TextInput
           type="search"
@@ -93,6 +85,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
           )}
         </div>
       )}
+      <VersionLine read={read} namespaces={[namespace]} />
       {restoring === null ? null : <RestoreLast deletion={restoring} onClose={() => setRestoring(null)} />}
     </>
   );

@@ -5,7 +5,6 @@ import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { Crumbs } from '@/app/(console)/(config)/_parts/crumbs.tsx';
-import { EntryReaders } from '@/app/(console)/(config)/_parts/entry-readers.tsx';
 import { EntryTabs } from '@/app/(console)/(config)/_parts/entry-tabs.tsx';
 import { EntryWorkbench } from '@/app/(console)/(config)/_parts/entry-workbench.tsx';
 import type { Work } from '@/app/(console)/(config)/_parts/work-dialogs.tsx';
@@ -17,7 +16,6 @@ import { useMay } from '@/app/_client/use-may.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
 import { EntryMenu } from '@/components/entry/entry-menu.tsx';
-import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
 import { paths } from '@/components/paths.ts';
 import { Ago } from '@/components/time.tsx';
 import { buttonStyle } from '@/components/ui/button.tsx';
@@ -26,6 +24,8 @@ import { Link } from '@/components/ui/link.tsx';
 import type { Entry } from '@/lib/contract/model.ts';
 import { entryQuery } from '@/lib/queries/entries.ts';
 import { MissingKey } from '../../_parts/missing-key.tsx';
+import { VersionLine } from '../../_parts/version-line.tsx';
+import { EntryContext } from './entry-context.tsx';
 
 const WorkDialog = lazyPart(async () => (await import('@/app/(console)/(config)/_parts/work-dialogs.tsx')).WorkDialog);
 
@@ -73,13 +73,8 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           entry={entry}
           gone={missing}
           notices={notices}
-          about={
-            <>
-              <About entry={entry} />
-              {query.data === undefined ? null : <FreshnessBadge read={query.data.meta} />}
-              <EntryReaders namespace={namespace} entryKey={entryKey} />
-            </>
-          }
+          about={<About entry={entry} />}
+          context={missing ? null : <EntryContext entry={entry} />}
         />
       ) : missing ? (
         <EmptyState title={entryText.entry.notFound} lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
@@ -100,6 +95,9 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           {state.failure === null ? <WorkbenchSkeleton /> : null}
         </div>
       )}
+      <VersionLine read={query.data?.meta} namespaces={[namespace]}>
+        {false}
+      </VersionLine>
       {work === null ? null : (
         <Suspense>
           <WorkDialog

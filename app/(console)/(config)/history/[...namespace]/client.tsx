@@ -3,12 +3,20 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useMemo, useState } from 'react';
+import { Crumbs } from '@/app/(console)/(config)/_parts/crumbs.tsx';
+import { EntryTabs } from '@/app/(console)/(config)/_parts/entry-tabs.tsx';
 import { useAddress } from '@/app/_client/address.ts';
+import { useConsole } from '@/app/_client/console.tsx';
+import { ReadNotices } from '@/app/_client/read-notices.tsx';
+import type { FirstFailure } from '@/app/_client/read-state.ts';
+import { readState } from '@/app/_client/read-state.ts';
+import { useMay } from '@/app/_client/use-may.ts';
+import { useMore } from '@/app/_client/use-more.ts';
 import { historyText } from '@/components/catalogue/history.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
-import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
 import type { Side } from '@/components/history/comparison.tsx';
 import { Comparison } from '@/components/history/comparison.tsx';
+import { EarlierHistory } from '@/components/history/earlier-history.tsx';
 import type { Pair } from '@/components/history/plan.ts';
 import { pairFrom, planRestore, sourceOf } from '@/components/history/plan.ts';
 import { Timeline } from '@/components/history/timeline.tsx';
@@ -18,15 +26,8 @@ import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import type { Revision } from '@/lib/contract/model.ts';
 import { auditQuery } from '@/lib/queries/audit.ts';
 import { historyQuery, revisionQuery } from '@/lib/queries/history.ts';
-import { useMay } from '@/app/_client/use-may.ts';
-import { useConsole } from '@/app/_client/console.tsx';
-import { ReadNotices } from '@/app/_client/read-notices.tsx';
-import type { FirstFailure } from '@/app/_client/read-state.ts';
-import { readState } from '@/app/_client/read-state.ts';
-import { useMore } from '@/app/_client/use-more.ts';
-import { Crumbs } from '@/app/(console)/(config)/_parts/crumbs.tsx';
-import { EntryTabs } from '@/app/(console)/(config)/_parts/entry-tabs.tsx';
 import { Restore } from '../../_parts/restore.tsx';
+import { VersionLine } from '../../_parts/version-line.tsx';
 
 export interface HistoryPageProps {
   readonly namespace: string;
@@ -49,7 +50,6 @@ export function HistoryPage({ namespace, entryKey, failure }: HistoryPageProps):
       <Crumbs namespace={namespace}>
         <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
           <h1 className="min-w-0 font-mono text-base font-semibold break-words">{entryKey}</h1>
-          {read === undefined ? null : <FreshnessBadge read={read} />}
         </div>
         <EntryTabs namespace={namespace} entryKey={entryKey} current="history" />
       </Crumbs>
@@ -72,6 +72,7 @@ export function HistoryPage({ namespace, entryKey, failure }: HistoryPageProps):
           {state.failure === null ? <SkeletonLines lines={8} /> : null}
         </div>
       )}
+      <VersionLine read={read} namespaces={[namespace]} />
     </>
   );
 }
@@ -127,6 +128,7 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
           loading={loading}
           oldestKept={oldestKept}
         />
+        <EarlierHistory namespace={namespace} entryKey={entryKey} messages={revisions.map(({ message }) => message)} />
       </section>
       <div className="scroll-thin flex min-w-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4 lg:overflow-auto">
         {notices}

@@ -4,26 +4,26 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useMemo } from 'react';
 import { useAddress } from '@/app/_client/address.ts';
+import { useConsole } from '@/app/_client/console.tsx';
+import { ReadNotices } from '@/app/_client/read-notices.tsx';
 import type { FirstFailure } from '@/app/_client/read-state.ts';
 import { readState } from '@/app/_client/read-state.ts';
 import { useMore } from '@/app/_client/use-more.ts';
-import { ReadNotices } from '@/app/_client/read-notices.tsx';
-import { useConsole } from '@/app/_client/console.tsx';
 import { fromFieldTime, toFieldTime } from '@/components/audit/describe.ts';
 import { historyText } from '@/components/catalogue/history.ts';
 import { timesOf } from '@/components/compare/sides.ts';
-import { EmptyState } from '@/components/config/empty-state.tsx';
-import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
-import { changesOf } from '@/components/history/changes.ts';
 import { ChangesList } from '@/components/history/changes-list.tsx';
+import { changesOf } from '@/components/history/changes.ts';
+import { EarlierHistory } from '@/components/history/earlier-history.tsx';
 import { paths } from '@/components/paths.ts';
 import { useMomentText, useZoneChoice } from '@/components/time.tsx';
 import { TextInput } from '@/components/ui/field.tsx';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import { changesQuery } from '@/lib/queries/history.ts';
-import { Crumbs } from '../../_parts/crumbs.tsx';
-import { NamespaceTabs } from '../../_parts/namespace-tabs.tsx';
+import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
+import { VersionLine } from '../../_parts/version-line.tsx';
 import { Comparison } from '../../compare/comparison.tsx';
+import { ChangeView } from './change-view.tsx';
 import type { PastAddress } from './past-address.ts';
 import { pastAddress, pastFrom } from './past-address.ts';
 
@@ -56,22 +56,16 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
     const now = pastFrom(new URLSearchParams(window.location.search));
     write(pastAddress(namespace, { ...now, ...part }));
   };
+  const selected = at ?? query.get('change') ?? changes[0]?.version ?? null;
   // A version is described by its time if the list contains it.
   const time = changes.find(({ version }) => version === at)?.first.time ?? at;
   return (
     <>
-      <Crumbs namespace={namespace}>
-        <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
-          <h1 className="text-base font-semibold">{said.title}</h1>
-          {read === undefined ? null : <FreshnessBadge read={read} />}
-        </div>
-        <p className="text-sm text-ink-soft">{said.lead}</p>
-        <NamespaceTabs namespace={namespace} current="history" />
-      </Crumbs>
+      <NamespaceHeader namespace={namespace} current="history" />
       <div className="flex min-h-0 flex-1 flex-col lg:flex-row">
         <section
           aria-label={said.changes}
-          className="scroll-thin shrink-0 overflow-auto border-b max-lg:max-h-72 lg:w-88 lg:border-r lg:border-b-0"
+          className="scroll-thin shrink-0 overflow-auto border-b max-lg:max-h-56 lg:w-88 lg:border-r lg:border-b-0"
         >
           <label className="flex flex-wrap items-center gap-2 border-b px-4 py-2 text-sm">
             <span className="text-ink-soft">{said.at}</span>
@@ -95,22 +89,32 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
           ) : (
             <ChangesList
               changes={changes}
-              chosen={at}
-              hrefOf={(version) => paths.changes(namespace, version)}
-              onChoose={(version) => go({ at: version, key: null })}
+              chosen={selected}
+              hrefOf={(version) => paths.change(namespace, version)}
+              onChoose={(version) => write(paths.change(namespace, version))}
               onOlder={more.load}
               loading={more.isLoading}
             />
           )}
+          <EarlierHistory namespace={namespace} messages={changes.map(({ first }) => first.message)} />
         </section>
         <div className="flex min-h-0 min-w-0 flex-1 flex-col">
           {at === null ? (
-            <EmptyState title={said.choose} lead={said.chooseHint} />
+            selected === null ? null : (
+              <ChangeView
+                key={selected}
+                namespace={namespace}
+                version={selected}
+                time={changes.find(({ version }) => version === selected)?.first.time}
+                onRestore={(point) => go({ at: point, key: null })}
+              />
+            )
           ) : (
             <Comparison key={at} sides={timesOf(namespace, momentText(time ?? at))} at={at} view={view} onView={go} />
           )}
         </div>
       </div>
+      <VersionLine read={read} namespaces={[namespace]} />
     </>
   );
 }

@@ -1,11 +1,10 @@
 'use client';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { Columns3, GitCompareArrows, Plus } from 'lucide-react';
+import { Columns3, Plus } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import type { ReactElement, RefObject } from 'react';
-import { Suspense, useCallback, useDeferredValue, useEffect, useMemo, useRef, useState } from 'react';
-import type { Work } from '@/app/(console)/(config)/_parts/work-dialogs.tsx';
+import { useCallback, useDeferredValue, useEffect, useMemo, useRef } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
 import type { ReadNoticesProps } from '@/app/_client/read-notices.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
@@ -15,30 +14,29 @@ import { useMay } from '@/app/_client/use-may.ts';
 import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
 import { text } from '@/components/catalogue.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
-import type { Selection } from '@/components/config/entries-table.tsx';
+import type { EntriesTableProps, Selection } from '@/components/config/entries-table.tsx';
 import { EntriesTable, EntriesTableSkeleton } from '@/components/config/entries-table.tsx';
-import { NamespaceMenu } from '@/components/config/namespace-menu.tsx';
-import { partnersOf } from '@/components/config/stages.ts';
 import type { TableView } from '@/components/config/table-view.ts';
 import { OPTIONAL_COLUMNS } from '@/components/config/table-view.ts';
+import type { CellValue } from '@/components/config/value-cell.tsx';
 import { paths } from '@/components/paths.ts';
 import { Button, buttonStyle } from '@/components/ui/button.tsx';
 import { cx } from '@/components/ui/cx.ts';
 import { TextInput } from '@/components/ui/field.tsx';
-import { lazyPart } from '@/components/ui/lazy-part.ts';
 import { Link } from '@/components/ui/link.tsx';
 import { Menu } from '@/components/ui/menu.tsx';
 import { isForPage, usePageKeys } from '@/components/ui/page-keys.ts';
-import type { Entry, Namespace } from '@/lib/contract/model.ts';
+import type { Entry } from '@/lib/contract/model.ts';
 import { entriesQuery } from '@/lib/queries/entries.ts';
 import { namespaceQuery } from '@/lib/queries/namespaces.ts';
+import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
+import { RowMenu } from '../../_parts/row-menu.tsx';
+import { useCellEditing } from '../../_parts/use-cell-editing.tsx';
+import { useWork } from '../../_parts/use-work.tsx';
+import { VersionLine } from '../../_parts/version-line.tsx';
 import { ChosenEntries } from './chosen-entries.tsx';
-import { NamespaceHeader } from './namespace-header.tsx';
 import { useSelection } from './use-selection.ts';
 import { useTableView } from './use-table-view.ts';
-
-const QuickEdit = lazyPart(async () => (await import('../../_parts/quick-edit.tsx')).QuickEdit);
-const WorkDialog = lazyPart(async () => (await import('@/app/(console)/(config)/_parts/work-dialogs.tsx')).WorkDialog);
 
 export interface NamespacePageProps {
   readonly namespace: string;
@@ -79,24 +77,20 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
 
   const { selection, clear } = useSelection();
   const chosen = useMemo(() => loaded.filter(({ key }) => selection.chosen.has(key)), [loaded, selection.chosen]);
-  const [work, setWork] = useState<Work | null>(null);
-  const [edit, setEdit] = useState<Edit | null>(null);
-  const askFor = useCallback((entry: Entry, value: string) => setEdit({ entry, value }), []);
+  const [setWork, dialog] = useWork(namespace, clear);
+  const { editing, controls } = useCellEditing([namespace]);
+  const renderActions = useCallback(
+    (cell: CellValue, tabIndex: number) => (
+      <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} tabIndex={tabIndex} onWork={setWork} />
+    ),
+    [setWork],
+  );
   const first = chosen[0];
 
   const total = Math.max(about.data?.data.entries ?? 0, loaded.length);
   return (
     <>
-      <NamespaceHeader
-        namespace={namespace}
-        about={about.data?.data}
-        read={list.data?.pages[0]?.meta}
-        actions={
-          missing ? null : (
-            <NamespaceActions namespace={namespace} writes={writes} about={about.data?.data} total={total} onWork={setWork} />
-          )
-        }
-      />
+      <NamespaceHeader namespace={namespace} current="entries" />
       <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
         <TextInput
           ref={filterInput}
@@ -137,7 +131,8 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
           filter={deferredFilter}
           view={view}
           onView={change}
-          onChange={writes ? askFor : undefined}
+          editing={writes ? editing : undefined}
+          renderActions={renderActions}
           writes={writes}
           selection={writes ? selection : undefined}
           onImport={() => setWork({ kind: 'import' })}
@@ -149,31 +144,10 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
       ) : state.failure === null ? (
         <EntriesTableSkeleton />
       ) : null}
-      <Dialogs namespace={namespace} work={work} edit={edit} onWork={setWork} onEdit={setEdit} onChanged={clear} />
+      {controls}
+      {dialog}
+      <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />
     </>
-  );
-}
-
-interface Edit {
-  readonly entry: Entry;
-  readonly value: string;
-}
-
-interface DialogsProps {
-  readonly namespace: string;
-  readonly work: Work | null;
-  readonly edit: Edit | null;
-  readonly onWork: (work: Work | null) => void;
-  readonly onEdit: (edit: Edit | null) => void;
-  readonly onChanged: () => void;
-}
-
-function Dialogs({ namespace, work, edit, onWork, onEdit, onChanged }: DialogsProps): ReactElement {
-  return (
-    <Suspense>
-      {edit === null ? null : <QuickEdit entry={edit.entry} value={edit.value} onClose={() => onEdit(null)} />}
-      {work === null ? null : <WorkDialog namespace={namespace} work={work} onClose={() => onWork(null)} onChanged={onChanged} />}
-    </Suspense>
   );
 }
 
@@ -226,41 +200,13 @@ function Counted({ namespace, said, loading, writes, view: { columns }, onView }
   );
 }
 
-interface NamespaceActionsProps {
-  readonly namespace: string;
-  readonly writes: boolean;
-  readonly about: Namespace | undefined;
-  readonly total: number;
-  readonly onWork: (work: Work) => void;
-}
-
-function NamespaceActions({ namespace, writes, about, total, onWork }: NamespaceActionsProps): ReactElement {
-  const administers = useMay('admin', namespace);
-  return (
-    <>
-      <CompareLink namespace={namespace} />
-      <NamespaceMenu
-        writes={writes}
-        administers={administers && about !== undefined}
-        onImport={() => onWork({ kind: 'import' })}
-        onExport={() => onWork({ kind: 'export', only: null, count: total })}
-        onEdit={() => about === undefined || onWork({ kind: 'edit-namespace', about })}
-        onDuplicate={() => onWork({ kind: 'duplicate-namespace' })}
-        onRename={() => onWork({ kind: 'rename-namespace' })}
-        onPolicy={() => onWork({ kind: 'policy' })}
-        onDelete={() => about === undefined || onWork({ kind: 'delete-namespace', about })}
-      />
-    </>
-  );
-}
-
-interface EntriesProps {
+interface EntriesProps extends Pick<EntriesTableProps, 'editing' | 'renderActions'> {
   readonly namespace: string;
   readonly entries: readonly Entry[];
   readonly filter: string;
   readonly view: TableView;
   readonly onView: (part: Partial<TableView>) => void;
-  readonly onChange: ((entry: Entry, value: string) => void) | undefined;
+
   readonly writes: boolean;
   readonly selection: Selection | undefined;
   readonly onImport: () => void;
@@ -270,7 +216,7 @@ interface EntriesProps {
 
 /** The table of entries, or the reason why there is none. */
 function Entries(props: EntriesProps): ReactElement {
-  const { namespace, entries, filter, view, writes, selection, onView, onChange, onImport, onMore, onClear } = props;
+  const { namespace, entries, filter, view, writes, selection, onView, editing, renderActions, onImport, onMore, onClear } = props;
   if (entries.length > 0) {
     return (
       <EntriesTable
@@ -279,7 +225,8 @@ function Entries(props: EntriesProps): ReactElement {
         columns={view.columns}
         sorting={view.sorting}
         onSort={(sorting) => onView({ sorting })}
-        onChange={onChange}
+        editing={editing}
+        renderActions={renderActions}
         selection={selection}
         onEndInSight={onMore}
       />
@@ -309,17 +256,6 @@ function Entries(props: EntriesProps): ReactElement {
   );
 }
 
-/** Link to the comparison with the most similar environment: staging for production, and production for all others. */
-function CompareLink({ namespace }: { readonly namespace: string }): ReactElement {
-  const partners = partnersOf(namespace, useNamespaceNames() ?? []);
-  return (
-    <Link href={paths.compare(partners?.from ?? namespace, partners?.to)} className={buttonStyle()}>
-      <GitCompareArrows aria-hidden />
-      <span className="max-sm:sr-only">{text.table.compare}</span>
-    </Link>
-  );
-}
-
 function NewEntryLink({ namespace }: { readonly namespace: string }): ReactElement {
   return (
     <Link href={paths.newEntry(namespace)} className={buttonStyle({ look: 'primary' })} aria-keyshortcuts="n">
@@ -330,6 +266,12 @@ function NewEntryLink({ namespace }: { readonly namespace: string }): ReactEleme
 }
 
 function MissingNamespace({ namespace }: { readonly namespace: string }): ReactElement {
+  const router = useRouter();
+  // The server redirects a service's path too, unless its node was behind.
+  const isService = useNamespaceNames()?.some((name) => name.startsWith(`${namespace}/`)) === true;
+  useEffect(() => {
+    if (isService) router.replace(paths.service(namespace));
+  }, [isService, router, namespace]);
   return (
     <EmptyState title={text.table.missing} lead={text.table.missingHint(namespace)}>
       <Link href={paths.home} className={buttonStyle()}>

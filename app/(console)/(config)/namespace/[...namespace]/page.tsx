@@ -1,12 +1,13 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
+import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { namespaceOfSegments } from '@/components/paths.ts';
-import { entriesQuery } from '@/lib/queries/entries.ts';
-import { namespaceQuery } from '@/lib/queries/namespaces.ts';
 import { Hydrate } from '@/app/_client/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
+import { namespaceOfSegments, paths } from '@/components/paths.ts';
+import { entriesQuery } from '@/lib/queries/entries.ts';
+import { namespaceQuery } from '@/lib/queries/namespaces.ts';
 import { NamespacePage } from './client.tsx';
 
 interface Props {
@@ -25,6 +26,10 @@ export default async function Page({ params }: Props): Promise<ReactElement> {
     failureOf(queries.query(namespaceQuery(reader, namespace))),
     failureOf(queries.infiniteQuery(entriesQuery(reader, namespace))),
   ]);
+  if (about?.code === 'namespace-not-found' || about?.code === 'forbidden') {
+    const below = reader.client.namespaces.list({ ...reader.options(0), prefix: `${namespace}/`, limit: 1 }).page();
+    if ((await failureOf(below)) === null && (await below).data.items.length > 0) redirect(paths.service(namespace));
+  }
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
       <NamespacePage namespace={namespace} aboutFailure={about} entriesFailure={entries} />

@@ -1,0 +1,124 @@
+'use client';
+
+import { useMutation } from '@tanstack/react-query';
+import { Copy } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { useRef, useState } from 'react';
+import { useConsole } from '@/app/_client/console.tsx';
+import { useMayAct } from '@/app/_client/use-may-act.ts';
+import { text } from '@/components/catalogue.ts';
+import { serviceText } from '@/components/catalogue/service.ts';
+import { paths } from '@/components/paths.ts';
+import { snippetsOf } from '@/components/service/snippets.ts';
+import { Button, buttonStyle } from '@/components/ui/button.tsx';
+import { copyText } from '@/components/ui/copy-text.ts';
+import { Dialog, DialogBody } from '@/components/ui/dialog.tsx';
+import { NativeSelect, TextInput } from '@/components/ui/field.tsx';
+import { Link } from '@/components/ui/link.tsx';
+import { Notice } from '@/components/ui/notice.tsx';
+import { Tabs } from '@/components/ui/tabs.tsx';
+import { useHydrated } from '@/components/ui/use-hydrated.ts';
+
+const words = serviceText.connect;
+
+/** Snippets that read an environment. Administrators can create a key for them on the spot. */
+export function ConnectDialog({
+  environments,
+  onClose,
+}: {
+  readonly environments: readonly string[];
+  readonly onClose: () => void;
+}): ReactElement {
+  const {
+    reader: { client },
+    command,
+    session,
+  } = useConsole();
+  const administers = useMayAct();
+  const field = useRef<HTMLInputElement>(null);
+  const [namespace, setNamespace] = useState(environments[0] ?? '');
+  const [apiKeys, setApiKeys] = useState<ReadonlyMap<string, string>>(new Map());
+  const [tab, setTab] = useState<keyof typeof words.tabs>('run');
+  const key = apiKeys.get(namespace) ?? '';
+  const setKey = (next: string): void => setApiKeys((before) => new Map(before).set(namespace, next));
+  const create = useMutation({
+    mutationFn: async () => {
+      const { data } = await client.keys.create({
+        name: `${namespace.replaceAll('/', '-').slice(-40)}-${Date.now().toString(36)}`,
+        role: 'viewer',
+        scope: [namespace],
+      });
+      setKey(data.secret ?? '');
+      return data.secret;
+    },
+  });
+  const snippets = snippetsOf({ endpoint: useHydrated() ? location.origin : '', command, namespace, key });
+  return (
+    <Dialog open onOpenChange={onClose} initialFocus={field} size="medium" title={words.title}>
+      <DialogBody className="flex flex-col gap-3">
+        <h3 className="font-semibold">{words.credentials}</h3>
+        <div className="flex flex-wrap gap-2">
+          <NativeSelect
+            aria-label={words.environment}
+            value={namespace}
+            onChange={(event) => setNamespace(event.target.value)}
+            className="w-auto max-w-full"
+          >
+            {environments.map((each) => (
+              <option key={each}>{each}</option>
+            ))}
+          </NativeSelect>
+          <TextInput
+            ref={field}
+            aria-label={words.key}
+            placeholder={words.paste}
+            value={key}
+            spellCheck={false}
+            onChange={(event) => setKey(event.target.value.trim())}
+            className="min-w-48 flex-1"
+          />
+          {administers ? (
+            <Button look="primary" disabled={create.isPending || key !== ''} onClick={() => create.mutate()}>
+              {words.createKey}
+            </Button>
+          ) : session.actor.kind === 'person' ? (
+            <Link href={paths.ownKeys} target="_blank" className={buttonStyle()}>
+              {words.personal}
+            </Link>
+          ) : null}
+        </div>
+        {create.error === null ? null : <Notice look="bad" live="assertive" title={create.error.message} />}
+        {create.data === key ? <Notice look="info" live="polite" title={words.once} /> : null}
+        <CodeBlock name="credentials" code={snippets.credentials} />
+        <h3 className="mt-2 -mb-2 font-semibold">{words.read}</h3>
+        <Tabs
+          label={words.read}
+          value={tab}
+          onChange={setTab}
+          tabs={(['run', 'curl', 'client'] as const).map((value) => ({
+            value,
+            label: words.tabs[value],
+            content: (
+              <>
+                <CodeBlock name={words.tabs[value]} code={snippets[value]} />
+                <p className="mt-2 text-sm text-ink-soft">{words.hints[value]}</p>
+              </>
+            ),
+          }))}
+        />
+      </DialogBody>
+    </Dialog>
+  );
+}
+
+function CodeBlock({ name, code }: { readonly name: string; readonly code: string }): ReactElement {
+  return (
+    <figure aria-label={name} className="flex items-start gap-2 rounded-md border bg-sunken p-2 pl-3">
+      <pre className="min-w-0 flex-1 py-1 font-mono text-xs leading-5 break-words whitespace-pre-wrap select-all">{code}</pre>
+      <Button size="sm" aria-label={words.copy(name)} onClick={() => void copyText(code)}>
+        <Copy aria-hidden />
+        {text.copy}
+      </Button>
+    </figure>
+  );
+}

@@ -1,0 +1,70 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { Suspense, useEffect, useMemo, useState } from 'react';
+import { usePendingEdits } from '@/app/_client/change/pending-edits.ts';
+import { openReview } from '@/app/_client/change/proposal.ts';
+import { HostedReview } from '@/app/_client/change/review-host.tsx';
+import { text } from '@/components/catalogue.ts';
+import type { Edit } from '@/components/change/edit.ts';
+import type { CellEditing, CellValue } from '@/components/config/value-cell.tsx';
+import { Button } from '@/components/ui/button.tsx';
+import { Kbd } from '@/components/ui/kbd.tsx';
+import { lazyPart } from '@/components/ui/lazy-part.ts';
+import { usePageKeys } from '@/components/ui/page-keys.ts';
+import { toast } from '@/components/ui/toast.ts';
+
+const ValueDialog = lazyPart(async () => (await import('./value-dialog.tsx')).ValueDialog);
+
+/** In-place editing for a table of these namespaces. `controls` is the bar that leads to the review, and the editor for long values. */
+export function useCellEditing(namespaces: readonly string[]): { readonly editing: CellEditing; readonly controls: ReactElement } {
+  const { edits, add, drop } = usePendingEdits();
+  const [open, setOpen] = useState<CellValue | null>(null);
+  const editing = useMemo(
+    (): CellEditing => ({
+      pending: edits,
+      onOpen: setOpen,
+      onChange: ({ namespace, key, stored, type }, value) =>
+        value === undefined ? drop([{ namespace, key }]) : add([{ namespace, key, before: stored, after: { value, type } }]),
+    }),
+    [edits, add, drop],
+  );
+  const here = [...edits.values()].filter(({ namespace }) => namespaces.includes(namespace));
+  return {
+    editing,
+    controls: (
+      <>
+        {here.length === 0 ? null : <PendingBar edits={here} />}
+        <Suspense>{open === null ? null : <ValueDialog cell={open} editing={editing} onClose={() => setOpen(null)} />}</Suspense>
+      </>
+    ),
+  };
+}
+
+function PendingBar({ edits }: { readonly edits: readonly Edit[] }): ReactElement {
+  const { add, drop } = usePendingEdits();
+  const words = text.pending;
+  useEffect(() => HostedReview.preload(), []);
+  const review = (): void => openReview({ edits, onSettled: drop });
+  const discard = (): void => {
+    drop(edits);
+    toast({ title: words.discarded, action: { label: words.undo, run: () => add(edits) } });
+  };
+  usePageKeys((event) => {
+    if (event.key !== 's' || !(event.ctrlKey || event.metaKey) || (event.target as Element).closest('[role=dialog]') !== null) return;
+    event.preventDefault();
+    review();
+  });
+  return (
+    <section aria-label={words.label} className="flex shrink-0 items-center gap-2 border-t border-accent/30 bg-accent-wash px-4 py-2">
+      <output className="tnum mr-2 text-sm font-medium">{words.count(edits.length)}</output>
+      <Button look="primary" onClick={review} aria-keyshortcuts="Control+S">
+        {words.review}
+        <Kbd>Ctrl S</Kbd>
+      </Button>
+      <Button look="quiet" onClick={discard}>
+        {words.discard}
+      </Button>
+    </section>
+  );
+}

@@ -1,0 +1,18 @@
+import type { Metadata } from 'next';
+import type { ReactElement } from 'react';
+import { text } from '@/components/catalogue.ts';
+import { namespaceOfSegments } from '@/components/paths.ts';
+import { ClientsPage } from './client.tsx';
+
+interface Props {
+  readonly params: Promise<{ readonly namespace: readonly string[] }>;
+}
+
+export async function generateMetadata({ params }: Props): Promise<Metadata> {
+  return { title: `${text.namespaceTabs.clients} · ${namespaceOfSegments((await params).namespace)}` };
+}
+
+export default async function Page({ params }: Props): Promise<ReactElement> {
+  const path = namespaceOfSegments((await params).namespace);
+  return <ClientsPage key={path} namespace={path} />;
+}

@@ -1,0 +1,129 @@
+'use client';
+
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useMemo } from 'react';
+import { openReview } from '@/app/_client/change/proposal.ts';
+import { useConsole } from '@/app/_client/console.tsx';
+import { ReadNotices } from '@/app/_client/read-notices.tsx';
+import { readState } from '@/app/_client/read-state.ts';
+import { useDraft } from '@/app/_client/use-draft.ts';
+import { useMay } from '@/app/_client/use-may.ts';
+import { changeText } from '@/components/catalogue/change.ts';
+import { entryText } from '@/components/catalogue/entry.ts';
+import { serviceText } from '@/components/catalogue/service.ts';
+import type { StoredContent } from '@/components/change/edit.ts';
+import { editsOfText, toText } from '@/components/change/text-mode.ts';
+import { useEnvironment } from '@/components/config/environment.tsx';
+import { CodeEditor } from '@/components/entry/code-editor.tsx';
+import { isDirty } from '@/components/entry/draft.ts';
+import { paths } from '@/components/paths.ts';
+import { Button } from '@/components/ui/button.tsx';
+import { Kbd } from '@/components/ui/kbd.tsx';
+import { Notice } from '@/components/ui/notice.tsx';
+import { SkeletonLines } from '@/components/ui/skeleton.tsx';
+import { toast } from '@/components/ui/toast.ts';
+import type { Entry } from '@/lib/contract/model.ts';
+import { isSecretKey } from '@/lib/contract/policy.ts';
+import { wholeQuery } from '@/lib/queries/compare.ts';
+import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
+import { VersionLine } from '../../_parts/version-line.tsx';
+
+/** Page that edits all entries of a namespace as one text. */
+export function TextPage({ namespace }: { readonly namespace: string }): ReactElement {
+  const { reader } = useConsole();
+  const options = wholeQuery(reader, namespace);
+  const query = useQuery(options);
+  return (
+    <>
+      <NamespaceHeader namespace={namespace} current="text" />
+      <div className="px-4 py-3 empty:hidden">
+        <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={query.data} />
+      </div>
+      {query.data === undefined ? (
+        query.isError ? null : (
+          <SkeletonLines lines={8} className="p-4" />
+        )
+      ) : (
+        <TextEditor namespace={namespace} entries={query.data.data} />
+      )}
+      <VersionLine read={query.data?.meta} namespaces={[namespace]} />
+    </>
+  );
+}
+
+function TextEditor({ namespace, entries }: { readonly namespace: string; readonly entries: readonly Entry[] }): ReactElement {
+  const { clusterId, nonce } = useConsole();
+  const router = useRouter();
+  const policy = useEnvironment(namespace);
+  const writes = useMay('editor', namespace);
+  // The time of the newest entry serves as the version of the text: later entries are concurrent changes.
+  const base = useMemo(
+    (): StoredContent => ({
+      type: 'yaml',
+      value: toText(entries, ({ key, value }) => isSecretKey(policy, key, value)),
+      version: entries.reduce((newest, { updatedAt }) => (updatedAt > newest ? updatedAt : newest), ''),
+    }),
+    [entries, policy],
+  );
+  const { draft, act } = useDraft(`confman_text_${clusterId}_${namespace}`, base);
+  const discard = (): void => {
+    act({ type: 'rebased', onto: base });
+    act({ type: 'discarded' });
+  };
+  const review = useMutation({
+    mutationFn: async () => {
+      const start = draft.base ?? base;
+      const warnings = new Map(
+        entries.filter(({ updatedAt }) => updatedAt > start.version).map(({ key, updatedBy }) => [key, changeText.changedBy(updatedBy)]),
+      );
+      const edits = (await editsOfText(namespace, start.value, draft.value, entries)).map((edit) => ({
+        ...edit,
+        warning: warnings.get(edit.key) ?? edit.warning,
+      }));
+      if (edits.length === 0) toast({ title: entryText.entry.unchanged });
+      else
+        openReview({
+          edits,
+          onDone: () => {
+            discard();
+            router.push(paths.namespace(namespace));
+          },
+        });
+    },
+  });
+  return (
+    <>
+      <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
+        <p className="min-w-56 flex-1 text-sm text-ink-soft">{serviceText.text.hint}</p>
+        {isDirty(draft) ? (
+          <Button
+            onClick={() => {
+              discard();
+              review.reset();
+            }}
+          >
+            {entryText.entry.discard}
+          </Button>
+        ) : null}
+        <Button look="primary" disabled={!writes || !isDirty(draft)} onClick={() => review.mutate()} aria-keyshortcuts="Control+S">
+          {entryText.entry.review}
+          <Kbd>Ctrl S</Kbd>
+        </Button>
+      </div>
+      {review.error === null ? null : <Notice look="bad" live="assertive" className="m-3" title={review.error.message} />}
+      <CodeEditor
+        value={draft.value}
+        type="yaml"
+        readOnly={!writes}
+        label={serviceText.text.label}
+        nonce={nonce}
+        takesFocus
+        onChange={(value) => act({ type: 'typed', value })}
+        onFault={() => undefined}
+        onSave={() => review.mutate()}
+      />
+    </>
+  );
+}

@@ -1,0 +1,42 @@
+'use client';
+
+import { useEffect, useState } from 'react';
+import type { Edit } from '@/components/change/edit.ts';
+import { byNamespace, editId } from '@/components/change/edit.ts';
+import { validateOperations } from '@/lib/client/validate-batches.ts';
+import { useConsole } from '../console.tsx';
+
+/** Pause in typing before edits are validated. */
+const REST_MS = 300;
+const NONE: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Validates the values of edits with dry runs, so that a schema of production objects before dev is saved. Returns the reasons by `editId`.
+ * Other problems are reported by the save itself.
+ */
+export function useValidation(edits: readonly Edit[], enabled: boolean): ReadonlyMap<string, string> {
+  const { client } = useConsole().reader;
+  const [result, setResult] = useState({ edits, refusals: NONE });
+  useEffect(() => {
+    if (!enabled) return;
+    const abort = new AbortController();
+    const validate = async (): Promise<void> => {
+      const refusals = new Map<string, string>();
+      for (const group of byNamespace(edits)) {
+        const { namespace } = group;
+        const puts = group.edits.flatMap(({ key, after }) =>
+          after === null ? [] : [{ op: 'put' as const, key, value: after.value, type: after.type }],
+        );
+        for (const [key, { status, message }] of await validateOperations(client, namespace, puts, { retry: false, signal: abort.signal }))
+          if (status === 422 || status === 413) refusals.set(editId({ namespace, key }), message);
+      }
+      setResult({ edits, refusals });
+    };
+    const timer = setTimeout(() => void validate().catch(() => undefined), REST_MS);
+    return () => {
+      clearTimeout(timer);
+      abort.abort();
+    };
+  }, [client, edits, enabled]);
+  return result.edits === edits ? result.refusals : NONE;
+}
