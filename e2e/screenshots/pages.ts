@@ -1,91 +1,64 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/paths.ts';
-import type { ConfmanClient } from '../../lib/client/create-client.ts';
-import { LabPage } from '../pages/lab-page.ts';
-import { FEATURED, spreadOverGroups } from './sample-data.ts';
+import { ServicePage } from '../pages/service-page.ts';
 
-/** A page that is pictured: one line per page. */
-export interface PicturedPage {
-  /** File name, without theme and ending. */
-  readonly name: string;
+/** A screenshot of the demo that the documentation uses. */
+export interface Screenshot {
+  /** File name without extension. Its suffix selects the theme or the phone's screen. */
+  readonly name: `${string}-${'light' | 'dark' | 'phone'}`;
   readonly path: string;
-  /** What the cluster needs for it; the pages after it see that too. */
-  readonly setUp?: (client: ConfmanClient) => Promise<void>;
-  /** Brings the page into the state that is worth a picture; without it, what is there after loading. */
+  /** Text that appears when the page has loaded. */
+  readonly loaded: string;
   readonly prepare?: (page: Page) => Promise<void>;
 }
 
-const { namespace, key, deletedFrom } = FEATURED;
+const SERVICE = 'shop/checkout';
+export const PROD = `${SERVICE}/prod`;
 
-/** The main pages of the console. A page whose route answers 404 fails the run: what is named here exists. */
-export const PAGES: readonly PicturedPage[] = [
-  { name: 'configuration', path: paths.home },
-  { name: 'entries', path: paths.namespace(namespace) },
-  { name: 'entry', path: paths.entry(namespace, key), prepare: editorIsThere },
-  { name: 'review', path: paths.entry(namespace, key), prepare: review },
-  { name: 'history', path: paths.history(namespace, key, { from: 3, to: 5 }), prepare: editorIsThere },
-  { name: 'restore', path: paths.history(namespace, key, { to: 3 }), prepare: restore },
-  { name: 'environments', path: paths.compare('payments/checkout/staging', namespace) },
-  { name: 'namespace-history', path: paths.changes(namespace) },
-  { name: 'deleted-keys', path: paths.deleted(deletedFrom) },
-  { name: 'audit', path: `${paths.audit}?namespace=${encodeURIComponent(namespace.split('/')[0] ?? '')}`, prepare: openEvent },
-  { name: 'cluster', path: paths.cluster },
-  { name: 'lab', path: paths.lab, prepare: readOldValue },
-  { name: 'access', path: paths.access },
-  { name: 'api', path: `${paths.reference}?op=getEntry`, prepare: tryRequest },
-  // The last: with groups, other pages look different.
-  { name: 'shards', path: paths.shards(namespace), setUp: spreadOverGroups },
+export const SCREENSHOTS: readonly Screenshot[] = [
+  { name: 'home-light', path: paths.home, loaded: 'Add capacity' },
+  { name: 'new-service-light', path: paths.home, loaded: 'Add capacity', prepare: newService },
+  { name: 'connect-light', path: `${paths.service(SERVICE)}?connect=1`, loaded: 'export CONFMAN_ENDPOINT' },
+  { name: 'service-light', path: paths.service(SERVICE), loaded: 'up to date', prepare: editCells },
+  { name: 'service-dark', path: paths.service(SERVICE), loaded: 'db/pool-size' },
+  { name: 'service-phone', path: paths.service(SERVICE), loaded: 'db/pool-size' },
+  { name: 'review-light', path: paths.service(SERVICE), loaded: 'db/pool-size', prepare: review },
+  { name: 'entries-light', path: paths.namespace(PROD), loaded: 'up to date' },
+  { name: 'text-light', path: paths.text(PROD), loaded: 'currency', prepare: editor },
+  { name: 'entry-light', path: paths.entry(PROD, 'db/pool-size'), loaded: 'up to date' },
+  { name: 'change-light', path: paths.changes(PROD), loaded: 'Revert' },
+  { name: 'history-light', path: paths.history(PROD, 'limits'), loaded: 'Add capacity', prepare: editor },
+  { name: 'clients-light', path: paths.clients(PROD), loaded: 'checkout-1' },
+  {
+    name: 'environments-light',
+    path: paths.compare(`${SERVICE}/staging`, PROD),
+    loaded: 'not selected',
+    prepare: async (page) => page.getByRole('checkbox', { name: 'Select all' }).check(),
+  },
+  { name: 'cluster-dark', path: paths.cluster, loaded: 'Leader and followers' },
 ];
 
-/** At this size too, in the light theme: what the same pages are on a phone. */
-export const ON_A_PHONE: readonly string[] = ['entries', 'environments', 'history', 'audit', 'cluster', 'shards'];
-
-async function editorIsThere(page: Page): Promise<void> {
+async function editor(page: Page): Promise<void> {
   await page.locator('.cm-content').first().waitFor();
+}
+
+async function editCells(page: Page): Promise<void> {
+  const service = new ServicePage(page);
+  await service.edit('db/pool-size in staging', '40');
+  await service.edit('payments/timeout-ms in prod', '3000');
+  await page.getByRole('switch', { name: 'features/express in prod' }).click();
 }
 
 async function review(page: Page): Promise<void> {
-  await editorIsThere(page);
-  await page.locator('.cm-content').first().click();
-  await page.keyboard.press('ControlOrMeta+a');
-  await page.keyboard.press('Delete');
-  await page.keyboard.insertText('{\n  "perMinute": 900,\n  "burst": 60,\n  "regions": ["eu-west", "us-east", "ap-south"]\n}\n');
-  await page.getByRole('button', { name: /^Review/ }).click();
-  await page.getByRole('dialog').locator('.cm-content').first().waitFor();
+  await editCells(page);
+  const service = new ServicePage(page);
+  await service.review.click();
+  await service.dialog.getByRole('textbox').fill('Launch express checkout');
 }
 
-async function restore(page: Page): Promise<void> {
-  await page.getByRole('button', { name: /^Restore revision/ }).click();
-  await page.getByRole('dialog').locator('.cm-content').first().waitFor();
-}
-
-async function openEvent(page: Page): Promise<void> {
-  await page
-    .getByRole('button', { name: new RegExp(`^Entry changed .* ${key}`) })
-    .first()
-    .click();
-  await page.locator('.cm-content').first().waitFor();
-}
-
-/** What a token is for: the value of before, read at a node that is kept from applying. */
-async function readOldValue(page: Page): Promise<void> {
-  const lab = new LabPage(page);
-  const reader = await page.getByLabel('Then read on', { exact: true }).inputValue();
-  const writer = await page.getByLabel('Write on', { exact: true }).inputValue();
-  await lab.plan(writer, reader, 'read-your-writes');
-  await lab.run.click();
-  await lab.verdict('The read returned the new value').waitFor();
-  await lab.hold(reader).click();
-  await lab.plan(writer, reader, 'eventual');
-  await lab.run.click();
-  await lab.verdict('The read returned the old value').waitFor();
-  await lab.undoAll.click();
-  await page.getByRole('heading', { name: 'Result' }).evaluate((heading) => heading.scrollIntoView({ block: 'start' }));
-}
-
-async function tryRequest(page: Page): Promise<void> {
-  await page.getByRole('textbox', { name: 'namespace', exact: true }).fill(namespace);
-  await page.getByRole('textbox', { name: 'key', exact: true }).fill(key);
-  await page.getByRole('button', { name: 'Send', exact: true }).click();
-  await page.getByText('200 OK').waitFor();
+async function newService(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'New service' }).click();
+  await page.getByLabel('Name', { exact: true }).fill('shop/shipping');
+  await page.getByRole('textbox', { name: /^Document/ }).fill('CARRIER=dhl\nMAX_WEIGHT_KG=30\nTRACKING=true\n');
+  await page.getByText('New 3').waitFor();
 }
