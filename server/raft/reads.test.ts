@@ -101,15 +101,44 @@ describe('a read at the leader', () => {
   });
 
   test('of two members with the same numbers are kept apart (C2)', () => {
-    const lone = leading();
+    const lone = leading({ conf: confOf(['1', '2', '3', '4', '5']) });
+    lone.ack('4', 1);
     lone.node.step({ type: 'read-index', from: '2', to: '1', term: 1, session: 5, request: 1 });
     lone.settle();
     lone.node.step({ type: 'read-index', from: '3', to: '1', term: 1, session: 6, request: 1 });
     lone.settle();
+    answerRound(lone, '4', 2);
     lone.node.step({ type: 'heartbeat-resp', from: '2', to: '1', term: 1, read: 1 });
     expect(ofType(lone.settle(), 'read-index-resp').map((message) => message.to)).toEqual(['2']);
     lone.node.step({ type: 'heartbeat-resp', from: '2', to: '1', term: 1, read: 2 });
     expect(ofType(lone.settle(), 'read-index-resp').map((message) => message.to)).toEqual(['3']);
+  });
+});
+
+describe('the request of a follower replaces the round of heartbeats (C1)', () => {
+  const three = confOf(['1', '2', '3']);
+  const granted = (lone: Lone, from: string, term = 1): readonly number[] =>
+    ofType(lone.tell({ type: 'read-index', from, to: '1', term, session: 5, request: 1 }), 'read-index-resp')
+      .filter(({ rejected }) => !rejected)
+      .map(({ index }) => index);
+
+  test.each([
+    ['of a voter among three', three, '3', [1]],
+    ['not of a voter among four', confOf(['1', '2', '3', '4']), '3', []],
+    ['not of a learner', { ...three, learners: ['4'] }, '4', []],
+    ['not of a stranger', three, '9', []],
+    ['not of a voter in one half of a joint configuration', { ...three, votersOutgoing: ['1', '2', '4'] }, '3', []],
+  ])('%s', (_who, conf, from, indexes) => {
+    const lone = leading({ conf });
+    lone.ack('3', 1);
+    expect(lone.raw.status().commit).toBe(1);
+    expect(granted(lone, from)).toEqual(indexes);
+  });
+
+  test('not from another term, nor before a commit in this one', () => {
+    const early = new Lone({});
+    early.lead();
+    expect([granted(early, '2'), granted(leading(), '2', 2)]).toEqual([[], []]);
   });
 });
 

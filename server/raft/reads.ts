@@ -1,8 +1,8 @@
-import { voters } from './confchange.ts';
+import { quorumIndex, voters } from './confchange.ts';
 import type { Raft } from './raft.ts';
 import type { Asker, RoundRead } from './read-only.ts';
 import { sendHeartbeat } from './replication.ts';
-import type { ReadIndexMessage, ReadIndexRespMessage } from './types.ts';
+import type { PeerId, ReadIndexMessage, ReadIndexRespMessage } from './types.ts';
 
 /** Handles the shell's question for an index to read at. */
 export function readIndex(raft: Raft, requestId: number): void {
@@ -41,8 +41,18 @@ export function handleReadIndexResp(raft: Raft, message: ReadIndexRespMessage): 
 function ask(raft: Raft, asker: Asker): boolean {
   if (raft.leaderReads.full()) return false;
   // Without a commit in this term, the commit index may be older than entries that the previous leader has acknowledged (C1).
-  raft.leaderReads.add(asker, raft.committedInOwnTerm() ? raft.log.commit : null);
+  const index = raft.committedInOwnTerm() ? raft.log.commit : null;
+  if (index !== null && asker.kind === 'remote' && isQuorumWith(raft, asker.peer)) answer(raft, { asker, index });
+  else raft.leaderReads.add(asker, index);
   return true;
+}
+
+/**
+ * Whether the leader and one peer are a quorum. The peer's request then replaces the round of heartbeats: it was sent in this term after
+ * the read began, which is all that a heartbeat response would prove (C1).
+ */
+function isQuorumWith(raft: Raft, peer: PeerId): boolean {
+  return quorumIndex(raft.tracker.conf, (id) => (id === raft.id || id === peer ? 1 : 0)) === 1;
 }
 
 export function releaseEarlyReads(raft: Raft): void {
@@ -64,7 +74,7 @@ export function releaseConfirmedReads(raft: Raft): void {
   for (const read of raft.leaderReads.takeConfirmed(raft.tracker.conf, raft.id)) answer(raft, read);
 }
 
-function answer(raft: Raft, { asker, index }: RoundRead): void {
+function answer(raft: Raft, { asker, index }: Omit<RoundRead, 'round'>): void {
   if (asker.kind === 'local') {
     raft.readStates.push({ requestId: asker.requestId, index });
     return;
