@@ -5,12 +5,12 @@ import type { Context, Expectation } from '../parts/context.ts';
 import { VALUE } from '../payload.ts';
 import { measurePoint, type Point } from '../rounds.ts';
 import { measureNewConnections, type NewConnections } from './new-connections.ts';
-import { FEW_KEYS, MANY_READS, MIXED, POINT_READS, SCENARIOS, type Scenario, subjectOf } from './scenarios.ts';
+import { FEW_KEYS, MANY_READS, MIXED, POINT_READS, SCENARIOS, type Scenario, planOf, subjectOf } from './scenarios.ts';
 import { confmanStores, consulStore, etcdStore, type Store } from './stores.ts';
 import { measureView, type ViewReads } from './view.ts';
 
 /** V8 optimizes code only after thousands of calls. */
-const WARM_UP_SECONDS = { confman: 8, others: 1 } as const;
+const WARM_UP_SECONDS = { confman: 12, others: 1 } as const;
 const SHARE_MIN = 0.7;
 
 export interface Workload {
@@ -52,6 +52,9 @@ export async function measureWorkload(context: Context): Promise<Workload | null
   const stores = [confman.byKey, ...others];
   for (const store of [...stores, confman.byToken]) await checkReads(store);
   say('warming up, and waiting for background work');
+  const { port } = (await confman.cluster.roles()).follower;
+  for (const scenario of scenarios.filter(({ part }) => part === 'consistency' || part === 'overwrites'))
+    await generator.run({ port, connections: scenario.connections, seconds: 2, plan: planOf(confman.byToken, scenario) });
   for (const store of stores.toReversed()) {
     const seconds = store.token === undefined ? WARM_UP_SECONDS.others : WARM_UP_SECONDS.confman;
     await subjectOf(generator, store, MIXED, seconds).run(MIXED.connections);
