@@ -11,7 +11,7 @@ import type { Engine, GroupView } from '../../engine/types.ts';
 import type { EntryRow, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Rendered } from '../call.ts';
 
-const BYTES_MAX = 48 * 1024 * 1024;
+const BYTES_MAX = 32 * 1024 * 1024;
 /** Largest share of the cache that one result may take. */
 const ITEM_SHARE = 1 / 8;
 /** Estimated memory of a row and its JSON, besides its strings. */
