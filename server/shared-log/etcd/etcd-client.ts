@@ -120,7 +120,7 @@ export class EtcdClient {
     this.#probing.add(endpoint);
     const answer = await this.#authenticated(endpoint, 'KV/Range', { 1: this.#probeKey }).catch(() => null);
     this.#probing.delete(endpoint);
-    if (answer === null || !call.isRunning || this.#at !== call.at) return;
+    if (answer === null || !call.isRunning) return;
     this.#term = termOf(answer);
     const isSilent = performance.now() - Math.max(call.sinceMs, slow.heardMs) >= SILENT_MS;
     if (!isSilent && (call.term === 0 || this.#term <= call.term)) return;
