@@ -64,11 +64,6 @@ export class Soak {
     const { subject, report } = this.#options;
     const load = Load.begin(cluster, WRITERS);
     load.restMs = REST_MS;
-    // The first comparison of the replicas starts another thread on each node, which the short interval keeps alive.
-    await until(
-      'the replicas were compared',
-      async () => (await cluster.metric(await cluster.leader(), 'confman_state_comparisons_total')) > 0,
-    );
     const first = await this.#period(cluster, 'calm');
     let last = first;
     for (const [name, outage] of Object.entries(subject.outages)) {

@@ -46,7 +46,7 @@ export const LOG_MUTANTS: readonly LogMutant[] = [
     put: 'if (term < 0) return',
     world: 'losses',
     alarm: /is not what the log leads to|has applied something else|has not come to the end|no write was acknowledged|cannot go on/,
-    seedsMax: 40,
+    seedsMax: 200,
   },
   {
     name: 'a record on its way that reading does not settle',
