@@ -174,6 +174,11 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
     expect(new Set(files.map((file) => basename(file)))).toEqual(new Set(Object.keys(secret!.data)));
   });
 
+  test('the backup job is accepted, and keeps to the strictest level of Pod Security', () => {
+    const applied = place.kubectl('apply', '-k', join(folder, 'kubernetes-backup'), '--dry-run=server', '--warnings-as-errors');
+    expect(applied).toContain('cronjob.batch/confman-backup created');
+  });
+
   test('a pod has its name before it is ready, and gets clients afterwards', async () => {
     const names = ['confman-0', 'confman-1', 'confman-2'];
     for (const name of names) place.report(name, false);
