@@ -118,7 +118,7 @@ class Place {
 function addMachine(name: string): void {
   const labels = { 'kubernetes.io/hostname': name };
   plane.kubectl(['create', '-f', '-'], { apiVersion: 'v1', kind: 'Node', metadata: { name, labels } });
-  const allocatable = { cpu: '4', memory: '16Gi', pods: '110' };
+  const allocatable = { cpu: '4', memory: '16Gi', pods: '110', 'ephemeral-storage': '100Gi' };
   plane.report(['node', name], { capacity: allocatable, allocatable, conditions: [{ type: 'Ready', status: 'True' }] });
 }
 
