@@ -226,7 +226,9 @@ test('every route is declared once, and what changes something is no GET', () =>
     // The provider sends browsers back by GET. The sealed cookie of the sign-in protects this route instead of the `Origin` header.
     if (route.kind === 'write' && route.id !== 'finishSignIn') expect(route.method).not.toBe('GET');
     if (route.right === 'open')
-      expect(route.path).toMatch(/^\/(?:health(?:\/ready)?|api\/v1\/(?:session(?:\/start|\/callback|\/password)?|cluster\/join|keys\/recover))$/);
+      expect(route.path).toMatch(
+        /^\/(?:health(?:\/ready)?|api\/v1\/(?:session(?:\/start|\/callback|\/password)?|cluster\/join|keys\/recover))$/,
+      );
     // Neither `backup` nor `tryAccess` changes anything. A backup uses POST so that no link or image can start one, and `tryAccess` needs a
     // body.
     const changes = route.right === 'write' || (route.right === 'admin' && route.method !== 'GET');

@@ -115,6 +115,12 @@ describe('documents', () => {
     expect(rules.length).toBeGreaterThan(10);
   });
 
+  test('are all in the index of the manual', () => {
+    const pages = documents.flatMap(([path]) => /^docs\/(?!README|internals\/adr)(.+)/.exec(path)?.[1] ?? []);
+    expect(pages.filter((page) => !textOf('docs/README.md').includes(`](${page})`))).toEqual([]);
+    expect(pages.length).toBeGreaterThan(20);
+  });
+
   test('list every decision record', () => {
     const records = [...tree.keys()].filter((path) => /^docs\/internals\/adr\/\d{4}-/.test(path)).map((path) => posix.basename(path));
     const listed = [...textOf('docs/internals/adr/README.md').matchAll(/\]\((\d{4}-[^)]+)\)/g)].map(([, name]) => name);

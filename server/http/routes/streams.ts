@@ -76,7 +76,9 @@ export const streamRoutes = [
       'Server-sent events by topic. `moves` lists unfinished moves, except to callers limited to namespaces. While a group is unreachable only `cluster` is sent; `compacted` then marks where the rest resumes.',
     query: queries.EventsQuery,
     headers: { 'Last-Event-ID': 'Continue after this event' },
-    answers: { 200: { description: 'Events `cluster`, `change`, `audit`, `moves`, `request`, `bookmark`, `compacted`', media: [EVENT_STREAM] } },
+    answers: {
+      200: { description: 'Events `cluster`, `change`, `audit`, `moves`, `request`, `bookmark`, `compacted`', media: [EVENT_STREAM] },
+    },
     handle: async (context) => {
       const { api, call, query } = context;
       return streaming(context as never, async (signal) => {
