@@ -35,3 +35,7 @@ describe('addresses', () => {
     expect(safeNext(paths.entry('shop', '100%'))).toBe('/entry/shop?key=100%25');
   });
 });
+
+test.each(['/.//host/x', '/\t/host', '/a/..//host'])('never continues to %j after signing in', (next) => {
+  expect(safeNext(next)).toBe('/');
+});

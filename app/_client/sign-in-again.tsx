@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useRef } from 'react';
+import { useEffect, useEffectEvent, useRef } from 'react';
 import { sessionEndedText } from '@/components/catalogue/session-ended.ts';
 import { signInText } from '@/components/catalogue/sign-in.ts';
 import { SignInForm } from '@/components/shell/sign-in-form.tsx';
@@ -9,11 +9,33 @@ import { buttonStyle } from '@/components/ui/button.tsx';
 import { Dialog, DialogBody } from '@/components/ui/dialog.tsx';
 import { useConsole } from './console.tsx';
 import { useSignIn } from './use-sign-in.ts';
+import { PasswordForm } from '@/components/access/password-form.tsx';
+import { LOCAL_ISSUER } from '@/lib/contract/users.ts';
+
+/** Interval at which the dialog looks for a sign-in in another tab. */
+const POLL_MS = 2_000;
 
 /** Dialog for signing in without leaving the page, if the session has ended while the reader was typing. */
 export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly onDone: () => void }): ReactElement {
-  const { pending, error, signIn } = useSignIn(onDone);
-  const { session } = useConsole();
+  const { session, reader } = useConsole();
+  const isLocal = session.issuer === LOCAL_ISSUER;
+  const { pending, error, signIn } = useSignIn(onDone, isLocal ? signInText.wrongPassword : signInText.wrongKey);
+  const poll = useEffectEvent(async () => {
+    const now = await reader.client.signIn.whoAmI({ session: false }).catch(() => null);
+    if (now !== null) onDone();
+  });
+  useEffect(() => {
+    const look = (): void => {
+      if (!document.hidden) void poll();
+    };
+    const timer = setInterval(look, POLL_MS);
+    addEventListener('focus', look);
+    return () => {
+      clearInterval(timer);
+      removeEventListener('focus', look);
+    };
+  }, []);
+  const Form = isLocal ? PasswordForm : SignInForm;
   const field = useRef<HTMLInputElement>(null);
   return (
     <Dialog
@@ -26,12 +48,17 @@ export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly
       initialFocus={field}
     >
       <DialogBody className="flex flex-col gap-4">
-        {session.actor.kind === 'person' ? (
+        {session.issuer !== undefined && !isLocal ? (
           <a href="/api/v1/session/start" target="_blank" rel="noreferrer" className={buttonStyle({ look: 'plain', size: 'lg' })}>
             {signInText.inNewTab}
           </a>
         ) : null}
-        <SignInForm field={field} pending={pending} error={error} onSubmit={(key) => void signIn(key)} />
+        <Form
+          field={field}
+          pending={pending}
+          error={error}
+          onSubmit={(credential: Parameters<typeof signIn>[0]) => void signIn(credential)}
+        />
       </DialogBody>
     </Dialog>
   );

@@ -5,44 +5,47 @@ import { signInText } from '@/components/catalogue/sign-in.ts';
 import { text } from '@/components/catalogue.ts';
 import { createClient } from '@/lib/client/create-client.ts';
 import { ConfmanError } from '@/lib/client/errors.ts';
+import type { PasswordSignInRequest } from '@/lib/contract/schemas/users.ts';
 
 export interface SigningIn {
   readonly pending: boolean;
   readonly error: string | null;
-  readonly signIn: (key: string) => Promise<void>;
+  readonly signIn: (credential: string | PasswordSignInRequest) => Promise<void>;
 }
 
 /**
- * Signs in with an API key. The node encrypts it in a cookie that scripts cannot read.
+ * Signs in with an API key, a link or a password. The node sets a cookie that scripts cannot read.
  *
  * @param onDone called after a successful sign-in. The form stays disabled if this opens another page
+ * @param rejected text for a credential that the node rejects
  */
-export function useSignIn(onDone: () => void): SigningIn {
+export function useSignIn(onDone: () => void, rejected: string = signInText.wrongKey): SigningIn {
   const [pending, setPending] = useState(false);
   const [error, setError] = useState<string | null>(null);
   return {
     pending,
     error,
-    signIn: async (key) => {
+    signIn: async (credential) => {
       setPending(true);
       setError(null);
       try {
-        await createClient({ endpoints: [''] }).signIn.signIn(key);
+        const client = createClient({ endpoints: [''] });
+        await (typeof credential === 'string' ? client.signIn.signIn(credential) : client.users.signIn(credential));
         onDone();
       } catch (failure) {
-        setError(explain(failure));
+        setError(explain(failure, rejected));
         setPending(false);
       }
     },
   };
 }
 
-function explain(failure: unknown): string {
+function explain(failure: unknown, rejected: string): string {
   if (!(failure instanceof ConfmanError)) return text.failure.otherTitle;
   switch (failure.code) {
     case 'unauthenticated':
     case 'invalid-body':
-      return signInText.wrongKey;
+      return rejected;
     case 'rate-limited':
       return signInText.tooMany;
     case 'origin-mismatch':

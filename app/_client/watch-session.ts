@@ -2,12 +2,19 @@ import { sessionEndedText } from '@/components/catalogue/session-ended.ts';
 import type { Fetch } from '@/lib/client/fetch.ts';
 
 /**
- * Returns a `fetch` that notices the end of the session. If a change is refused for this reason, `onEnded` is called, and the refusal says
+ * Returns a `fetch` that notices the end of the session. If a change or the event stream is refused for this reason, `onEnded` is called, and the refusal says
  * so. The node's own explanation is for programs, which send keys.
  */
 export function watchSession(send: Fetch, onEnded: () => void): Fetch {
+  let isStreamRefused = false;
   return async (url, init) => {
     const answer = await send(url, init);
+    if (url.includes('/api/v1/events')) {
+      // The stream ends with the session and reconnects. Only its first refusal counts, so that the dialog can be dismissed.
+      const isRefused = answer.status === 401 || answer.status === 403;
+      if (isRefused && !isStreamRefused) onEnded();
+      isStreamRefused = isRefused;
+    }
     if (answer.status !== 401 || init.method === 'GET') return answer;
     onEnded();
     const body = explained(await answer.text());

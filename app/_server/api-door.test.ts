@@ -22,6 +22,7 @@ beforeEach(() => {
     clusterId: () => '0123abcd',
     api: { inject: (request: InjectRequest) => api.inject(request as InjectOptions) },
     remoteHeader: 'x-confman-remote',
+    hasLocalUsers: () => false,
     settings: { lab: false, clusterName: 'test', command: 'confman', signIn: { provider: null, keys: 'shown' } },
   };
 });

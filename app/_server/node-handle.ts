@@ -27,6 +27,8 @@ export interface InjectResponse {
  */
 export interface NodeHandle {
   readonly nodeId: string;
+  /** Whether anybody can sign in with a password. */
+  readonly hasLocalUsers: () => boolean;
   /** Returns the id of the cluster; null until the cluster is formed or joined. */
   readonly clusterId: () => string | null;
   /** The REST API, which is called without a socket. */

@@ -19,7 +19,8 @@ export function isInForce(key: Pick<ApiKey, 'expiresAt' | 'revokedAt'>, nowMs: n
 
 /** Whether a key is the only one in force with which the whole cluster can be managed. The node checks this again. */
 export function isLastAdmin(key: ApiKey, all: readonly ApiKey[], nowMs: number): boolean {
-  const manages = (each: ApiKey): boolean => each.role === 'admin' && each.scope === null && isInForce(each, nowMs);
+  const manages = (each: ApiKey): boolean =>
+    each.owner === undefined && each.role === 'admin' && each.scope === null && isInForce(each, nowMs);
   return manages(key) && all.filter(manages).length === 1;
 }
 

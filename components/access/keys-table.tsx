@@ -65,7 +65,8 @@ interface RowProps {
 }
 
 function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement {
-  const { name, role, scope, lastUsedAt, expiresAt, createdAt, createdBy, revokedAt } = apiKey;
+  const { name, role, scope, lastUsedAt, expiresAt, createdAt, createdBy, revokedAt, owner, grants, backupOnly } = apiKey;
+  const effective = grants === undefined || grants.length === 1 ? null : accessText.grants(grants).join('; ');
   return (
     <tr className={cx(tableStyle.row, !inForce && 'text-ink-faint')}>
       <Td>
@@ -80,15 +81,21 @@ function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement 
           ) : null}
           {scope === null ? null : (
             <span className="w-full truncate font-mono text-2xs text-ink-soft md:hidden" title={scope.join('\n')}>
-              {scope.join(', ')}
+              {effective ?? scope.join(', ')}
             </span>
           )}
           {state === 'active' ? null : <Badge tone={state === 'soon' ? 'warn' : 'neutral'}>{accessText.states[state]}</Badge>}
         </div>
+        {owner === undefined ? null : <p className="truncate text-xs text-ink-faint">{accessText.tokenOf(owner.name)}</p>}
       </Td>
-      <Td>{text.account.roles[role]}</Td>
-      <Td className="truncate text-ink-soft max-md:hidden" title={scope?.join('\n')}>
-        {scope === null ? accessText.everywhere : <span className="font-mono text-[0.8125rem]">{scope.join(', ')}</span>}
+      <Td>{backupOnly === true ? accessText.backupOnly : effective === null ? text.account.roles[role] : '–'}</Td>
+      <Td className="truncate text-ink-soft max-md:hidden" title={effective ?? scope?.join('\n')}>
+        {effective ??
+          (scope === null || backupOnly === true ? (
+            accessText.everywhere
+          ) : (
+            <span className="font-mono text-[0.8125rem]">{scope.join(', ')}</span>
+          ))}
       </Td>
       <Td className="tnum text-ink-soft max-md:hidden">{lastUsedAt === null ? accessText.never : <Ago time={lastUsedAt} />}</Td>
       <Td className="tnum truncate text-ink-soft max-lg:hidden">

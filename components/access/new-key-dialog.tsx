@@ -4,7 +4,7 @@ import type { ReactElement, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import { ROLES } from '../../lib/contract/model.ts';
-import { namespaceFault } from '../../lib/contract/names.ts';
+import { scopeFault } from '../../lib/contract/scope.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { accessText } from '../catalogue/access.ts';
 import { menusText } from '../catalogue/menus.ts';
@@ -16,9 +16,11 @@ import { Notice } from '../ui/notice.tsx';
 import type { Lifetime } from './key-state.ts';
 import { expiryOf, scopeOf } from './key-state.ts';
 
-const said = accessText.creating;
+type Choice = Role | 'backup';
 
 export interface NewKeyDialogProps {
+  /** Highest role of the user, if the key is their personal access token. */
+  readonly ownerRole?: Role | undefined;
   readonly pending: boolean;
   readonly error: string | null;
   readonly onSubmit: (request: CreateKeyRequest) => void;
@@ -26,10 +28,12 @@ export interface NewKeyDialogProps {
 }
 
 /** Dialog for a new API key: its name, role, namespaces and expiry. */
-export function NewKeyDialog({ pending, error, onSubmit, onClose }: NewKeyDialogProps): ReactElement {
+export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: NewKeyDialogProps): ReactElement {
+  const said = { ...accessText.creating, ...(ownerRole === undefined ? {} : accessText.ownKeys.creating) };
+  const choices: readonly Choice[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
   const first = useRef<HTMLInputElement>(null);
-  const [role, setRole] = useState<Role>('viewer');
-  const [lifetime, setLifetime] = useState<Lifetime>('never');
+  const [role, setRole] = useState<Choice>(ownerRole ?? 'viewer');
+  const [lifetime, setLifetime] = useState<Lifetime>(ownerRole === undefined ? 'never' : 'quarter');
   const [scoped, setScoped] = useState(false);
   const [faults, setFaults] = useState<{ readonly name?: string; readonly scope?: string; readonly day?: string }>({});
 
@@ -38,7 +42,7 @@ export function NewKeyDialog({ pending, error, onSubmit, onClose }: NewKeyDialog
     const form = new FormData(event.currentTarget);
     const name = fieldText(form, 'name');
     const scope = scopeOf(fieldText(form, 'scope'));
-    const wrong = scope.map((namespace) => ({ namespace, fault: namespaceFault(namespace) })).find(({ fault }) => fault !== null);
+    const wrong = scope.map((namespace) => ({ namespace, fault: scopeFault(namespace) })).find(({ fault }) => fault !== null);
     const expiresAt = expiryOf(lifetime, fieldText(form, 'day'), Date.now());
     const found = {
       ...(name === '' ? { name: said.nameEmpty } : {}),
@@ -47,7 +51,12 @@ export function NewKeyDialog({ pending, error, onSubmit, onClose }: NewKeyDialog
     };
     setFaults(found);
     if (Object.keys(found).length > 0 || pending || expiresAt === undefined) return;
-    onSubmit({ name, role, ...(scope.length === 0 ? {} : { scope: [...scope] }), ...(expiresAt === null ? {} : { expiresAt }) });
+    onSubmit({
+      name,
+      ...(role === 'backup' ? { role: 'viewer', backupOnly: true } : { role }),
+      ...(scope.length === 0 ? {} : { scope: [...scope] }),
+      ...(expiresAt === null ? {} : { expiresAt }),
+    });
   };
 
   return (
@@ -70,12 +79,13 @@ export function NewKeyDialog({ pending, error, onSubmit, onClose }: NewKeyDialog
           <Field label={said.name} hint={said.nameHint} error={faults.name}>
             {(control) => <TextInput {...control} ref={first} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
           </Field>
-          <RoleChoice role={role} onChange={setRole} />
+          <RoleChoice choices={choices} role={role} onChange={setRole} />
           <Field label={said.scope} hint={role === 'admin' && scoped ? said.scopeAdmin : said.scopeHint} error={faults.scope}>
             {(control) => (
               <TextArea
                 {...control}
                 name="scope"
+                disabled={role === 'backup'}
                 rows={2}
                 className="font-mono"
                 spellCheck={false}
@@ -113,12 +123,20 @@ export function NewKeyDialog({ pending, error, onSubmit, onClose }: NewKeyDialog
   );
 }
 
-function RoleChoice({ role, onChange }: { readonly role: Role; readonly onChange: (role: Role) => void }): ReactElement {
+function RoleChoice({
+  choices,
+  role,
+  onChange,
+}: {
+  readonly choices: readonly Choice[];
+  readonly role: Choice;
+  readonly onChange: (role: Choice) => void;
+}): ReactElement {
   return (
     <fieldset>
-      <legend className="mb-1 text-sm font-medium">{said.role}</legend>
+      <legend className="mb-1 text-sm font-medium">{accessText.creating.role}</legend>
       <div className="flex flex-col gap-1">
-        {ROLES.map((each) => (
+        {choices.map((each) => (
           <label
             key={each}
             className="flex cursor-pointer items-baseline gap-2 rounded-md border px-3 py-2 text-sm has-checked:border-accent/60 has-checked:bg-accent-wash"
@@ -131,8 +149,10 @@ function RoleChoice({ role, onChange }: { readonly role: Role; readonly onChange
               onChange={() => onChange(each)}
               className="accent-accent"
             />
-            <span className="font-medium">{text.account.roles[each]}</span>
-            <span className="text-ink-soft">{menusText.account.roleMeaning[each]}</span>
+            <span className="font-medium">{each === 'backup' ? accessText.backupOnly : text.account.roles[each]}</span>
+            <span className="text-ink-soft">
+              {each === 'backup' ? accessText.creating.backupMeaning : menusText.account.roleMeaning[each]}
+            </span>
           </label>
         ))}
       </div>

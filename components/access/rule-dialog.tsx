@@ -1,10 +1,10 @@
 'use client';
 
 import type { ReactElement, RefObject, SubmitEvent } from 'react';
-import { useRef, useState } from 'react';
+import { useId, useRef, useState } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import { ROLES } from '../../lib/contract/model.ts';
-import { namespaceFault } from '../../lib/contract/names.ts';
+import { scopeFault } from '../../lib/contract/scope.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { accessText } from '../catalogue/access.ts';
 import { text } from '../catalogue.ts';
@@ -14,14 +14,15 @@ import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
 import { scopeOf } from './key-state.ts';
+import { ruleNameFault } from '../../lib/contract/users.ts';
 
 const said = accessText.rules;
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
   readonly kept: AccessRuleDocument | null;
-  /** Issuer that is filled in for a new rule. */
-  readonly issuer: string;
+  /** Configured issuers. The first is filled in for a new rule. */
+  readonly issuers: readonly string[];
   readonly pending: boolean;
   readonly error: string | null;
   /** Whether the change would lock out the person who makes it, and so has to be confirmed. */
@@ -38,7 +39,7 @@ interface Faults {
 }
 
 /** Dialog for one access rule: the issuer, the conditions, and the access that they give. */
-export function RuleDialog({ kept, issuer, pending, error, toConfirm, onSubmit, onRemove, onClose }: RuleDialogProps): ReactElement {
+export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit, onRemove, onClose }: RuleDialogProps): ReactElement {
   const first = useRef<HTMLInputElement>(null);
   const [faults, setFaults] = useState<Faults>({});
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
@@ -47,9 +48,10 @@ export function RuleDialog({ kept, issuer, pending, error, toConfirm, onSubmit, 
     const name = kept?.name ?? fieldText(form, 'name');
     const read = readConditions(fieldText(form, 'when'));
     const scope = scopeOf(fieldText(form, 'scope'));
-    const wrong = scope.map((namespace) => namespaceFault(namespace)).find((fault) => fault !== null);
+    const wrong = scope.map((namespace) => scopeFault(namespace)).find((fault) => fault !== null);
+    const nameFault = name === '' ? said.nameEmpty : ruleNameFault(name);
     const found = {
-      ...(name === '' ? { name: said.nameEmpty } : {}),
+      ...(nameFault === null ? {} : { name: nameFault }),
       ...('fault' in read ? { when: said.whenFault(read.fault) } : {}),
       ...(wrong === undefined || wrong === null ? {} : { scope: wrong }),
     };
@@ -74,7 +76,7 @@ export function RuleDialog({ kept, issuer, pending, error, toConfirm, onSubmit, 
               {error}
             </Notice>
           )}
-          <RuleFields first={first} kept={kept} issuer={issuer} faults={faults} />
+          <RuleFields first={first} kept={kept} issuers={issuers} faults={faults} />
         </DialogBody>
         <DialogFooter>
           {kept === null ? null : (
@@ -92,13 +94,15 @@ export function RuleDialog({ kept, issuer, pending, error, toConfirm, onSubmit, 
   );
 }
 
-interface RuleFieldsProps extends Pick<RuleDialogProps, 'kept' | 'issuer'> {
+interface RuleFieldsProps extends Pick<RuleDialogProps, 'kept' | 'issuers'> {
   readonly first: RefObject<HTMLInputElement | null>;
   readonly faults: Faults;
 }
 
-function RuleFields({ first, kept, issuer, faults }: RuleFieldsProps): ReactElement {
+function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactElement {
   const rule = kept?.rule;
+  const [issuer, setIssuer] = useState(rule?.issuer ?? issuers[0] ?? '');
+  const list = useId();
   return (
     <>
       {kept === null ? (
@@ -106,13 +110,20 @@ function RuleFields({ first, kept, issuer, faults }: RuleFieldsProps): ReactElem
           {(control) => <TextInput {...control} ref={first} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />}
         </Field>
       ) : null}
-      <Field label={said.issuer} hint={said.issuerHint}>
+      <datalist id={list}>
+        {issuers.map((one) => (
+          <option key={one}>{one}</option>
+        ))}
+      </datalist>
+      <Field label={said.issuer} hint={issuer === '' || issuers.includes(issuer.trim()) ? said.issuerHint : said.issuerUnknown}>
         {(control) => (
           <TextInput
             {...control}
             ref={kept === null ? undefined : first}
             name="issuer"
-            defaultValue={rule?.issuer ?? issuer}
+            list={list}
+            value={issuer}
+            onChange={(event) => setIssuer(event.target.value)}
             spellCheck={false}
             className="font-mono"
           />

@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import type { AccessRuleDocument } from '../../lib/contract/schemas/people.ts';
 import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
 import { Ago } from '../time.tsx';
 import { Button } from '../ui/button.tsx';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import { conditionText } from '../../lib/contract/conditions.ts';
+import { CARDS_ON_PHONES } from './cards.ts';
 
 const { columns, change, edit } = accessText.rules;
 
@@ -17,13 +17,12 @@ export interface RulesTableProps {
 /** Table of access rules: which claims give which role in which namespaces. */
 export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
   return (
-    <Table label={accessText.tabs.rules} className="[&_tbody>tr:last-child>td]:border-b-0">
+    <Table label={accessText.tabs.rules} className={CARDS_ON_PHONES}>
       <thead>
         <tr>
           <Th>{columns.name}</Th>
           <Th>{columns.when}</Th>
-          <Th>{columns.role}</Th>
-          <Th>{columns.scope}</Th>
+          <Th>{columns.grants}</Th>
           <Th className="max-lg:hidden">{columns.changed}</Th>
           <Th>
             <span className="sr-only">{columns.actions}</span>
@@ -37,20 +36,19 @@ export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
             <Td>
               <ul className="font-mono text-[0.8125rem]">
                 {kept.rule.when.map((condition) => (
-                  <li key={conditionText(condition)} className="break-all">
+                  <li key={conditionText(condition)} className="break-words">
                     {conditionText(condition)}
                   </li>
                 ))}
               </ul>
-              <p className="text-xs break-all text-ink-faint">{kept.rule.issuer}</p>
+              <p className="text-xs break-words text-ink-faint">{kept.rule.issuer}</p>
             </Td>
-            <Td>{text.account.roles[kept.rule.role]}</Td>
-            <Td className="font-mono text-[0.8125rem]">{kept.rule.namespaces?.join(', ') ?? accessText.everywhere}</Td>
+            <Td>{accessText.grants([{ role: kept.rule.role, scope: kept.rule.namespaces ?? null }])}</Td>
             <Td className="text-ink-soft max-lg:hidden">
               <Ago time={kept.updatedAt} />, {accessText.createdBy(kept.updatedBy)}
             </Td>
             <Td className="text-right">
-              <Button size="sm" look="quiet" onClick={() => onChange(kept)} aria-label={change(kept.name)}>
+              <Button size="sm" onClick={() => onChange(kept)} aria-label={change(kept.name)}>
                 {edit}
               </Button>
             </Td>

@@ -9,17 +9,18 @@ import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 
-const said = accessText.secret;
-
 export interface SecretDialogProps {
   readonly name: string;
   /** Secret of the key; null if the answer to the request that created the key was lost. */
   readonly secret: string | null;
+  /** Whether the secret is an invitation link. */
+  readonly isInvitation?: boolean | undefined;
   readonly onDone: () => void;
 }
 
 /** Shows the secret of a new key once. The dialog closes only when the reader confirms that the secret is stored. */
-export function SecretDialog({ name, secret, onDone }: SecretDialogProps): ReactElement {
+export function SecretDialog({ name, secret, isInvitation = false, onDone }: SecretDialogProps): ReactElement {
+  const said = { ...accessText.secret, ...(isInvitation ? accessText.inviting.link : {}) };
   const field = useRef<HTMLInputElement>(null);
   const done = useRef<HTMLButtonElement>(null);
   const [kept, setKept] = useState(secret === null);

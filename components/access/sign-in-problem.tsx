@@ -1,18 +1,17 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useSyncExternalStore, useState } from 'react';
+import { useState } from 'react';
 import { signInText } from '../catalogue/sign-in.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, TextArea } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
+import { useFragment } from './use-fragment.ts';
 
-const never = () => () => undefined;
-
-/** Text that the node has put after the "#" of the address, which no server and no log sees. */
-function shownText(): string {
+/** Formats the claims that the node has put into the fragment. */
+function shownText(fragment: string): string {
   try {
-    return decodeURIComponent(location.hash.slice(1));
+    return JSON.stringify(JSON.parse(decodeURIComponent(fragment)), null, 2);
   } catch {
     return '';
   }
@@ -20,7 +19,7 @@ function shownText(): string {
 
 /** Explains why a sign-in through the provider has failed, and what can be done about it. */
 export function SignInProblem({ code }: { readonly code: string }): ReactElement {
-  const shown = useSyncExternalStore(never, shownText, () => '');
+  const shown = shownText(useFragment());
   const [copied, setCopied] = useState(false);
   // Only known texts are shown, because anybody can write an address.
   const { title, help } = signInText.problems[code] ?? signInText.failed;

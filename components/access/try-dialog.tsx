@@ -51,7 +51,12 @@ export function TryDialog({ pending, error, result, onSubmit, onClose }: TryDial
               live="polite"
               title={result.rules.length === 0 ? said.nothing : said.fits(result.rules)}
             >
-              {result.grants.map(({ role, scope }) => accessText.grant(text.account.roles[role], scope)).join('; ')}
+              {result.grants.length === 0 ? null : accessText.grants(result.grants).join('; ')}
+              {result.misses?.map(({ rule, reason }) => (
+                <p key={rule} className="mt-1 wrap-anywhere">
+                  <span className="font-medium">{rule}</span>: {reason}
+                </p>
+              ))}
             </Notice>
           )}
         </DialogBody>

@@ -24,6 +24,9 @@ export function targetText({ namespace, key, action, message }: AuditEvent): str
   const [named = ''] = message.split(' ');
   if (action.startsWith('group.')) return auditText.aboutGroup(named);
   if (/^(?:move|range)\./.test(action)) return auditText.aboutMove(named);
+  if (action.startsWith('access-rule.')) return auditText.aboutRule(named.replace(/:$/, ''));
+  if (/^(?:person|user)\./.test(action)) return auditText.aboutUser(message.replace(/: groups .*/, ''));
+  if (action === 'key.created' || action === 'key.revoked') return `${auditText.apiKey} ${message.replace(/ \(.*/, '')}`;
   return auditText.cluster;
 }
 

@@ -19,6 +19,9 @@ export type Change =
   | { readonly kind: 'none' }
   | { readonly kind: 'loading' }
   | { readonly kind: 'gone' }
+  | { readonly kind: 'failed'; readonly reason: string }
+  /** An access rule or a policy as JSON; empty where it did not exist. */
+  | { readonly kind: 'document'; readonly revision: number; readonly before: string; readonly after: string }
   | { readonly kind: 'change'; readonly before: Revision | null; readonly after: Revision };
 
 export interface EventDetailProps {
@@ -93,6 +96,21 @@ function Difference({ change, nonce }: { readonly change: Change; readonly nonce
       return null;
     case 'gone':
       return <p className="text-sm text-ink-soft">{said.gone}</p>;
+    case 'failed':
+      return <p className="text-sm text-ink-soft">{change.reason}</p>;
+    case 'document':
+      return (
+        <div className="flex min-h-36 flex-col bg-surface">
+          <DiffView
+            before={change.before}
+            after={change.after}
+            beforeLabel={change.before === '' ? said.nothing : said.before(change.revision - 1)}
+            afterLabel={said.after(change.revision, change.after === '')}
+            type="json"
+            nonce={nonce}
+          />
+        </div>
+      );
     case 'loading':
       return (
         <output aria-label={said.loading} className="block min-h-36 rounded-md border bg-surface p-4">

@@ -1,9 +1,11 @@
 import { count } from './words.ts';
+import type { Role } from '../../lib/contract/model.ts';
+import { text } from '../catalogue.ts';
 
 /** What the page of API keys says. */
 export const accessText = {
   title: 'Access',
-  lead: 'API keys for people and services. Each key has a role and can be limited to certain namespaces.',
+  lead: 'API keys for services and scripts. Each key has a role and can be limited to certain namespaces.',
   label: 'API keys',
   create: 'New API key',
   columns: {
@@ -18,6 +20,8 @@ export const accessText = {
   own: 'you',
   ownMeaning: 'You are signed in with this key',
   everywhere: 'all',
+  backupOnly: 'Backup',
+  tokenOf: (name: string) => `Personal access token of ${name}`,
   never: 'never',
   createdBy: (who: string) => `by ${who}`,
   states: { active: 'active', expired: 'expired', revoked: 'revoked', soon: 'expires soon' },
@@ -36,9 +40,10 @@ export const accessText = {
     name: 'Name',
     nameHint: 'Who or what uses it, for example billing-service',
     nameEmpty: 'Enter a name.',
+    backupMeaning: 'can only download backups',
     role: 'Role',
     scope: 'Only in these namespaces (optional)',
-    scopeHint: 'One per line, including all namespaces below. Leave empty to allow every namespace.',
+    scopeHint: 'One per line, including all namespaces below. */prod covers prod in every service. Leave empty for all.',
     scopeFault: (namespace: string, fault: string) => `${namespace}: ${fault}`,
     scopeAdmin: 'An admin key that is limited to namespaces cannot manage keys or cluster members.',
     expires: 'Expires',
@@ -74,23 +79,24 @@ export const accessText = {
     failed: 'The key was not revoked',
   },
 
-  tabs: { label: 'Access', keys: 'API keys', rules: 'Access rules', people: 'People', own: 'Your keys' },
+  tabs: { label: 'Access', keys: 'API keys', rules: 'Access rules', people: 'Users', own: 'Personal access tokens' },
   rules: {
-    lead: 'Roles for people who sign in with their account, and for services that show a token of their platform.',
+    lead: 'Roles for users and workload identities.',
     none: 'No access rules yet: everybody uses an API key.',
     create: 'New access rule',
-    columns: { name: 'Name', when: 'Who', role: 'Role', scope: 'Namespaces', changed: 'Changed', actions: 'Actions' },
-    change: (name: string) => `Change ${name}`,
-    edit: 'Change',
-    tryIt: 'Try it',
+    columns: { name: 'Name', when: 'Who', grants: 'Permissions', changed: 'Changed', actions: 'Actions' },
+    change: (name: string) => `Edit ${name}`,
+    edit: 'Edit',
+    tryIt: 'Test rules',
     newTitle: 'New access rule',
     editTitle: (name: string) => `Access rule ${name}`,
     name: 'Name',
     nameEmpty: 'Enter a name.',
     issuer: 'Issuer',
-    issuerHint: 'The provider or platform that vouches for them, exactly as its tokens name it',
+    issuerHint: 'Pick a configured issuer, or enter the iss claim of its tokens',
+    issuerUnknown: 'This node is not configured for this issuer. The rule matches nobody until it is.',
     when: 'Conditions',
-    whenHint: 'One per line, and all have to hold: groups = platform-team, or sub starts with repo:acme/',
+    whenHint: 'One per line, and all must match: groups = platform-team, or sub starts with repo:acme/',
     whenFault: (line: string) => `This line is not a condition: ${line}`,
     scope: 'Only in these namespaces (optional)',
     submit: 'Save rule',
@@ -111,36 +117,74 @@ export const accessText = {
     overtaken: 'Somebody else has just changed it. Cancel to see their version, or try again to replace it.',
   },
   trying: {
-    title: 'Try the access rules',
-    lead: 'Paste what somebody was shown when they could not get in. Nothing is changed.',
+    title: 'Test access rules',
+    lead: 'Paste the claims that the sign-in page showed to a rejected user. Nothing is changed.',
     text: 'Issuer and claims (JSON)',
     fault: 'This is not the text that the sign-in page shows.',
-    submit: 'Try',
+    submit: 'Test',
     nothing: 'No rule matches: they have no access.',
     fits: (rules: readonly string[]) => `Matches: ${rules.join(', ')}`,
   },
   people: {
-    none: 'Nobody has signed in with an account yet.',
-    columns: { name: 'Name', signedIn: 'Signed in', grants: 'May', actions: 'Actions' },
+    lead: 'Local users, and everybody who has signed in with SSO.',
+    none: 'No users yet.',
+    columns: { name: 'Name', signedIn: 'Last sign-in', grants: 'Permissions', actions: 'Actions' },
+    states: { invited: 'invited', 'invitation-expired': 'invitation expired' },
+    local: (username: string, groups: readonly string[]) =>
+      `${username} · local user${groups.length === 0 ? '' : ` · ${groups.join(', ')}`}`,
     end: 'End sessions',
-    endOf: (name: string) => `End all sessions of ${name}`,
-    noGrants: 'nothing any more',
     ended: (name: string) => `All sessions of ${name} have ended`,
+    of: (action: string, name: string) => `${action} of ${name}`,
+    working: 'Saving',
+    failed: 'The request failed',
+    remove: 'Remove access',
+    removeLocal: 'This deletes the account, ends its sessions and revokes its personal access tokens.',
+    removeSso:
+      'This ends their sessions and revokes their personal access tokens. They can sign in again while an access rule matches, so remove them at the identity provider too.',
+    removed: (name: string, rules: readonly string[]) =>
+      `Access of ${name} removed${rules.length === 0 ? '' : `. These access rules still name the user: ${rules.join(', ')}`}`,
+    reset: 'Reset password',
+    resetBody: 'The password stops working, sessions end, and personal access tokens are revoked. You get a new invitation link to send.',
+  },
+  inviting: {
+    title: 'Invite user',
+    lead: 'You get a link at which the user sets a password.',
+    username: 'Username',
+    name: 'Display name (optional)',
+    groups: 'Groups (optional)',
+    groupsHint: 'Separated by commas, for access rules of the issuer local',
+    noRole: 'Only what access rules grant',
+    submit: 'Create invitation',
+    link: {
+      title: (name: string) => `Invitation for ${name}`,
+      lead: 'Send this link to the user. It works once, for 24 hours, and is not shown again.',
+      label: 'Invitation link',
+      copy: 'Copy link',
+      understood: 'I have copied the link',
+      replayed: 'The response with the link was lost. Use Reset password to get a new one.',
+    },
   },
   ownKeys: {
-    lead: 'For the command line and scripts. They act as you, may never do more than you may, and are suspended when you have not signed in for 30 days.',
-    none: 'You have no keys.',
-    noPerson: 'Only people who sign in with their account have keys of their own',
-    create: 'New key',
-    name: 'What is it for?',
+    lead: 'For the command line and scripts. A token acts as you, never exceeds your permissions, and is suspended after 30 days without a sign-in.',
+    none: 'You have no personal access tokens.',
+    noPerson: 'Sign in with SSO or a password to manage personal access tokens',
+    create: 'New token',
+    creating: { title: 'New personal access token', nameHint: 'What it is for, for example laptop', submit: 'Create token' },
   },
-  grant: (role: string, scope: readonly string[] | null) => (scope === null ? `${role} everywhere` : `${role} in ${scope.join(', ')}`),
+  /** One line for each distinct grant. */
+  grants: (grants: readonly { readonly role: Role; readonly scope: readonly string[] | null }[]): readonly string[] =>
+    grants.length === 0
+      ? ['No access']
+      : [
+          ...new Set(
+            grants.map(({ role, scope }) => `${text.account.roles[role]} ${scope === null ? 'everywhere' : `in ${scope.join(', ')}`}`),
+          ),
+        ],
 
   failed: 'The key was not created',
   noRight: {
     title: 'Only administrators can manage access',
-    role: (role: string) => `Your role is ${role}. Ask an administrator if you need a key or more permissions.`,
-    scope: 'Your key is limited to certain namespaces, so it cannot manage access to the whole cluster.',
-    own: 'Your key',
+    body: 'This needs the admin role for the whole cluster. Ask an administrator if you need more permissions.',
+    own: 'Your permissions',
   },
 } as const;

@@ -9,12 +9,14 @@ import { choiceOf } from '../ui/menu.tsx';
 import { Popup as MenuPopup } from '../ui/menu-popup.tsx';
 import type { PopupProps } from '../ui/on-demand.tsx';
 import type { AccountMenuProps } from './account-menu.tsx';
+import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
+import { accessText } from '../catalogue/access.ts';
 
 /** Popup with the choices of `AccountMenu`. */
 export function Popup({ trigger, session, theme, onTheme, onSignOut, onSignOutAtProvider }: AccountMenuProps & PopupProps): ReactElement {
   const { choice, choose } = useZoneChoice();
   const { account, theme: themes } = menusText;
-  const { key, role, scope } = session;
+  const { key, grants, issuer } = session;
   return (
     <MenuPopup
       trigger={trigger}
@@ -22,7 +24,7 @@ export function Popup({ trigger, session, theme, onTheme, onSignOut, onSignOutAt
         {
           kind: 'note',
           title: key.name,
-          lines: [`${text.account.roles[role]}: ${account.roleMeaning[role]}`, ...(scope === null ? [] : [account.scope(scope)])],
+          lines: accessText.grants(grants),
         },
         { kind: 'line' },
         choiceOf({
@@ -40,7 +42,7 @@ export function Popup({ trigger, session, theme, onTheme, onSignOut, onSignOutAt
         }),
         { kind: 'line' },
         { kind: 'action', label: account.signOut, Icon: LogOut, onChoose: onSignOut },
-        ...(session.actor.kind === 'person' && session.via === 'cookie'
+        ...(issuer !== undefined && issuer !== LOCAL_ISSUER
           ? [{ kind: 'action', label: account.signOutAtProvider, Icon: LogOut, onChoose: onSignOutAtProvider } as const]
           : []),
       ]}

@@ -78,7 +78,7 @@ test('saves no access rule over the change of somebody else unless told so, and 
   await expect(conditions).toHaveValue('sub = typed');
   await dialog.getByRole('button', { name: 'Cancel' }).click();
 
-  await page.getByRole('button', { name: `Change ${name}` }).click();
+  await page.getByRole('button', { name: `Edit ${name}` }).click();
   await conditions.fill('sub = typed');
   await rules.put(name, { ...rule, role: 'editor' });
   await save.click();
@@ -87,7 +87,7 @@ test('saves no access rule over the change of somebody else unless told so, and 
   await save.click();
   await expect(dialog).toHaveCount(0);
 
-  await page.getByRole('button', { name: `Change ${name}` }).click();
+  await page.getByRole('button', { name: `Edit ${name}` }).click();
   await conditions.fill('sub = typed again');
   await rules.delete(name);
   await save.click();
@@ -96,7 +96,7 @@ test('saves no access rule over the change of somebody else unless told so, and 
   await expect(dialog).toHaveCount(0);
   await expect(page.getByRole('row').filter({ hasText: name })).toContainText('typed again');
 
-  await page.getByRole('button', { name: `Change ${name}` }).click();
+  await page.getByRole('button', { name: `Edit ${name}` }).click();
   await dialog.getByRole('button', { name: 'Delete rule' }).click();
   await expect(dialog).toContainText(`Delete the access rule ${name}?`);
   await rules.delete(name);

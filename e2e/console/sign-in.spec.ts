@@ -9,7 +9,7 @@ test('leads to signing in, refuses a wrong key, and goes on to the page that was
   const signIn = new SignInPage(page);
 
   await page.goto(`${url}/ns/${encodeURIComponent(namespace)}`);
-  await expect(signIn.key).toBeFocused();
+  await expect(page.locator('input').first()).toBeFocused();
   await expectAccessible(page);
 
   await signIn.signIn('confman_this-is-no-key-of-this-cluster');

@@ -25,7 +25,7 @@ test.beforeAll(async () => {
   });
   provider = new ProviderProcess(cluster.nodes.map(({ url }) => `${url}/api/v1/session/callback`));
   provider.issuer = issuer;
-  provider.know({ ann: ANN, bob: { name: 'Bob' } });
+  provider.know({ ann: ANN, bob: { name: 'Bob', groups: Array.from({ length: 200 }, (_, at) => `a-group-with-a-long-name-${at}`) } });
   await provider.start();
 });
 test.afterAll(async () => {
@@ -43,20 +43,24 @@ async function passProvider(page: Page, login: string): Promise<void> {
 test('an administrator sees why somebody has no access', async ({ page, browser }) => {
   const url = cluster.nodes[0]!.url;
   const bob = await (await browser.newContext()).newPage();
-  await bob.goto(`${url}/sign-in`);
+  await bob.goto(`${url}/audit`);
   await bob.getByRole('link', { name: BUTTON }).click();
   await passProvider(bob, 'bob');
   await expect(bob.getByRole('alert').filter({ hasText: 'access' })).toContainText('You have no access yet');
-  const claims = bob.getByLabel('What your provider says about you');
+  const claims = bob.getByLabel('Your claims from the identity provider');
   await expect(claims).toHaveValue(/"Bob"/);
   const shown = await claims.inputValue();
   await expectAccessible(bob);
+  const other = bob.getByRole('link', { name: 'Use another account' });
+  await expect(other).toHaveAttribute('href', /return=%2Faudit/);
+  await other.click();
+  await expect(bob.locator('input[name=login]')).toBeVisible();
 
   await page.goto(`${url}/sign-in?next=/access/rules`);
   await new SignInPage(page).signIn(cluster.adminKey);
-  await page.getByRole('button', { name: 'Try it' }).click();
+  await page.getByRole('button', { name: 'Test rules' }).click();
   await page.getByLabel('Issuer and claims (JSON)').fill(shown);
-  await page.getByRole('button', { name: 'Try', exact: true }).click();
+  await page.getByRole('button', { name: 'Test', exact: true }).click();
   await expect(page.getByRole('status').getByText('No rule matches')).toBeVisible();
 });
 
@@ -69,14 +73,14 @@ test('people sign in with their account, and stay while their provider is down',
   await new SignInPage(page).signIn(cluster.adminKey);
   await page.getByRole('button', { name: 'New access rule' }).click();
   await page.getByLabel('Name', { exact: true }).fill('platform');
-  await page.getByLabel('Issuer').fill(provider.issuer);
-  await page.getByLabel('Conditions').fill('groups = platform-team');
+  await expect(page.getByLabel('Issuer')).toHaveValue(provider.issuer);
+  await page.getByLabel('Conditions').fill('groups = "platform-team"');
   await page.getByLabel('Role').selectOption('admin');
   await expectAccessible(page);
   await page.getByRole('button', { name: 'Save rule' }).click();
   await expect(page.getByRole('cell', { name: 'platform', exact: true })).toBeVisible();
   // One click takes nothing away.
-  await page.getByRole('button', { name: 'Change platform' }).click();
+  await page.getByRole('button', { name: 'Edit platform' }).click();
   await page.getByRole('button', { name: 'Delete rule' }).click();
   await expect(page.getByRole('dialog')).toContainText('Whoever has access only through this rule loses it');
   await page.getByRole('button', { name: 'Cancel' }).click();
@@ -89,8 +93,9 @@ test('people sign in with their account, and stay while their provider is down',
   // Back at the page that was asked for, on one node; and on another.
   await expect(ann).toHaveURL(`${first}/access/mine`);
   await expect(ann.getByRole('button', { name: 'Account: Ann' })).toBeVisible();
-  await ann.getByLabel('What is it for?').fill('laptop');
-  await ann.getByRole('button', { name: 'New key' }).click();
+  await ann.getByRole('button', { name: 'New token' }).click();
+  await ann.getByLabel('Name', { exact: true }).fill('laptop');
+  await ann.getByRole('button', { name: 'Create token' }).click();
   await expect(ann.getByRole('textbox', { name: 'Secret' })).toHaveValue(/^confman_/);
   await ann.goto(`${second}/access/people`);
   await expect(ann.getByRole('cell', { name: 'ann@example.com' })).toBeVisible();
@@ -102,7 +107,7 @@ test('people sign in with their account, and stay while their provider is down',
   const bob = await (await browser.newContext()).newPage();
   await bob.goto(`${second}/sign-in`);
   await bob.getByRole('link', { name: BUTTON }).click();
-  await expect(bob.getByRole('alert').filter({ hasText: 'provider' })).toContainText('Your provider does not answer');
+  await expect(bob.getByRole('alert').filter({ hasText: 'provider' })).toContainText('The identity provider is not responding');
   await new SignInPage(bob).signIn(cluster.adminKey);
   await expect(bob.getByRole('button', { name: 'Account: admin' })).toBeVisible();
 });

@@ -12,7 +12,7 @@ export class SignInPage {
   }
 
   get submit(): Locator {
-    return this.#page.getByRole('button', { name: 'Sign in' });
+    return this.#page.getByRole('button', { name: 'Sign in', exact: true });
   }
 
   get error(): Locator {

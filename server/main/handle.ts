@@ -25,6 +25,8 @@ export function publishHandle(engine: Engine, api: PageApi, settings: NodeSettin
   const handle = {
     nodeId: engine.nodeId,
     clusterId: () => engine.identity('default')?.clusterId ?? null,
+    hasLocalUsers: () =>
+      settings.localUsers && engine.view('default').condition === 'ok' && engine.read('default', { type: 'localUsers' }).data.length > 0,
     api,
     remoteHeader,
     settings: {

@@ -7,8 +7,6 @@ import { Suspense, useEffect, useState } from 'react';
 import { isInForce, isLastAdmin, sortKeys } from '@/components/access/key-state.ts';
 import { KeysTable } from '@/components/access/keys-table.tsx';
 import { accessText } from '@/components/catalogue/access.ts';
-import { menusText } from '@/components/catalogue/menus.ts';
-import { text } from '@/components/catalogue.ts';
 import { FreshnessBadge } from '@/components/entry/freshness-badge.tsx';
 import { paths } from '@/components/paths.ts';
 import { useNow } from '@/components/time.tsx';
@@ -126,22 +124,23 @@ export function AccessPage({ failure }: { readonly failure: FirstFailure | null 
 /** Text for readers who may not manage keys: the reason, and what their own key allows. */
 export function NoAccess(): ReactElement {
   const { session } = useConsole();
-  const { role, scope, key } = session;
+  const { grants, key } = session;
   return (
     <Page title={accessText.title} lead={accessText.lead} below={<AccessTabs current="keys" />}>
       <div className="flex max-w-3xl flex-col gap-4">
         <Notice look="info" title={accessText.noRight.title}>
-          {role === 'admin' ? accessText.noRight.scope : accessText.noRight.role(text.account.roles[role])}
+          {accessText.noRight.body}
         </Notice>
         <Panel title={accessText.noRight.own}>
           <div className="flex items-start gap-3 text-sm">
             <KeyRound className="mt-0.5 size-4 shrink-0 text-ink-faint" aria-hidden />
             <div>
               <p className="font-medium">{key.name}</p>
-              <p className="text-ink-soft">
-                {text.account.roles[role]}: {menusText.account.roleMeaning[role]}
-              </p>
-              {scope === null ? null : <p className="text-ink-soft">{menusText.account.scope(scope)}</p>}
+              {accessText.grants(grants).map((line) => (
+                <p key={line} className="text-ink-soft">
+                  {line}
+                </p>
+              ))}
             </div>
           </div>
         </Panel>

@@ -9,11 +9,14 @@ import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { signedIn } from '@/app/_server/signed-in.ts';
 import { AccessPage, NoAccess } from './client.tsx';
+import { redirect } from 'next/navigation';
+import { paths } from '@/components/paths.ts';
 
 export const metadata: Metadata = { title: accessText.title };
 
 export default async function Page(): Promise<ReactElement> {
   const [reader, who] = await Promise.all([serverReader(), signedIn()]);
+  if (who.kind === 'signed-in' && !administers(who.session) && who.session.issuer !== undefined) redirect(paths.ownKeys);
   // Only people who may manage the whole cluster see its keys. For all others, the request would fail.
   if (who.kind !== 'signed-in' || !administers(who.session)) return <NoAccess />;
   const queries = renderQueries();

@@ -14,11 +14,10 @@ type Tab = keyof typeof HREFS;
 export function AccessTabs({ current }: { readonly current: Tab }): ReactElement | null {
   const { session } = useConsole();
   const tabs: readonly Tab[] = [
-    'keys',
-    ...(administers(session) ? (['rules', 'people'] as const) : []),
+    ...(administers(session) ? (['keys', 'rules', 'people'] as const) : []),
     ...(session.actor.kind === 'person' ? (['own'] as const) : []),
   ];
-  if (tabs.length === 1) return null;
+  if (tabs.every((tab) => tab === current)) return null;
   return (
     <LinkTabs
       label={accessText.tabs.label}

@@ -34,6 +34,7 @@ import { readState } from '@/app/_client/read-state.ts';
 import { useMore } from '@/app/_client/use-more.ts';
 import { useAuditTail } from './use-audit-tail.ts';
 import { useExport } from './use-export.tsx';
+import { useDocumentChange } from './use-document-change.ts';
 
 /** Page with all changes to the cluster. They can be filtered, followed live, opened and exported. */
 export function AuditPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
@@ -264,7 +265,8 @@ interface DetailProps {
 
 function Detail({ event, filter, onFilter }: DetailProps): ReactElement {
   const { nonce } = useConsole();
-  const change = useChange(event);
+  const ofEntry = useChange(event);
+  const change = useDocumentChange(event) ?? ofEntry;
   const { namespace, key } = event;
   // Several people may have the same name, so people are filtered by their id.
   const actor = event.actorEmail === undefined ? event.actor : (event.actorId ?? event.actor);

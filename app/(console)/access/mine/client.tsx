@@ -1,14 +1,13 @@
 'use client';
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import type { ReactElement, SubmitEvent } from 'react';
+import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { isInForce } from '@/components/access/key-state.ts';
 import { KeysTable } from '@/components/access/keys-table.tsx';
 import { accessText } from '@/components/catalogue/access.ts';
 import { useNow } from '@/components/time.tsx';
 import { Button } from '@/components/ui/button.tsx';
-import { Field, fieldText, TextInput } from '@/components/ui/field.tsx';
 import { lazyPart } from '@/components/ui/lazy-part.ts';
 import { Notice } from '@/components/ui/notice.tsx';
 import { Page, Panel } from '@/components/ui/page.tsx';
@@ -18,18 +17,21 @@ import { useConsole } from '@/app/_client/console.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
 import { readState } from '@/app/_client/read-state.ts';
 import { AccessTabs } from '../tabs.tsx';
+import type { CreateOwnKeyRequest } from '@/lib/contract/schemas/access.ts';
 
+const NewKeyDialog = lazyPart(async () => (await import('@/components/access/new-key-dialog.tsx')).NewKeyDialog);
 const SecretDialog = lazyPart(async () => (await import('@/components/access/secret-dialog.tsx')).SecretDialog);
 const RevokeDialog = lazyPart(async () => (await import('@/components/access/revoke-dialog.tsx')).RevokeDialog);
 const said = accessText.ownKeys;
 const NOW_MS = 60_000;
 
-/** Page with the keys that a person has created for themselves. They must have signed in with an account. */
+/** Page with the personal access tokens of the signed-in user. */
 export function OwnKeysPage(): ReactElement {
   const { reader, session } = useConsole();
   const queries = useQueryClient();
   const nowMs = useNow(NOW_MS);
-  const isPerson = session.actor.kind === 'person';
+  const isPerson = session.issuer !== undefined;
+  const [creating, setCreating] = useState(false);
   const list = useQuery({
     queryKey: keys.ownKeys(),
     queryFn: ({ signal }) => reader.client.ownKeys.list({ signal }),
@@ -37,7 +39,14 @@ export function OwnKeysPage(): ReactElement {
   });
   const again = async (): Promise<void> => queries.invalidateQueries({ queryKey: keys.ownKeys() });
   // The answer contains the secret, which must not stay in a cache.
-  const create = useMutation({ mutationFn: async (name: string) => reader.client.ownKeys.create({ name }), onSuccess: again, gcTime: 0 });
+  const create = useMutation({
+    mutationFn: async (body: CreateOwnKeyRequest) => reader.client.ownKeys.create(body),
+    onSuccess: async () => {
+      await again();
+      setCreating(false);
+    },
+    gcTime: 0,
+  });
   const revoke = useMutation({
     mutationFn: async (id: string) => reader.client.ownKeys.revoke(id),
     onSuccess: async () => {
@@ -45,37 +54,28 @@ export function OwnKeysPage(): ReactElement {
       await again();
     },
   });
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const name = fieldText(new FormData(event.currentTarget), 'name');
-    if (name !== '' && !create.isPending) create.mutate(name);
-  };
   const [revoking, setRevoking] = useState<ApiKey | null>(null);
   const active = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
   if (!isPerson) {
     return (
-      <Page title={accessText.title} lead={said.lead} below={<AccessTabs current="own" />}>
+      <Page title={accessText.tabs.own} lead={said.lead} below={<AccessTabs current="own" />}>
         <Notice look="info" title={said.noPerson} />
       </Page>
     );
   }
   return (
-    <Page title={accessText.title} lead={said.lead} below={<AccessTabs current="own" />}>
+    <Page
+      title={accessText.tabs.own}
+      lead={said.lead}
+      below={<AccessTabs current="own" />}
+      actions={
+        <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
+          {said.create}
+        </Button>
+      }
+    >
       <div className="flex flex-col gap-4">
         <ReadNotices state={readState(list, null)} queryKey={keys.ownKeys()} data={list.data} />
-        {create.error === null ? null : (
-          <Notice look="bad" live="assertive" title={accessText.failed}>
-            {create.error.message}
-          </Notice>
-        )}
-        <form onSubmit={submit} className="flex max-w-md items-end gap-2" noValidate>
-          <Field label={said.name} className="min-w-0 flex-1">
-            {(control) => <TextInput {...control} name="name" maxLength={100} />}
-          </Field>
-          <Button type="submit" look="primary" disabled={create.isPending}>
-            {said.create}
-          </Button>
-        </form>
         {active.length === 0 ? (
           <p className="text-ink-soft">{said.none}</p>
         ) : (
@@ -85,6 +85,15 @@ export function OwnKeysPage(): ReactElement {
         )}
       </div>
       <Suspense>
+        {creating ? (
+          <NewKeyDialog
+            ownerRole={session.role}
+            pending={create.isPending}
+            error={create.error?.message ?? null}
+            onSubmit={create.mutate}
+            onClose={() => setCreating(false)}
+          />
+        ) : null}
         {create.data === undefined ? null : (
           <SecretDialog name={create.data.data.name} secret={create.data.data.secret} onDone={() => create.reset()} />
         )}

@@ -2,38 +2,73 @@
 
 import { useMutation, useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
+import { Suspense, useState } from 'react';
 import { accessText } from '@/components/catalogue/access.ts';
-import { text } from '@/components/catalogue.ts';
-import { Ago } from '@/components/time.tsx';
+import { type UserAction, type UserRow, UsersTable, userRows } from '@/components/access/users-table.tsx';
 import { Button } from '@/components/ui/button.tsx';
 import { Page, Panel } from '@/components/ui/page.tsx';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
-import { Table, tableStyle, Td, Th } from '@/components/ui/table.tsx';
+import { lazyPart } from '@/components/ui/lazy-part.ts';
 import { toast } from '@/components/ui/toast.ts';
-import type { Person } from '@/lib/contract/schemas/people.ts';
+import type { Invitation, InviteUserRequest } from '@/lib/contract/schemas/users.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
 import { readState } from '@/app/_client/read-state.ts';
 import { AccessTabs } from '../tabs.tsx';
 
+const InviteDialog = lazyPart(async () => (await import('@/components/access/invite-dialog.tsx')).InviteDialog);
+const SecretDialog = lazyPart(async () => (await import('@/components/access/secret-dialog.tsx')).SecretDialog);
+const ConfirmDialog = lazyPart(async () => (await import('@/components/ui/confirm-dialog.tsx')).ConfirmDialog);
 const said = accessText.people;
 
-/** Page with the people who have signed in with an account, and their access according to the current rules. */
+/** Page with all users, and their permissions under the current rules. */
 export function PeoplePage(): ReactElement {
-  const { reader } = useConsole();
+  const { reader, session } = useConsole();
+  const { client } = reader;
   const list = useQuery({
     queryKey: keys.people(),
-    queryFn: async ({ signal }) => reader.client.people.list({ signal, limit: 1000 }).all(),
+    queryFn: async ({ signal }) => {
+      const [people, { data }] = await Promise.all([client.people.list({ signal, limit: 1000 }).all(), client.users.list({ signal })]);
+      return { users: userRows(people, data.items), canInvite: data.enabled };
+    },
   });
+  const [open, setOpen] = useState<'invite' | { readonly action: Exclude<UserAction, 'end'>; readonly user: UserRow } | null>(null);
+  const [invitation, setInvitation] = useState<Invitation | null>(null);
   const end = useMutation({
-    mutationFn: async ({ id }: Person) => reader.client.people.endSessions(id),
+    mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
     onSuccess: (_, { name }) => toast({ title: said.ended(name) }),
     onError: (error) => toast({ title: error.message, look: 'bad' }),
   });
-  const people = list.data;
+  const change = useMutation({
+    mutationFn: async (run: () => Promise<void>) => run(),
+    onSuccess: () => setOpen(null),
+    onSettled: () => void list.refetch(),
+  });
+  const invite = (body: InviteUserRequest): void => change.mutate(async () => setInvitation((await client.users.invite(body)).data));
+  const confirmed = (action: UserAction, user: UserRow): void =>
+    change.mutate(async () => {
+      if (action === 'remove') toast({ title: said.removed(user.name, (await client.people.remove(user.id)).data.remainingRules) });
+      else if ('username' in user) setInvitation((await client.users.reset(user.username)).data);
+    });
+  const show = (dialog: typeof open): void => {
+    change.reset();
+    setOpen(dialog);
+  };
+  const people = list.data?.users;
   return (
-    <Page title={accessText.title} lead={accessText.rules.lead} below={<AccessTabs current="people" />}>
+    <Page
+      title={accessText.title}
+      lead={said.lead}
+      below={<AccessTabs current="people" />}
+      actions={
+        list.data?.canInvite === true ? (
+          <Button look="primary" onClick={() => show('invite')}>
+            {accessText.inviting.title}
+          </Button>
+        ) : null
+      }
+    >
       <ReadNotices state={readState(list, null)} queryKey={keys.people()} data={list.data} />
       {people === undefined ? (
         list.error === null ? (
@@ -45,47 +80,34 @@ export function PeoplePage(): ReactElement {
         <p className="text-ink-soft">{said.none}</p>
       ) : (
         <Panel flush>
-          <Table label={accessText.tabs.people} className="[&_tbody>tr:last-child>td]:border-b-0">
-            <thead>
-              <tr>
-                <Th>{said.columns.name}</Th>
-                <Th>{said.columns.grants}</Th>
-                <Th>{said.columns.signedIn}</Th>
-                <Th>
-                  <span className="sr-only">{said.columns.actions}</span>
-                </Th>
-              </tr>
-            </thead>
-            <tbody>
-              {people.map((person) => (
-                <tr key={person.id} className={tableStyle.row}>
-                  <Td>
-                    <p className="font-medium">{person.name}</p>
-                    <p className="text-xs text-ink-faint">{person.email}</p>
-                  </Td>
-                  <Td>
-                    {person.grants.map(({ role, scope }) => accessText.grant(text.account.roles[role], scope)).join('; ') || said.noGrants}
-                  </Td>
-                  <Td className="text-ink-soft">
-                    <Ago time={person.signedInAt} />
-                  </Td>
-                  <Td className="text-right">
-                    <Button
-                      size="sm"
-                      look="quiet"
-                      disabled={end.isPending}
-                      onClick={() => end.mutate(person)}
-                      aria-label={said.endOf(person.name)}
-                    >
-                      {said.end}
-                    </Button>
-                  </Td>
-                </tr>
-              ))}
-            </tbody>
-          </Table>
+          <UsersTable
+            users={people}
+            own={session.actor.id}
+            onAction={(action, user) => (action === 'end' ? end.mutate(user) : show({ action, user }))}
+          />
         </Panel>
       )}
+      <Suspense>
+        {open === null ? null : open === 'invite' ? (
+          <InviteDialog pending={change.isPending} error={change.error?.message ?? null} onSubmit={invite} onClose={() => setOpen(null)} />
+        ) : (
+          <ConfirmDialog
+            title={`${said.of(said[open.action], open.user.name)}?`}
+            submit={said[open.action]}
+            submitting={said.working}
+            danger
+            pending={change.isPending}
+            error={change.error === null ? null : { title: said.failed, body: change.error.message }}
+            onSubmit={() => confirmed(open.action, open.user)}
+            onClose={() => setOpen(null)}
+          >
+            <p>{open.action === 'reset' ? said.resetBody : 'username' in open.user ? said.removeLocal : said.removeSso}</p>
+          </ConfirmDialog>
+        )}
+        {invitation === null || open !== null ? null : (
+          <SecretDialog isInvitation name={invitation.username} secret={invitation.url} onDone={() => setInvitation(null)} />
+        )}
+      </Suspense>
     </Page>
   );
 }

@@ -54,7 +54,7 @@ export function AccessRulesPage(): ReactElement {
       actions={
         <>
           <Button onClick={() => (attempt.reset(), setTrying(true))}>{accessText.rules.tryIt}</Button>
-          <Button look="primary" onClick={() => (change.reset(), setChanging('new'))}>
+          <Button look="primary" disabled={rules === undefined} onClick={() => (change.reset(), setChanging('new'))}>
             <Plus aria-hidden />
             {accessText.rules.create}
           </Button>
@@ -79,7 +79,7 @@ export function AccessRulesPage(): ReactElement {
         {changing === null ? null : (
           <RuleDialog
             kept={changing === 'new' ? null : changing}
-            issuer={rules?.[0]?.rule.issuer ?? ''}
+            issuers={list.data?.data.issuers ?? []}
             pending={change.pending}
             error={change.error}
             toConfirm={change.toConfirm}

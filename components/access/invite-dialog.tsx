@@ -1,0 +1,98 @@
+'use client';
+
+import type { ReactElement, SubmitEvent } from 'react';
+import { useRef, useState } from 'react';
+import { ROLES, type Role } from '../../lib/contract/model.ts';
+import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
+import { scopeFault } from '../../lib/contract/scope.ts';
+import { usernameFault } from '../../lib/contract/users.ts';
+import { accessText } from '../catalogue/access.ts';
+import { text } from '../catalogue.ts';
+import { Button } from '../ui/button.tsx';
+import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
+import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { scopeOf } from './key-state.ts';
+
+const { inviting: said, creating } = accessText;
+
+export interface InviteDialogProps {
+  readonly pending: boolean;
+  readonly error: string | null;
+  readonly onSubmit: (request: InviteUserRequest) => void;
+  readonly onClose: () => void;
+}
+
+/** Dialog for a new local user and their permissions. */
+export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialogProps): ReactElement {
+  const first = useRef<HTMLInputElement>(null);
+  const [role, setRole] = useState<Role | ''>('editor');
+  const [faults, setFaults] = useState<Record<'username' | 'scope', string | null>>({ username: null, scope: null });
+  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    const [username, name] = [fieldText(form, 'username'), fieldText(form, 'name')];
+    const [namespaces, groups] = [[...scopeOf(fieldText(form, 'scope'))], [...scopeOf(fieldText(form, 'groups'))]];
+    const found = { username: usernameFault(username), scope: namespaces.map(scopeFault).find((fault) => fault !== null) ?? null };
+    setFaults(found);
+    if (found.username !== null || found.scope !== null || pending) return;
+    onSubmit({
+      username,
+      groups,
+      ...(name === '' ? {} : { name }),
+      ...(role === '' ? {} : { role }),
+      ...(namespaces.length === 0 ? {} : { namespaces }),
+    });
+  };
+  return (
+    <Dialog
+      open
+      onOpenChange={(open) => {
+        if (!open) onClose();
+      }}
+      initialFocus={first}
+      title={said.title}
+      description={said.lead}
+    >
+      <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
+        <DialogBody className="flex flex-col gap-4">
+          {error === null ? null : (
+            <Notice look="bad" live="assertive" title={accessText.people.failed}>
+              {error}
+            </Notice>
+          )}
+          <Field label={said.username} error={faults.username}>
+            {(control) => (
+              <TextInput {...control} ref={first} name="username" autoComplete="off" autoCapitalize="none" spellCheck={false} />
+            )}
+          </Field>
+          <Field label={said.name}>{(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}</Field>
+          <Field label={creating.role}>
+            {(control) => (
+              <NativeSelect {...control} value={role} onChange={(event) => setRole(event.target.value as Role | '')}>
+                {ROLES.map((each) => (
+                  <option key={each} value={each}>
+                    {text.account.roles[each]}
+                  </option>
+                ))}
+                <option value="">{said.noRole}</option>
+              </NativeSelect>
+            )}
+          </Field>
+          <Field label={creating.scope} hint={creating.scopeHint} error={faults.scope}>
+            {(control) => <TextArea {...control} name="scope" rows={2} disabled={role === ''} className="font-mono" spellCheck={false} />}
+          </Field>
+          <Field label={said.groups} hint={said.groupsHint}>
+            {(control) => <TextInput {...control} name="groups" spellCheck={false} />}
+          </Field>
+        </DialogBody>
+        <DialogFooter>
+          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button type="submit" look="primary" disabled={pending}>
+            {pending ? creating.submitting : said.submit}
+          </Button>
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}
