@@ -4,6 +4,7 @@
  */
 import { isWithin } from './names.ts';
 import { matchesPattern } from './patterns.ts';
+import { covers } from './scope.ts';
 
 export const POLICY_COLOURS = ['red', 'orange', 'yellow', 'green', 'teal', 'blue', 'purple', 'grey'] as const;
 export type PolicyColour = (typeof POLICY_COLOURS)[number];
@@ -27,6 +28,8 @@ export interface ReviewRule {
 export interface PolicyContent {
   readonly label?: string | undefined;
   readonly colour?: PolicyColour | undefined;
+  /** Labels for the namespaces that match a scope pattern. The first match takes precedence over `label` and `colour`. */
+  readonly labels?: { readonly namespaces: string; readonly label: string; readonly colour?: PolicyColour | undefined }[] | undefined;
   /** Whether deleting the namespace, or many entries at once, has to be confirmed. */
   readonly protected?: boolean | undefined;
   /** Paths below this one to which the protection of this policy does not apply. */
@@ -73,8 +76,9 @@ export function policyInForce(namespace: string, policyOf: (path: string) => Pol
   for (const from of policyPaths(namespace)) {
     const policy = policyOf(from);
     if (policy === undefined) continue;
-    if (policy.label !== undefined) label ??= { value: policy.label, from };
-    if (policy.colour !== undefined) colour ??= { value: policy.colour, from };
+    const marks = { ...policy, ...policy.labels?.find(({ namespaces }) => namespace !== '' && covers([namespaces], namespace)) };
+    if (marks.label !== undefined) label ??= { value: marks.label, from };
+    if (marks.colour !== undefined) colour ??= { value: marks.colour, from };
     const isExcepted = policy.except?.some((path) => isWithin(namespace, path)) === true;
     if (policy.protected === true && !isExcepted) protectedBy.push(from);
     own.push(...(policy.own ?? []).map((value) => ({ value, from })));

@@ -44,3 +44,13 @@ test('rejects a misspelled issuer, explains near misses, and keeps the history o
   await bed.ok('DELETE /access-rules/team');
   expect((await bed.ok('GET /access-rules/team/history'))['items']).toMatchObject([{ rule: null }, { rule: { role: 'viewer' } }]);
 });
+
+test('one policy labels prod in every service, unless a nearer one has a label', async () => {
+  const bed = await AccessBed.start();
+  await bed.ok('PUT /policy', { labels: [{ namespaces: '*/prod', label: 'production', colour: 'red' }] });
+  await bed.ok('PUT /namespaces/b%2Fprod/policy', { label: 'live' });
+  const inForce = async (name: string): Promise<unknown> => (await bed.ok(`GET /namespaces/${encodeURIComponent(name)}/policy`))['inForce'];
+  expect(await inForce('a/prod')).toMatchObject({ label: { value: 'production' }, colour: { value: 'red' } });
+  expect(await inForce('a/dev')).toMatchObject({ label: null, colour: null });
+  expect(await inForce('b/prod')).toMatchObject({ label: { value: 'live' } });
+});

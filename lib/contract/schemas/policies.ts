@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { POLICY_COLOURS } from '../policy.ts';
 import { KEY_CHARS_MAX, labelFault } from '../names.ts';
 import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
+import { ScopePattern } from './people.ts';
 
 const LABEL_CHARS_MAX = 40;
 const PATTERNS_MAX = 100;
@@ -39,6 +40,11 @@ const SchemaRule = z.strictObject({
 const fields = {
   label: Label.optional().meta({ description: 'Short name of the environment, for example `production`' }),
   colour: z.enum(POLICY_COLOURS).optional(),
+  labels: z
+    .array(z.strictObject({ namespaces: ScopePattern, label: Label, colour: z.enum(POLICY_COLOURS).optional() }))
+    .max(PATTERNS_MAX)
+    .optional()
+    .meta({ description: 'Labels for the namespaces below whose full names match a pattern; the first match counts' }),
   protected: z.boolean().optional().meta({ description: 'Deleting the namespace, or more than 10 entries at once, has to be confirmed' }),
   except: z.array(NamespaceName).max(PATHS_MAX).optional().meta({ description: 'Paths below that this policy does not protect' }),
   own: z.array(Pattern).max(PATTERNS_MAX).optional().meta({ description: 'Keys whose values differ between environments on purpose' }),

@@ -15,7 +15,17 @@ export async function listPolicies(services: Services, call: Call): Promise<Read
   const items = read.data.rows
     .filter(({ name }) => concerns(name))
     .map(revisionOf)
-    // Exceptions may name namespaces that the caller may not see.
-    .map((one) => ({ ...one, policy: one.policy === null ? null : { ...one.policy, except: one.policy.except?.filter(concerns) } }));
+    // Exceptions and labels may name namespaces that the caller may not see.
+    .map((one) => ({
+      ...one,
+      policy:
+        one.policy === null
+          ? null
+          : {
+              ...one.policy,
+              except: one.policy.except?.filter(concerns),
+              labels: one.policy.labels?.filter(({ namespaces }) => concerns(namespaces)),
+            },
+    }));
   return { ...read, data: { items } };
 }
