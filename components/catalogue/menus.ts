@@ -4,8 +4,7 @@ import { number } from './words.ts';
 export const menusText = {
   account: {
     signOut: 'Sign out',
-    signOutAtProvider: 'Sign out here and at your provider',
-    scope: (scope: readonly string[]) => `Limited to ${scope.join(', ')}`,
+    signOutAtProvider: 'Sign out of SSO too',
     roleMeaning: { viewer: 'can read', editor: 'can read and change entries', admin: 'can do everything' },
   },
 

@@ -5,12 +5,11 @@ import type { Provider } from './provider.ts';
 export type SignInProvider = Pick<Provider, 'begin' | 'finish' | 'signOutUrl' | 'issuer'>;
 
 export function lateProvider(settings: OidcSettings, tickMs: () => number): SignInProvider {
-  let provider: Provider | null = null;
-  const loaded = import('./provider.ts').then((module) => (provider = new module.Provider(settings, tickMs)));
+  const loaded = import('./provider.ts').then((module) => new module.Provider(settings, tickMs));
   // A failure is reported to the people who try to sign in.
   loaded.catch(() => undefined);
   return {
-    issuer: () => provider?.issuer() ?? settings.issuer,
+    issuer: async () => (await loaded).issuer(),
     begin: async (...args) => (await loaded).begin(...args),
     finish: async (...args) => (await loaded).finish(...args),
     signOutUrl: async (...args) => (await loaded).signOutUrl(...args),

@@ -118,3 +118,9 @@ test('uses the ID token alone if UserInfo rejects the access token, but not if U
   issuer.userInfoStatus = 502;
   await expect(signIn(await issuer.token(claims()))).rejects.toMatchObject({ kind: 'unavailable' });
 });
+
+test('names the issuer as its tokens spell it, not as the setting does', async () => {
+  const more = { clientId: 'confman', clientSecret: null, scopes: 'openid', groupsClaim: 'groups', label: '', caFile: null };
+  provider = new Provider({ issuer: `${issuer.url}/`, ...more }, () => 0);
+  await expect.poll(async () => provider.issuer(), { timeout: 60_000 }).toBe(issuer.url);
+});

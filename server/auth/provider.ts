@@ -2,6 +2,7 @@
  * Client of the OpenID Connect provider that people sign in with: authorization code with PKCE, state and nonce (OpenID Connect Core 1.0).
  * The caller keeps the secrets of a sign-in until the browser comes back.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import * as oidc from 'openid-client';
 import type { OidcSettings } from './oidc-settings.ts';
 import { claimOf } from './access-rules.ts';
@@ -11,6 +12,8 @@ import { fetchFromIssuer } from './outbound.ts';
 
 /** Time after which a provider without an answer counts as down. */
 const ANSWER_SECONDS_MAX = 10;
+/** Longest time for which managing access rules waits for discovery. */
+const ISSUER_WAIT_MS = 3_000;
 const TOLERANCE_SECONDS = 60;
 /** Time for which the result of discovery is used when a browser comes back. */
 const FRESH_MS = 10 * 60_000;
@@ -89,9 +92,10 @@ export class Provider {
     });
   }
 
-  /** The issuer as discovery spells it, which may differ from the setting by a trailing slash; the setting before the first sign-in. */
-  issuer(): string {
-    return this.#discovered?.metadata.issuer ?? this.#settings.issuer;
+  /** The issuer as discovery spells it, which may differ from the setting by a trailing slash; null while the provider does not respond. */
+  async issuer(): Promise<string | null> {
+    if (this.#discovered === null) await Promise.race([this.#configuration().catch(() => null), delay(ISSUER_WAIT_MS, null, { ref: false })]);
+    return this.#discovered?.metadata.issuer ?? null;
   }
 
   /** URL to which the browser is sent to sign out at the provider as well; null if there is none, or the provider does not answer. */

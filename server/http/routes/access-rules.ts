@@ -18,9 +18,10 @@ import type { ApiRuntime } from '../runtime.ts';
 const RULES = '/api/v1/access-rules';
 const HEADERS = { 'If-Match': 'Only if the rule is at this revision', 'If-None-Match': '`*`: only if there is no such rule' };
 
-function issuersOf({ settings, people: { issuers, provider } }: ApiRuntime): string[] {
+async function issuersOf({ settings, people: { issuers, provider } }: ApiRuntime): Promise<string[]> {
+  const sso = (await provider?.issuer()) ?? null;
   const workloads = issuers.current().map(({ issuer }) => issuer);
-  return [...new Set([...(provider === null ? [] : [provider.issuer()]), ...(settings.localUsers ? [LOCAL_ISSUER] : []), ...workloads])];
+  return [...new Set([...(sso === null ? [] : [sso]), ...(settings.localUsers ? [LOCAL_ISSUER] : []), ...workloads])];
 }
 
 export const accessRuleRoutes = [
@@ -35,7 +36,7 @@ export const accessRuleRoutes = [
     answers: { 200: { description: 'All rules, in order of name', schema: people.AccessRuleList } },
     handle: async ({ api, call }) => {
       const read = await listAccessRules(api.services, call);
-      return readAnswer({ ...read, data: { ...read.data, issuers: issuersOf(api) } });
+      return readAnswer({ ...read, data: { ...read.data, issuers: await issuersOf(api) } });
     },
   }),
   route<PageQuery>({
@@ -81,7 +82,7 @@ export const accessRuleRoutes = [
       201: { description: 'Created', schema: people.AccessRuleChange },
     },
     handle: async ({ api, write, params, query, body, request }) => {
-      checkIssuer(body.issuer, issuersOf(api));
+      checkIssuer(body.issuer, await issuersOf(api));
       const input = { name: params.name, body, expected: expectedRevision(request), confirmed: query.confirm };
       const written = await putAccessRule(api.services, write(), input);
       return wroteAnswer(written, written.data.revision === 1 ? 201 : 200);

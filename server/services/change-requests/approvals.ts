@@ -8,6 +8,7 @@ import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
 import type { PersonRow, RequestHead } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
+import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 
 /** The access rules that a user or workload matches, and the grants that follow. */
 interface Membership {
@@ -39,11 +40,11 @@ function hasUnknownWriter({ writers }: RequestHead, { trustedProposers = [] }: R
 }
 
 export class Approvals {
-  readonly #services: Pick<Services, 'engine' | 'rules'>;
+  readonly #services: Pick<Services, 'engine' | 'rules' | 'accessRules'>;
   readonly #accessRules: ReadonlyMap<string, AccessRule>;
   readonly #users = new Map<string, Membership>();
 
-  constructor(services: Pick<Services, 'engine' | 'rules'>) {
+  constructor(services: Pick<Services, 'engine' | 'rules' | 'accessRules'>) {
     this.#services = services;
     const { rows } = services.engine.read(CLUSTER_GROUP, { type: 'documents', kind: 'access-rule' }).data;
     this.#accessRules = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as AccessRule]));
@@ -54,6 +55,7 @@ export class Approvals {
   }
 
   #match(issuer: string, claims: Claims): Membership {
+    if (issuer === LOCAL_ISSUER && !this.#services.accessRules.localUsers) return { rules: [], grants: [] };
     const matching = new Map([...this.#accessRules].filter(([, rule]) => fits(rule, issuer, claims)));
     return { rules: [...matching.keys()], grants: grantsOf([...matching.values()], issuer, claims) };
   }
