@@ -1,7 +1,14 @@
 import { namespacePath } from '../../contract/api-paths.ts';
-import type { PolicyAnswer, PolicyChange, PolicyList, PutPolicyRequest, SchemaCheck } from '../../contract/schemas/policies.ts';
+import type {
+  PolicyAnswer,
+  PolicyChange,
+  PolicyHistory,
+  PolicyList,
+  PutPolicyRequest,
+  SchemaCheck,
+} from '../../contract/schemas/policies.ts';
 import type { Exchange } from '../exchange.ts';
-import { Listing } from '../listing.ts';
+import { Listing, type PageOptions } from '../listing.ts';
 import { query } from '../request.ts';
 import type { Answer, ReadOptions, ConditionalWriteOptions } from '../types.ts';
 
@@ -42,6 +49,12 @@ export class Policies {
   /** Returns the policy of a path, and the settings in force there. */
   async get(path: string, options: ReadOptions = {}): Promise<Answer<PolicyAnswer>> {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: policyPath(path), options, cacheable: true });
+  }
+
+  /** Returns a page of the revisions of a policy, newest first. The empty path stands for the cluster. */
+  async history(path: string, options: ReadOptions & PageOptions = {}): Promise<Answer<PolicyHistory>> {
+    const url = `${path === '' ? '/api/v1' : namespacePath(path)}/policy/history${query({ limit: options.limit, cursor: options.cursor })}`;
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: url, options, cacheable: false });
   }
 
   /** Replaces the policy of a path. `ifMatch` takes the revision that the policy must have. */
