@@ -227,6 +227,7 @@ const samples: Readonly<Record<string, string>> = {
   'local-users': 'true',
   'cluster-secret-accepted': 'another secret of the cluster',
   'trusted-proxies': '10.0.0.0/8',
+  'webhook-allow': 'ci.internal,10.0.0.0/8',
   'cluster-secret': secret,
   'admin-key': 'confman_0123456789abcdef',
 };

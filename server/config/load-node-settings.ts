@@ -214,6 +214,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     trustedIssuersFile: values['trusted-issuers'] === null ? null : absolute(values['trusted-issuers']),
     oidc: oidcOf(values, absolute),
     trustedProxies: values['trusted-proxies'],
+    webhookAllow: values['webhook-allow'],
     localUsers: values['local-users'] ?? values['oidc-issuer'] === null,
     signInKeys: values['sign-in-keys'],
     clusterSecret: values['cluster-secret'],

@@ -51,6 +51,7 @@ export interface NodeSettings {
   readonly localUsers: boolean;
   /** Addresses and networks of proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: readonly string[];
+  readonly webhookAllow: readonly string[];
   /** Whether the sign-in page shows the form for API keys, or only a link to it. */
   readonly signInKeys: 'shown' | 'folded';
   readonly clusterName: string;

@@ -16,7 +16,7 @@ import {
 } from './units.ts';
 import type { Parse, Setting } from './setting.ts';
 import type { HostPort } from './units.ts';
-import { parseNetwork } from './network.ts';
+import { parseHostOrNetwork, parseNetwork } from './network.ts';
 
 const MiB = 2 ** 20;
 const GiB = 2 ** 30;
@@ -203,6 +203,12 @@ export const nodeTable = {
     element: parseNetwork,
     fallback: [],
     doc: 'Addresses or networks of reverse proxies whose X-Forwarded-For header names the client, for rate limits.',
+  }),
+  'webhook-allow': list({
+    placeholder: 'HOST,…',
+    element: parseHostOrNetwork,
+    fallback: [],
+    doc: 'Hosts, addresses or networks (CIDR) that webhooks may reach besides public HTTPS addresses, also by plain HTTP.',
   }),
   'oidc-issuer': optional({
     placeholder: 'URL',

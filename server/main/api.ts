@@ -25,6 +25,7 @@ function apiSettings(settings: NodeSettings): ApiSettings {
     oidc: settings.oidc,
     localUsers: settings.localUsers,
     trustedProxies: settings.trustedProxies,
+    webhookAllow: settings.webhookAllow,
     sessionMs: SESSION_MS,
   };
 }

@@ -13,6 +13,8 @@ export interface ServiceSettings {
   readonly writeDeadlineMs: number;
   /** Most event streams that may be open at the same time. */
   readonly streamsMax: number;
+  /** Hosts and networks that outbound requests may reach besides public addresses. */
+  readonly webhookAllow: readonly string[];
 }
 
 /** Clocks and randomness. Tests replace them. */

@@ -33,6 +33,7 @@ export const TEST_SETTINGS: ApiSettings = {
   oidc: null,
   localUsers: true,
   trustedProxies: [],
+  webhookAllow: [],
   sessionMs: 86_400_000,
 };
 

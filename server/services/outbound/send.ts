@@ -1,0 +1,75 @@
+/** Sends one request under the rules of `rules.ts`. It follows no redirect, and reads only the status of the response. */
+import type { LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+import { request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import type { LookupFunction } from 'node:net';
+import { addressFault, hostOf, urlFault } from './rules.ts';
+
+export interface OutboundRequest {
+  readonly url: string;
+  readonly method: 'GET' | 'POST';
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+  /** Deadline for DNS, connection and response together. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+  readonly allow: readonly string[];
+  readonly listedOnly?: boolean;
+}
+
+export type OutboundResult = { readonly status: number } | { readonly error: string };
+
+export interface Network {
+  readonly resolve: (host: string) => Promise<readonly LookupAddress[]>;
+  /** Sends the request to one of these addresses. @returns the status */
+  readonly connect: (request: OutboundRequest, addresses: readonly LookupAddress[]) => Promise<number>;
+}
+
+export const SYSTEM_NETWORK: Network = {
+  resolve: (host) => lookup(host, { all: true }),
+  connect: ({ url, method, headers, body, signal }, addresses) =>
+    new Promise((resolve, reject) => {
+      // A second lookup could return an address that was not checked (DNS rebinding).
+      const checked: LookupFunction = (_host, { all }, done) =>
+        setImmediate(() => (all === true ? done(null, [...addresses]) : done(null, addresses[0]?.address ?? '', addresses[0]?.family)));
+      const open = new URL(url).protocol === 'https:' ? httpsRequest : httpRequest;
+      const request = open(url, { method, headers, signal, agent: false, lookup: checked }, (response) => {
+        resolve(response.statusCode ?? 0);
+        response.destroy();
+      });
+      request.on('error', reject).end(body);
+    }),
+};
+
+/** Never rejects. An error names at most the host, because the rest of a URL may be a secret. */
+export async function send(request: OutboundRequest, network: Network = SYSTEM_NETWORK): Promise<OutboundResult> {
+  const { signal, timeoutMs } = request;
+  if (signal.aborted) return { error: 'cancelled' };
+  const over = new AbortController();
+  return new Promise((resolve) => {
+    const finish = (result: OutboundResult): void => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', cancel);
+      resolve(result);
+      over.abort();
+    };
+    const cancel = (): void => finish({ error: 'cancelled' });
+    const timer = setTimeout(() => finish({ error: `no response within ${timeoutMs / 1000} s` }), timeoutMs);
+    signal.addEventListener('abort', cancel);
+    attempt({ ...request, signal: over.signal }, network).then(finish, (error: unknown) =>
+      finish({ error: (error as NodeJS.ErrnoException).code ?? 'the connection failed' }),
+    );
+  });
+}
+
+async function attempt(request: OutboundRequest, network: Network): Promise<OutboundResult> {
+  const { allow, listedOnly, signal } = request;
+  const invalid = urlFault(request.url, allow, listedOnly);
+  if (invalid !== null) return { error: invalid };
+  const url = new URL(request.url);
+  const addresses = await network.resolve(hostOf(url));
+  signal.throwIfAborted();
+  const error = addresses.map(({ address }) => addressFault(url, address, allow, listedOnly)).find((fault) => fault !== null);
+  return error === undefined ? { status: await network.connect(request, addresses) } : { error };
+}
