@@ -57,7 +57,7 @@ export function useExport(namespace: string, only: ReadonlySet<string> | null, o
       const content = writeExport(
         format,
         namespace,
-        chosen.map(({ key, type, value }) => ({ key, type, value: value ?? '' })),
+        chosen.map(({ key, type, value, description }) => ({ key, type, description, value: value ?? '' })),
       );
       download(exportName(namespace, format), content);
       return chosen.length;

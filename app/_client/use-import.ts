@@ -28,7 +28,14 @@ export interface Importing {
 export function importEdits(namespace: string, plan: readonly ImportRow[] | null, overwrite: boolean): readonly Edit[] {
   return (plan ?? [])
     .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
-    .map(({ key, now, wanted }) => ({ namespace, key, before: now && storedOf(now), after: wanted, warning: wanted.note }));
+    .map(({ key, now, wanted }) => ({
+      namespace,
+      key,
+      before: now && storedOf(now),
+      after: wanted,
+      description: wanted.description,
+      warning: wanted.note,
+    }));
 }
 
 /** Plans an import whenever its source changes. `namespace` is null for one that does not exist yet. */

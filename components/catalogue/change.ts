@@ -21,6 +21,7 @@ export const changeText = {
   unsavedIn: (list: string) => `Not saved: ${list}.`,
   unconfirmedIn: (list: string) => `Not confirmed: ${list}.`,
   invalid: (n: number) => `${count(n, 'value is', 'values are')} invalid. The reasons are in the list.`,
+  nothingYet: 'New and changed entries appear here.',
   stop: 'Stop',
   conflict: (key: string) => `Somebody else has just changed ${key}`,
   conflictBody: 'Their change was not overwritten. The list shows the latest values: check them, then save again.',

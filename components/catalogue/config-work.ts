@@ -66,6 +66,7 @@ export const workText = {
       done: `${to} created`,
     }),
     forbidden: (namespace: string) => `You do not have permission to create ${namespace}`,
+    underReview: 'Changes to this namespace require approval, so it cannot be renamed. Duplicate it instead.',
     kept: (namespace: string) => `${namespace} was not deleted, because it got new keys during the rename`,
   },
 
@@ -115,7 +116,7 @@ export const workText = {
     folder: 'Choose a folder',
     drop: 'or drop files here, or paste below',
     dropNow: 'Drop the files here',
-    paste: 'Document (JSON, YAML, .env or properties)',
+    paste: 'Document (.env, YAML, JSON, TOML, INI or properties)',
     pasteHint: 'A map of keys to values, or a file exported from Confman.',
     format: 'Format',
     formats: { json: 'JSON', yaml: 'YAML', env: '.env', properties: 'Java properties', toml: 'TOML', ini: 'INI' },

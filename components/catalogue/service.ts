@@ -15,6 +15,7 @@ export const serviceText = {
   states: { different: 'Values differ', type: 'Types differ', own: 'Environment-specific' },
   renamed: (key: string) => `Same value as ${key}`,
   promote: (from: string, to: string) => `Promote ${from} to ${to}`,
+  promoteShort: 'Promote',
   empty: 'No keys yet',
   emptyHint: 'Add a key to every environment at once with New key.',
   noMatch: 'No matching keys',
@@ -61,7 +62,7 @@ export const serviceText = {
 
   text: {
     label: 'Entries as text',
-    hint: 'One key: value per line, in YAML. Remove a line to delete its key. Masked secrets stay unchanged.',
+    hint: 'Every entry as YAML. Remove a line to delete its key. Masked secrets stay unchanged.',
     notMap: 'Write one key: value per line.',
     nested: 'put this value in quotes, or start it with | and indent it on the following lines',
     comment: '# starts a comment: put the value in quotes, or remove the comment',

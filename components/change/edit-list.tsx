@@ -23,6 +23,8 @@ import { excerptsOf } from './excerpt.ts';
 const PAGE = 100;
 /** Length from which a value also gets a line-by-line diff. */
 const LINE_CHARS = 60;
+/** Most edits whose line-by-line diffs start expanded. */
+const FEW = 3;
 const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad' } as const;
 
 export interface EditListProps extends EditBatch {
@@ -39,7 +41,7 @@ export function EditList({ namespace, edits, onSkip }: EditListProps): ReactElem
       <ChangesIn namespace={namespace} />
       <ul aria-label={changeText.list(namespace)} className="divide-y">
         {sorted.slice(0, shown).map((edit) => (
-          <EditRow key={edit.key} edit={edit} alone={edits.length === 1} onSkip={onSkip} />
+          <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} />
         ))}
       </ul>
       {edits.length > shown ? (
@@ -51,16 +53,16 @@ export function EditList({ namespace, edits, onSkip }: EditListProps): ReactElem
   );
 }
 
-function EditRow({ edit, alone, onSkip }: Pick<EditListProps, 'onSkip'> & { readonly edit: Edit; readonly alone: boolean }): ReactElement {
+function EditRow({ edit, few, onSkip }: Pick<EditListProps, 'onSkip'> & { readonly edit: Edit; readonly few: boolean }): ReactElement {
   const { namespace, key, before, after, warning } = edit;
   const { masked, reveal } = useMasking(namespace, key, [before?.value, after?.value], edit.secret);
-  const [open, setOpen] = useState(alone);
+  const [open, setOpen] = useState(few);
   const long =
     !masked && [before, after].some((side) => side !== null && (side.value.length > LINE_CHARS || side.value.trim().includes('\n')));
   const kind = before === null ? 'added' : after === null ? 'deleted' : 'changed';
   return (
     <li className="flex flex-col gap-2 px-4 py-2">
-      <div className="grid items-baseline gap-x-4 gap-y-1 md:grid-cols-[minmax(0,1fr)_minmax(0,2fr)]">
+      <div className="grid items-baseline gap-x-4 gap-y-1 md:grid-cols-[minmax(0,4fr)_minmax(0,5fr)]">
         <span className="flex items-baseline gap-2">
           <Badge tone={TONES[kind]} className="w-16 justify-center">
             {changeText.kinds[kind]}
@@ -148,7 +150,7 @@ export function InlineDiff({ before, after }: SidesProps): ReactElement {
 function Part({ excerpt: { lead, changed, trail }, Tag }: { readonly excerpt: Excerpt; readonly Tag: 'del' | 'ins' }): ReactElement {
   if (lead + changed + trail === '') return <BlankValue value="" />;
   return (
-    <>
+    <span className="inline-block max-w-full align-top">
       {lead}
       {changed === '' ? null : (
         <Tag className={cx('rounded-sm px-0.5 py-px no-underline', Tag === 'del' ? 'bg-bad-wash text-bad' : 'bg-ok-wash text-ok')}>
@@ -156,6 +158,6 @@ function Part({ excerpt: { lead, changed, trail }, Tag }: { readonly excerpt: Ex
         </Tag>
       )}
       {trail}
-    </>
+    </span>
   );
 }

@@ -8,11 +8,12 @@ import { entryText } from '../catalogue/entry.ts';
 import { usePolicyOf } from '../config/environment.tsx';
 import { MessageField } from '../entry/message-field.tsx';
 import { Button } from '../ui/button.tsx';
+import { cx } from '../ui/cx.ts';
 import { Dialog, DialogFooter } from '../ui/dialog.tsx';
 import { Kbd } from '../ui/kbd.tsx';
 import { TypedName } from '../ui/typed-name.tsx';
 import { EditList } from './edit-list.tsx';
-import type { Edit } from './edit.ts';
+import type { Edit, EditBatch } from './edit.ts';
 import { batchesOf, byNamespace } from './edit.ts';
 
 export interface ReviewDialogProps {
@@ -22,6 +23,8 @@ export interface ReviewDialogProps {
   readonly edits: readonly Edit[];
   /** Fields that produce the edits, such as the source of an import. The one with `data-autofocus` gets the focus. */
   readonly children?: ReactNode;
+  /** Whether the fields are tall, so that a wide screen shows the diff beside them. */
+  readonly split?: boolean | undefined;
   readonly notices: ReactNode;
   readonly message: string;
   readonly submit: string;
@@ -41,7 +44,7 @@ export interface ReviewDialogProps {
 
 /** The dialog in which every change of entries is reviewed before it is saved. */
 export function ReviewDialog(props: ReviewDialogProps): ReactElement {
-  const { edits, children, saving, locked, onStop, onClose } = props;
+  const { edits, children, split = false, saving, locked, onStop, onClose } = props;
   const form = useRef<HTMLFormElement>(null);
   const message = useRef<HTMLInputElement>(null);
   const policyOf = usePolicyOf();
@@ -60,7 +63,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
       open
       onOpenChange={(open) => (open || saving ? undefined : onClose())}
       initialFocus={() => form.current?.querySelector<HTMLElement>('[data-autofocus]') ?? message.current}
-      size="medium"
+      size={split ? 'wide' : 'medium'}
       title={props.title}
       description={props.lead}
     >
@@ -72,17 +75,9 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
       >
         <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">{props.notices}</div>
-        {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long diff must scroll by keyboard too */}
-        <div tabIndex={0} className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto p-4 -outline-offset-2">
-          {children === undefined ? null : (
-            <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
-              {children}
-            </fieldset>
-          )}
-          {groups.map((group) => (
-            <EditList key={group.namespace} {...group} onSkip={props.onSkip} />
-          ))}
-        </div>
+        <ReviewBody groups={groups} split={split} locked={locked} onSkip={props.onSkip}>
+          {children}
+        </ReviewBody>
         {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
         <div className="flex flex-col gap-3 border-t px-4 py-3">
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
@@ -122,5 +117,38 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         </DialogFooter>
       </form>
     </Dialog>
+  );
+}
+
+function ReviewBody({
+  groups,
+  split,
+  locked,
+  onSkip,
+  children,
+}: Pick<ReviewDialogProps, 'split' | 'locked' | 'onSkip' | 'children'> & { readonly groups: readonly EditBatch[] }): ReactElement {
+  return (
+    <div
+      // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long diff must scroll by keyboard too
+      tabIndex={0}
+      className={cx(
+        'scroll-thin relative grid min-h-0 flex-1 grid-cols-1 gap-4 overflow-auto p-4 -outline-offset-2',
+        split && 'lg:grid-cols-2',
+      )}
+    >
+      {children === undefined ? null : (
+        <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
+          {children}
+        </fieldset>
+      )}
+      <div className="flex flex-col gap-3 empty:hidden">
+        {groups.map((group) => (
+          <EditList key={group.namespace} {...group} onSkip={onSkip} />
+        ))}
+        {split && groups.length === 0 ? (
+          <p className="grid flex-1 place-items-center rounded-md bg-sunken p-4 text-sm text-ink-soft">{changeText.nothingYet}</p>
+        ) : null}
+      </div>
+    </div>
   );
 }

@@ -116,7 +116,7 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
   );
 }
 
-/** Checkbox that selects all visible differences. Between namespaces it leaves out keys that would be deleted or that differ on purpose. */
+/** Checkbox that selects all visible differences. Between namespaces it leaves out deletions, secrets and environment-specific keys. */
 function ChooseAll({
   sides,
   rows,

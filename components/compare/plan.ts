@@ -5,13 +5,13 @@ import { isOwnKey, isSecretKey } from '../../lib/contract/policy.ts';
 
 /** A key that was compared between two sides. */
 export interface ComparedRow extends ComparedKey {
-  /** Whether the values differ on purpose. */
+  /** Whether the values are environment-specific. */
   readonly own: boolean;
   /** Whether the values are masked until the reader asks to see them. */
   readonly secret: boolean;
 }
 
-/** Adds to each key whether it differs on purpose or is secret according to the policies of either side. */
+/** Adds to each key whether it is environment-specific or secret according to the policies of either side. */
 export function rowsOf(
   keys: readonly ComparedKey[],
   left: Pick<PolicyInForce, 'own' | 'secret'>,
@@ -29,12 +29,12 @@ export function isDifference({ state, own }: ComparedRow): boolean {
   return state !== 'same' && !own;
 }
 
-/** Whether "select all" includes a row. Deletions, secrets and keys that differ on purpose have to be selected one by one. */
+/** Whether "select all" includes a row. Deletions, secrets and environment-specific keys have to be selected one by one. */
 export function isChosenWithAll(row: ComparedRow): boolean {
   return isDifference(row) && !row.secret && row.state !== 'only-right';
 }
 
-/** Counts the differences of each kind. Keys that differ on purpose are counted separately. */
+/** Counts the differences of each kind. Environment-specific keys are counted separately. */
 export function countStates(rows: readonly ComparedRow[]): Readonly<Record<Exclude<ComparedState, 'same'> | 'own', number>> {
   const counts = { value: 0, type: 0, 'only-left': 0, 'only-right': 0, own: 0 };
   for (const { state, own } of rows) if (state !== 'same') counts[own ? 'own' : state] += 1;

@@ -170,7 +170,9 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
           {...(onOpen === undefined ? {} : { onClick: onOpen })}
           className={cx(lineStyle, selected && 'font-medium text-accent')}
         >
-          <EnvironmentDot namespace={row.path} />
+          <span className="flex w-3.5 shrink-0 justify-center">
+            <EnvironmentDot namespace={row.path} />
+          </span>
           <span className="truncate">{row.label}</span>
           <span className={cx('tnum ml-auto pr-1 text-xs font-normal', selected ? 'text-accent' : 'text-ink-faint')}>
             {text.number(row.namespace.entries)}

@@ -92,7 +92,11 @@ function Line({ change: { version, first, keys }, isChosen, href, onChoose }: Li
         </Link>
         {keys.length === 0 ? null : (
           <p className="font-mono text-[0.8125rem] break-words">
-            {keys.slice(0, NAMED).join(', ')}
+            {keys.slice(0, NAMED).map((key) => (
+              <span key={key} className="block truncate">
+                {key}
+              </span>
+            ))}
             {keys.length > NAMED ? <span className="font-sans text-ink-soft"> {said.more(keys.length - NAMED)}</span> : null}
           </p>
         )}

@@ -1,6 +1,6 @@
 'use client';
 
-import { ChevronRight, EqualNot, GitCompareArrows, Lock, Pin, TriangleAlert } from 'lucide-react';
+import { ArrowRight, ChevronRight, EqualNot, Lock, Pin, TriangleAlert } from 'lucide-react';
 import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
 import type { ComparedRow } from '../../lib/contract/schemas/compare.ts';
@@ -24,7 +24,7 @@ import { useWindowedRows } from '../ui/windowed.ts';
 const ROW_PX = 44;
 const HEAD_PX = 40;
 /** Minimum width of the table by its number of environments. Narrower screens scroll it sideways. */
-const WIDTHS = ['', '', 'min-w-xl', 'min-w-3xl', 'min-w-4xl', 'min-w-5xl', 'min-w-6xl'] as const;
+const WIDTHS = ['', '', 'min-w-lg', 'min-w-2xl', 'min-w-4xl', 'min-w-5xl', 'min-w-6xl'] as const;
 /** Rows and columns by which each key moves. */
 const MOVES: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [1, 0],
@@ -109,7 +109,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
               {text.table.columns.key}
             </th>
             {namespaces.map((namespace, at) => (
-              <ColumnHead key={namespace} namespace={namespace} previous={namespaces[at - 1]} writes={writes(namespace)} />
+              <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} writes={writes} />
             ))}
           </tr>
         </thead>
@@ -146,30 +146,27 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
 
 function ColumnHead({
   namespace,
-  previous,
+  next,
   writes,
-}: {
-  readonly namespace: string;
-  readonly previous: string | undefined;
-  readonly writes: boolean;
-}): ReactElement {
-  const promote = serviceText.promote(leafOf(previous ?? ''), leafOf(namespace));
+}: Pick<MatrixTableProps, 'writes'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
+  const promote = serviceText.promote(leafOf(namespace), leafOf(next ?? ''));
   return (
     <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1')}>
-      <span className="flex items-center gap-2">
+      <span className="flex @container items-center gap-2">
         <Link href={paths.namespace(namespace)} className="truncate text-sm font-semibold text-ink hover:text-accent hover:underline">
           {leafOf(namespace)}
         </Link>
         <EnvironmentBadge namespace={namespace} />
-        {writes ? null : <Sign Icon={Lock} label={serviceText.readOnly} />}
-        {previous === undefined || !writes ? null : (
+        {writes(namespace) ? null : <Sign Icon={Lock} label={serviceText.readOnly} />}
+        {next === undefined || !writes(next) ? null : (
           <Link
-            href={paths.compare(previous, namespace)}
+            href={paths.compare(namespace, next)}
             aria-label={promote}
             title={promote}
-            className={cx(buttonStyle({ look: 'quiet', size: 'icon-xs' }), 'ml-auto')}
+            className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), 'ml-auto')}
           >
-            <GitCompareArrows aria-hidden />
+            <span className="@max-[13rem]:hidden">{serviceText.promoteShort}</span>
+            <ArrowRight aria-hidden />
           </Link>
         )}
       </span>
@@ -224,10 +221,12 @@ function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabInde
             href={paths.entry(cells.find(({ stored }) => stored !== null)?.namespace ?? '', key)}
             tabIndex={tabIndex}
             title={[key, description ?? []].flat().join('\n')}
-            className="min-w-0 flex-1 py-0.5 hover:text-accent"
+            className="min-w-0 flex-1 py-1 lg:py-0.5 hover:text-accent"
           >
-            <span className="block truncate font-mono text-[0.8125rem]">{key}</span>
-            {description === undefined ? null : <span className="block truncate text-2xs text-ink-faint">{description}</span>}
+            <span className="line-clamp-2 font-mono text-xs leading-4 break-words lg:block lg:truncate lg:text-[0.8125rem] lg:leading-5">
+              {key}
+            </span>
+            {description === undefined ? null : <span className="block truncate text-2xs text-ink-faint max-lg:hidden">{description}</span>}
           </Link>
           {state === 'type' ? (
             <Sign Icon={TriangleAlert} label={serviceText.states.type} warns />

@@ -45,7 +45,7 @@ export function ToastList({ said }: { readonly said: readonly Toast[] }): ReactE
         <Base.Portal>
           <Base.Viewport
             aria-label={text.notifications}
-            className="fixed right-3 bottom-10 left-3 z-30 max-sm:bottom-28 flex flex-col-reverse items-end gap-2 sm:left-auto sm:w-80"
+            className="fixed right-3 bottom-10 left-3 z-50 has-data-action:z-30 max-sm:bottom-28 flex flex-col-reverse items-end gap-2 sm:left-auto sm:w-80"
           >
             <Toasts />
           </Base.Viewport>
@@ -75,7 +75,8 @@ function Toasts(): ReactElement {
               <Base.Title className="font-medium" />
               <Base.Description className="text-ink-soft empty:hidden" />
             </div>
-            <Base.Action className={buttonStyle({ size: 'sm' })} />
+            {/* A toast with an action stays long, so it must not cover the next dialog. */}
+            <Base.Action data-action className={buttonStyle({ size: 'sm' })} />
             <Base.Close aria-label={text.dismiss} className={buttonStyle({ look: 'quiet', size: 'icon-xs' })}>
               <X aria-hidden />
             </Base.Close>

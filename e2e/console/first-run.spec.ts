@@ -13,14 +13,14 @@ test('creates a service from a pasted file, and its snippets work as copied', as
   const { dialog } = new ConfigPages(page);
   await page.getByRole('button', { name: 'New service' }).click();
   await dialog.getByLabel('Name', { exact: true }).fill(namespace);
-  await dialog.getByRole('textbox', { name: /^Document/ }).fill('POOL=5\nBETA=true\nZIP=007\n');
+  await dialog.getByRole('textbox', { name: /^Document/ }).fill('# Connections per instance\nPOOL=5\nBETA=true\nZIP=007\n');
   await expect(dialog).toContainText('New 3');
   await expectAccessible(page, 'dialog');
   await dialog.getByRole('button', { name: 'Create service' }).click();
   await dialog.getByRole('button', { name: 'Create read-only key' }).click();
   await expect(dialog).toContainText('export CONFMAN_KEY=');
   await expectAccessible(page, 'dialog');
-  expect(await api.entry(`${namespace}/prod`, 'POOL')).toMatchObject({ type: 'number' });
+  expect(await api.entry(`${namespace}/prod`, 'POOL')).toMatchObject({ type: 'number', description: 'Connections per instance' });
   expect(await api.entry(`${namespace}/prod`, 'ZIP')).toMatchObject({ type: 'text' });
   expect((await api.client.policies.get(`${namespace}/prod`)).data.inForce.label?.value).toBe('production');
 

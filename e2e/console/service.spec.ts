@@ -34,7 +34,7 @@ test('everyday jobs stay within their click budgets', async ({ as, api, namespac
   const page = await as('admin', { at: paths.namespace(namespace) });
   const service = new ServicePage(page);
   const { dialog, save } = service;
-  await expect(page.getByRole('columnheader')).toHaveText(['Key', 'dev', 'staging', 'prod']);
+  await expect(page.getByRole('columnheader')).toHaveText(['Key', /^dev/, /^staging/, 'prod']);
 
   const newKey = await clicksOf(page, async () => {
     await page.getByRole('button', { name: 'New key' }).click();
@@ -42,6 +42,10 @@ test('everyday jobs stay within their click budgets', async ({ as, api, namespac
     await page.keyboard.insertText('retries');
     await dialog.getByLabel('Value in dev').click();
     await page.keyboard.insertText('3');
+    await dialog.getByRole('combobox', { name: 'Type' }).selectOption('Boolean');
+    await expect(dialog).toContainText('3 values are invalid');
+    await expect(save).toBeDisabled();
+    await dialog.getByRole('combobox', { name: 'Type' }).selectOption('Number (suggested)');
     await save.click();
   });
   for (const each of [dev, staging, prod]) expect(await api.entry(each, 'retries')).toMatchObject({ value: '3', type: 'number' });

@@ -22,11 +22,12 @@ export const SCREENSHOTS: readonly Screenshot[] = [
   { name: 'service-light', path: paths.service(SERVICE), loaded: 'up to date', prepare: editCells },
   { name: 'service-dark', path: paths.service(SERVICE), loaded: 'db/pool-size' },
   { name: 'service-phone', path: paths.service(SERVICE), loaded: 'db/pool-size' },
+  { name: 'new-key-light', path: paths.service(SERVICE), loaded: 'db/pool-size', prepare: newKey },
   { name: 'review-light', path: paths.service(SERVICE), loaded: 'db/pool-size', prepare: review },
   { name: 'entries-light', path: paths.namespace(PROD), loaded: 'up to date' },
   { name: 'text-light', path: paths.text(PROD), loaded: 'currency', prepare: editor },
   { name: 'entry-light', path: paths.entry(PROD, 'db/pool-size'), loaded: 'up to date' },
-  { name: 'change-light', path: paths.changes(PROD), loaded: 'Revert' },
+  { name: 'change-light', path: paths.changes(PROD), loaded: 'Revert', prepare: editor },
   { name: 'history-light', path: paths.history(PROD, 'limits'), loaded: 'Add capacity', prepare: editor },
   { name: 'clients-light', path: paths.clients(PROD), loaded: 'checkout-1' },
   {
@@ -54,6 +55,13 @@ async function review(page: Page): Promise<void> {
   const service = new ServicePage(page);
   await service.review.click();
   await service.dialog.getByRole('textbox').fill('Launch express checkout');
+}
+
+async function newKey(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'New key' }).click();
+  await page.getByLabel('Key', { exact: true }).fill('payments/retries');
+  await page.getByLabel('Value in dev').fill('1');
+  await page.getByLabel('Value in prod').fill('3');
 }
 
 async function newService(page: Page): Promise<void> {

@@ -1,11 +1,12 @@
 'use client';
 
-import type { ReactElement, ReactNode } from 'react';
+import type { ReactElement } from 'react';
 import { useMemo, useState } from 'react';
 import { text } from '@/components/catalogue.ts';
 import { changeText } from '@/components/catalogue/change.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { byNamespace, editId } from '@/components/change/edit.ts';
+import type { ReviewDialogProps } from '@/components/change/review-dialog.tsx';
 import { ReviewDialog } from '@/components/change/review-dialog.tsx';
 import { SaveFailure } from '@/components/entry/save-failure.tsx';
 import { Button } from '@/components/ui/button.tsx';
@@ -18,14 +19,12 @@ import type { ChangeRun } from './use-change-run.ts';
 import { useChangeRun } from './use-change-run.ts';
 import { useValidation } from './use-validation.ts';
 
-export interface ReviewProps extends Proposal {
-  /** Fields that produce the edits. */
-  readonly children?: ReactNode;
+export interface ReviewProps extends Proposal, Pick<ReviewDialogProps, 'children' | 'split'> {
   readonly onClose: () => void;
 }
 
 /** Reviews and saves a proposal. */
-export function Review({ children, onClose, ...proposal }: ReviewProps): ReactElement {
+export function Review({ children, split, onClose, ...proposal }: ReviewProps): ReactElement {
   const run = useChangeRun(proposal);
   const { remaining, saved, outcome } = run;
   const [typed, setTyped] = useState<string | null>(null);
@@ -55,6 +54,7 @@ export function Review({ children, onClose, ...proposal }: ReviewProps): ReactEl
       title={proposal.title ?? changeText.title(remaining.length)}
       lead={proposal.lead}
       edits={shown}
+      split={split}
       deletes={proposal.deletes}
       notices={
         <>
@@ -99,7 +99,12 @@ function RunFailure({
 }): ReactElement | null {
   const { session } = useConsole();
   if (outcome.kind === 'conflict') {
-    if (indivisible && culprit?.before === null) return <Notice look="bad" live="assertive" title={changeText.exists(culprit.key)} />;
+    if (culprit?.before === null)
+      return (
+        <Notice look="warn" live="assertive" title={changeText.exists(culprit.key)}>
+          {indivisible ? null : changeText.conflictBody}
+        </Notice>
+      );
     return (
       <Notice look="warn" live="assertive" title={changeText.conflict(culprit?.key ?? text.select.policy)}>
         {indivisible ? changeText.conflictRestart : changeText.conflictBody}

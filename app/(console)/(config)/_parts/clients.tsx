@@ -38,7 +38,7 @@ export function ClientsLink({ namespace, version, named = false }: ClientsLinkPr
   const list = useClients(namespace, undefined, version).data?.data;
   if (list === undefined || list.readers.length === 0) return null;
   return (
-    <Link href={paths.clients(namespace)} className="py-1 text-2xs text-ink-soft hover:underline">
+    <Link href={paths.clients(namespace)} className="py-1 pl-1.5 text-2xs text-ink-soft hover:underline">
       {readersText.label(named ? leafOf(namespace) : null)} <ReadersCount list={list} />
     </Link>
   );

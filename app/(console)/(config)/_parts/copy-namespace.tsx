@@ -43,12 +43,13 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const administers = may('admin', target);
   const { data, notice } = useSnapshot(async ({ client }) => ({
     about: (await namespaces.get(namespace, LATEST)).data,
-    policy: (await policies.get(namespace, LATEST)).data.own?.policy,
+    policy: (await policies.get(namespace, LATEST)).data,
     taken: (await namespaces.list({ limit: 1000 }).all()).map((each) => each.namespace),
     entries: await client.config.list(namespace, { limit: 1000 }).all(),
   }));
+  const underReview = rename && (data?.policy.inForce.review?.length ?? 0) > 0;
   const fault =
-    namespaceFault(target) ??
+    (underReview ? words.underReview : namespaceFault(target)) ??
     (data?.taken.includes(target) === true
       ? workText.newNamespace.exists
       : may(rename ? 'admin' : 'editor', target)
@@ -74,7 +75,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     const [source, destination] = [policyOf(namespace), policyOf(target)];
     const lost = (list: 'own' | 'secret'): string[] =>
       source[list].filter(({ from }) => !destination[list].some((kept) => kept.from === from)).map(({ value }) => value);
-    const carried = rename ? data.policy : null;
+    const carried = rename ? data.policy.own?.policy : null;
     if (!carried && lost('own').length + lost('secret').length === 0) return;
     await updatePolicy(reader, target, (policy) => ({
       ...policy,
@@ -103,7 +104,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       onDone={() => router.push(paths.namespace(target))}
       onClose={onClose}
     >
-      <NameField first label={words.path} value={target} error={target === start ? null : fault} onChange={setTarget} />
+      <NameField first label={words.path} value={target} error={target === start && !underReview ? null : fault} onChange={setTarget} />
       {rename ? null : (
         <CheckField checked={withSecrets} onChange={setWithSecrets}>
           {words.withSecrets}

@@ -55,6 +55,7 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   };
   return (
     <Review
+      split
       title={text.home.newService}
       lead={words.lead}
       edits={edits}

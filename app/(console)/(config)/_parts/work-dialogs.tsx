@@ -86,7 +86,7 @@ function Import({ namespace, onClose }: Props): ReactElement {
   const changed = preview.plan?.filter(({ kind }) => kind === 'changed').length ?? 0;
   const words = workText.import;
   return (
-    <Review edits={edits} title={words.title} lead={words.lead(namespace)} submit={words.submit(edits.length)} onClose={onClose}>
+    <Review edits={edits} title={words.title} split lead={words.lead(namespace)} submit={words.submit(edits.length)} onClose={onClose}>
       <ImportSourceFields source={source} onSource={setSource} />
       <ImportPreview {...preview} />
       {changed === 0 ? null : (

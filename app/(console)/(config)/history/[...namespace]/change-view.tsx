@@ -30,12 +30,14 @@ export interface ChangeViewProps {
   readonly namespace: string;
   readonly version: string;
   readonly time: string | undefined;
+  /** Whether nothing has changed since, so that there is nothing to restore. */
+  readonly isLatest: boolean;
   /** Compares the namespace with its state at a version or time. */
   readonly onRestore: (at: string) => void;
 }
 
 /** One change: its author, message and diff. Reverting it leaves later changes of other keys alone. */
-export function ChangeView({ namespace, version, time, onRestore }: ChangeViewProps): ReactElement {
+export function ChangeView({ namespace, version, time, isLatest, onRestore }: ChangeViewProps): ReactElement {
   const { reader } = useConsole();
   const writes = useMay('editor', namespace);
   const options = pastChangeQuery(reader, namespace, version, time);
@@ -67,7 +69,7 @@ export function ChangeView({ namespace, version, time, onRestore }: ChangeViewPr
         </div>
         {event.action === 'namespace.deleted' ? (
           <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>{changeText.stateBefore}</Button>
-        ) : (
+        ) : isLatest ? null : (
           <Button onClick={() => onRestore(version)}>{writes ? changeText.restoreHere : changeText.compareWithNow}</Button>
         )}
         {writes && edits.length > 0 ? (

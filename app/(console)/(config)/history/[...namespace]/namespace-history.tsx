@@ -105,6 +105,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
                 key={selected}
                 namespace={namespace}
                 version={selected}
+                isLatest={selected === changes[0]?.version}
                 time={changes.find(({ version }) => version === selected)?.first.time}
                 onRestore={(point) => go({ at: point, key: null })}
               />
