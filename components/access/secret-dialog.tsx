@@ -15,11 +15,13 @@ export interface SecretDialogProps {
   readonly secret: string | null;
   /** Whether the secret is an invitation link. */
   readonly isInvitation?: boolean | undefined;
+  /** Title for a secret that is not an API key. */
+  readonly title?: string | undefined;
   readonly onDone: () => void;
 }
 
 /** Shows the secret of a new key once. The dialog closes only when the reader confirms that the secret is stored. */
-export function SecretDialog({ name, secret, isInvitation = false, onDone }: SecretDialogProps): ReactElement {
+export function SecretDialog({ name, secret, isInvitation = false, title, onDone }: SecretDialogProps): ReactElement {
   const said = { ...accessText.secret, ...(isInvitation ? accessText.inviting.link : {}) };
   const field = useRef<HTMLInputElement>(null);
   const done = useRef<HTMLButtonElement>(null);
@@ -44,7 +46,7 @@ export function SecretDialog({ name, secret, isInvitation = false, onDone }: Sec
         if (!open && kept) onDone();
       }}
       initialFocus={secret === null ? done : field}
-      title={said.title(name)}
+      title={title ?? said.title(name)}
       description={secret === null ? undefined : said.lead}
     >
       <DialogBody className="flex flex-col gap-4">

@@ -16,8 +16,8 @@ export function usernameFault(name: string): NameFault {
 }
 
 export function ruleNameFault(name: string): NameFault {
-  if (/\s/.test(name)) return 'Rule names cannot contain spaces';
+  if (/\s/.test(name)) return 'Names cannot contain spaces';
   return /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(name)
     ? null
-    : 'Rule names have 1 to 63 letters, digits, ".", "_" and "-", and start with a letter or digit';
+    : 'Names have 1 to 63 letters, digits, ".", "_" and "-", and start with a letter or digit';
 }
