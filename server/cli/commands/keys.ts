@@ -38,9 +38,7 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
   await withClient(run, async ({ client, write, output }) => {
     const { data } = await client.keys.create(body, write);
     if (data.secret === null)
-      throw new CommandError(
-        `the key ${data.id} was made, but its secret was shown to an earlier attempt that was lost: revoke it and make another`,
-      );
+      throw new CommandError(`the key ${data.id} was created, but the response with its secret was lost: revoke it and create another`);
     const { secret } = data;
     await print(run.io, output, data, () => `${secret}\n`);
     if (output === null || output === 'table')

@@ -44,7 +44,7 @@ function warning(dir: string, { node, clusterId, lineageId, members, groups }: F
   const others = members.filter((name) => name !== node);
   return [
     `confman: WARNING: recovering ${clusterId}.${lineageId} from the disk of ${node} alone (${dir}).`,
-    `  Only for a majority that is lost for good, or when every replica is quarantined. If the others can be started, start them instead.`,
+    `  Only for a majority that is permanently lost, or when every replica is quarantined. If the others can be started, start them instead.`,
     ...groups.flatMap(groupLines),
     `  Writes that ${node} had not received are lost, acknowledged ones too: their versions will be refused (409 version-lost-in-restore).`,
     others.length === 0
@@ -68,6 +68,6 @@ function standing({ group, applied, log, logProblem }: Omit<GroupFindings, 'dive
   return [
     `${line}, the log ends at ${log.lastIndex}.`,
     `  ${known} entries after the state are known to be committed; they are applied first.`,
-    `  ${unknown} more may or may not have been committed. They may have been acknowledged, so they are applied too: a write that was answered with an error may turn out to have happened.`,
+    `  ${unknown} more may or may not have been committed. They may have been acknowledged, so they are applied too: a write that returned an error may turn out to have happened.`,
   ];
 }

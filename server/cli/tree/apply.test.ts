@@ -106,7 +106,9 @@ test('each document is a namespace', async () => {
   for (const namespace of ['s/ignored', 's/empty', 's/gone']) cli.api.put(namespace, 'k', '0');
   write({ 'c/.confmanignore': 'ignored.yaml\n.env.example\n', 'c/.env.example': 'k=', 'c/empty.env': '' });
   write({ 'c/.env.a': 'k=1', 'c/b/.env': 'k=2', 'c/c.properties': 'k=3', 'c/d.json': '{"k":4}', 'c/e.ini': '[x]\nk=5' });
-  expect((await confman('apply c --documents --prefix s --prune --infer-types -y')).code).toBe(0);
+  expect((await confman('apply c --documents --prefix s --prune --infer-types -y')).stdout).toContain(
+    's/ignored: .confmanignore protects 1',
+  );
   expect(stored()).toEqual(['s/a k=1', 's/b k=2', 's/c k=3', 's/d k=4', 's/e x/k=5', 's/ignored k=0']);
   expect((await confman('export -n s/a --format json --plain')).stdout).toBe('{\n  "k": 1\n}\n');
 });

@@ -77,13 +77,10 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
       if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options);
       else plan.refused.push({ ...originOf(entry), reason: `${locationOf(other)} is the same entry, ${namespace} ${entry.key}` });
     }
-    const surplus =
-      deletes === 'none'
-        ? []
-        : deletionsOf(
-            source,
-            [...current.values()].filter(({ key }) => !wanted.has(key)),
-          );
+    const missing = deletes === 'none' ? [] : [...current.values()].filter(({ key }) => !wanted.has(key));
+    const surplus = deletionsOf(source, missing);
+    if (surplus.length < missing.length)
+      plan.notes.push({ path: namespace, text: `.confmanignore protects ${missing.length - surplus.length} of its entries from deletion` });
     if (deletes === 'prefix' || covered.has(namespace)) for (const change of surplus) plan.changes.push(change);
     else if (surplus.length > 0)
       plan.notes.push({

@@ -69,7 +69,7 @@ async function failOnExit(child: Starting): Promise<never> {
 
 /** Resolves with null when the node is ready, and with the reason why not when the others are enough. */
 async function pollUntilReady(http: NodeFetch, child: Starting, signal: AbortSignal, onReady: () => void): Promise<Late | null> {
-  let reason = 'it does not answer';
+  let reason = 'it does not respond';
   for (;;) {
     const state = await ask(http, child.node.url, signal);
     if (state === 'ready') {
