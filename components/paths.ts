@@ -54,7 +54,8 @@ export const paths = {
 /** Returns the page to which an address wants to continue; the home page if the target is not a page of this console. */
 export function safeNext(next: string | null | undefined): string {
   // Browsers drop tabs and line breaks and resolve dot segments, which could leave "//host".
-  const isLocal = typeof next === 'string' && /^\/(?![/\\])[^\t\n\r]*$/.test(next) && !new URL(next, 'http://localhost').pathname.startsWith('//');
+  const isLocal =
+    typeof next === 'string' && /^\/(?![/\\])[^\t\n\r]*$/.test(next) && !new URL(next, 'http://localhost').pathname.startsWith('//');
   return isLocal && !next.startsWith('/sign-in') ? next : paths.home;
 }
 

@@ -33,6 +33,8 @@ export interface Subscription {
   readonly namespace: string;
   /** Called after a write to the namespace, which resolves when this has. Never rejects. */
   readonly afterWrite?: (token: string) => Promise<void>;
+  /** Resolves when the last reports on rollouts are delivered. */
+  readonly leave?: () => Promise<void>;
   readonly close: () => void;
 }
 

@@ -14,6 +14,8 @@ import type { Deadline } from './deadline.ts';
 import type { Exchange } from './exchange.ts';
 import type { ServerEvent } from './sse.ts';
 import type { ReadOptions } from './types.ts';
+import { INSTANCE_HEADER } from '../contract/rollouts.ts';
+import type { RolloutEvent } from '../contract/schemas/rollouts.ts';
 
 export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consistency' | 'minVersion' | 'maxWaitMs'> {
   /** Only keys that start with this text. */
@@ -23,6 +25,11 @@ export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consis
   /** Whether changes include the values. */
   readonly values?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
+}
+
+interface LiveOptions extends WatchOptions {
+  /** Id with which the watcher takes part in rollouts. */
+  readonly instance?: string | undefined;
 }
 
 export type WatchItem =
@@ -42,6 +49,7 @@ export type LiveItem =
   | WatchItem
   /** The stream has caught up with its node. `stale`: that node may lack changes. */
   | { readonly type: 'heartbeat'; readonly token: string; readonly stale: boolean }
+  | { readonly type: 'rollout'; readonly token: string; readonly rollout: RolloutEvent }
   | { readonly type: 'disconnected'; readonly error: ConfmanError };
 
 /**
@@ -51,15 +59,15 @@ export type LiveItem =
  */
 export async function* watch(exchange: Exchange, options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
   for await (const item of reconnecting(exchange, options, false))
-    if (item.type !== 'heartbeat' && item.type !== 'disconnected') yield item;
+    if (item.type !== 'heartbeat' && item.type !== 'disconnected' && item.type !== 'rollout') yield item;
 }
 
 /** Like `watch` with values. It yields heartbeats in place of bookmarks, reports lost connections, and leaves a stale node. */
-export function watchLive(exchange: Exchange, options: WatchOptions): AsyncGenerator<LiveItem, void, undefined> {
+export function watchLive(exchange: Exchange, options: LiveOptions): AsyncGenerator<LiveItem, void, undefined> {
   return reconnecting(exchange, { ...options, values: true }, true);
 }
 
-async function* reconnecting(exchange: Exchange, options: WatchOptions, live: boolean): AsyncGenerator<LiveItem, void, undefined> {
+async function* reconnecting(exchange: Exchange, options: LiveOptions, live: boolean): AsyncGenerator<LiveItem, void, undefined> {
   const lifetime = startDeadline(exchange.environment, Number.POSITIVE_INFINITY, options.signal);
   const position = new Position(options.since);
   let failures = 0;
@@ -67,7 +75,7 @@ async function* reconnecting(exchange: Exchange, options: WatchOptions, live: bo
     for (;;) {
       try {
         for await (const item of watchOnce(exchange, options, position, lifetime, live)) {
-          failures = item.type === 'heartbeat' && item.stale ? failures : 0;
+          failures = item.type === 'rollout' || (item.type === 'heartbeat' && item.stale) ? failures : 0;
           yield item;
         }
         return;
@@ -113,14 +121,15 @@ function judgeFailure(error: unknown): WatchItem | null {
  */
 async function* watchOnce(
   exchange: Exchange,
-  options: WatchOptions,
+  options: LiveOptions,
   position: Position,
   lifetime: Deadline,
   live: boolean,
 ): AsyncGenerator<LiveItem, void, undefined> {
   const resume = position.resumeText();
   const since = resume === null ? options.since : undefined;
-  const headers = { accept: 'text/event-stream', ...(resume === null ? {} : { 'last-event-id': resume }) };
+  const instance = options.instance === undefined ? {} : { [INSTANCE_HEADER]: options.instance };
+  const headers = { accept: 'text/event-stream', ...instance, ...(resume === null ? {} : { 'last-event-id': resume }) };
   const { namespace, prefix, values, consistency, minVersion, maxWaitMs } = options;
   const read = { session: false, consistency, minVersion, maxWaitMs };
   const { answer, close, endpoint } = await askingFor(options, async (subtree) => {
@@ -141,6 +150,12 @@ async function* watchOnce(
         position.advance(event.id ?? version);
         yield { type: 'heartbeat', token: position.text(), stale };
         if (stale && exchange.canFailOver) throw staleReplicaError();
+        continue;
+      }
+      if (event.event === 'rollout') {
+        // No later stream or list may start before this state, in which an earlier candidate may have been withdrawn.
+        if (event.id !== null && position.advance(event.id)) exchange.session.observe(event.id);
+        yield { type: 'rollout', token: position.text(), rollout: parseData(event) as RolloutEvent };
         continue;
       }
       const item = meant(toItem(event, position, exchange), options);

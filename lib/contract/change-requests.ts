@@ -17,6 +17,12 @@ export const STEP_KINDS = [
   'acknowledge',
   'close',
   'reopen',
+  'rollout-start',
+  'rollout-stage',
+  'rollout-pause',
+  'rollout-resume',
+  'rollout-advance',
+  'rollout-rollback',
 ] as const;
 export type StepKind = (typeof STEP_KINDS)[number];
 

@@ -24,6 +24,16 @@ export interface ReviewRule {
   readonly trustedProposers?: string[] | undefined;
 }
 
+/** The default plan of rollouts. With `required`, entries change in no other way. */
+export interface RolloutRule {
+  readonly stages?: number[] | undefined;
+  readonly bake?: string | undefined;
+  readonly timeout?: string | undefined;
+  readonly maxSilent?: number | undefined;
+  readonly healthUrl?: string | undefined;
+  readonly required?: boolean | undefined;
+}
+
 /** Settings of one policy. */
 export interface PolicyContent {
   readonly label?: string | undefined;
@@ -40,6 +50,7 @@ export interface PolicyContent {
   readonly secret?: readonly string[] | undefined;
   readonly schemas?: SchemaRule[] | undefined;
   readonly review?: ReviewRule | undefined;
+  readonly rollout?: RolloutRule | undefined;
   /** Whether administrators may publish without approvals; true by default. */
   readonly emergency?: boolean | undefined;
 }

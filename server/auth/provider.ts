@@ -94,7 +94,8 @@ export class Provider {
 
   /** The issuer as discovery spells it, which may differ from the setting by a trailing slash; null while the provider does not respond. */
   async issuer(): Promise<string | null> {
-    if (this.#discovered === null) await Promise.race([this.#configuration().catch(() => null), delay(ISSUER_WAIT_MS, null, { ref: false })]);
+    if (this.#discovered === null)
+      await Promise.race([this.#configuration().catch(() => null), delay(ISSUER_WAIT_MS, null, { ref: false })]);
     return this.#discovered?.metadata.issuer ?? null;
   }
 

@@ -23,6 +23,8 @@ export function addFollowingCommands(command: Register): void {
     ['--in-place', 'write into files that cannot be replaced; readers may see half of one'],
     repeated('--validate <[file:]command>', 'replace a file only if this succeeds; {} is the new file: "nginx -t -c {}"'),
     ['--command-timeout <duration>', 'how long a reload or validation command may take (30s)'],
+    ['--health-command <command>', 'during a rollout, run this every 5s; three failures in a row reject the new values'],
+    ['--no-rollout', 'take no part in rollouts: get new values only when they are published'],
     ['--hand-on-key', 'pass CONFMAN_KEY on to programs and commands'],
   ] as const;
   command(

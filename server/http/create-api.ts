@@ -54,6 +54,10 @@ import type { ApiRuntime, ApiSettings } from './runtime.ts';
 import { VersionHeaders } from './version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from '../services/users/password-sign-in.ts';
+import { EnginePorts } from '../services/moves/engine-ports.ts';
+import { Instances } from '../services/rollouts/instances.ts';
+import { Selections } from '../services/rollouts/selections.ts';
+import { activeStates } from '../services/rollouts/status.ts';
 
 export interface ApiOptions {
   readonly engine: Engine;
@@ -192,8 +196,11 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     nowMs: sources.nowMs,
     used: (id) => uses.record(id),
   });
+  const readers = new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
   const services: Services = {
     ...access,
+    instances: new Instances(engine, readers, tickMs),
+    selections: new Selections(access, new EnginePorts({ engine, remote: access.remote, tickMs, stopping })),
     settings,
     sources,
     rules,
@@ -207,6 +214,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
   const metrics = new ApiMetrics({
     waiters: () => access.waits.count,
     blockingQueries: () => pathWaits.count,
+    rollouts: () => activeStates(services),
     belowFloor: () => access.replicas.acceptedBelowFloor,
     certificateExpiries: options.certificateExpiries ?? (() => new Map()),
   });
@@ -232,7 +240,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     joinKeys: [options.sessionSecret, ...(options.acceptedSecrets ?? [])].map(joinKey),
     joinLimit: new SignInLimit(),
     statuses: new StatusFeed(engine, sources.tickMs),
-    readers: new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex')),
+    readers,
     metrics,
     headers,
     logger: options.logger,

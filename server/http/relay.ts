@@ -12,6 +12,7 @@ import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { CLUSTER_GROUP } from '../services/access/place.ts';
 import { narrowedCaller } from '../services/access-keys/recheck.ts';
+import { CENSUS_METHOD } from '../services/rollouts/instances.ts';
 
 /** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */
 export const RELAY_HEADER = 'x-confman-relayed';
@@ -29,6 +30,7 @@ const FORWARDED_HEADERS = [
   'x-confman-consistency',
   'x-confman-forward',
   'x-confman-clock',
+  'x-confman-instance',
 ];
 
 /** Headers of the answer that belong to the other connection. */
@@ -126,6 +128,7 @@ export function unreachable(node: string): ServiceError {
  */
 export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: RelayRequest) => Promise<RelayAnswer> {
   return async ({ method, url, headers, body, principal }) => {
+    if (method === CENSUS_METHOD) return api.services.instances.respond(body);
     if (method === GROUP_METHOD)
       return answerRemote(api.services, { body, principal }, (group, waitedMs, readIndex) =>
         api.headers.replica(api.services.engine.view(group), waitedMs, readIndex),

@@ -7,7 +7,7 @@ import type { ApiSettings } from '../http/runtime.ts';
 import { certificateExpiries } from './certificate-expiries.ts';
 
 const SESSION_MS = 12 * 3600 * 1000;
-const STREAMS_MAX = 1000;
+const STREAMS_MAX = 10_000;
 
 function apiSettings(settings: NodeSettings): ApiSettings {
   return {

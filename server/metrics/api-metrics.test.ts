@@ -5,6 +5,7 @@ const none = () => 0;
 
 test('the first answer has the delays of the event loop already, though nothing was measured before', async () => {
   const text = await new ApiMetrics({
+    rollouts: () => [],
     waiters: none,
     blockingQueries: none,
     belowFloor: none,

@@ -9,6 +9,8 @@ const LOOP_MS = 10;
 export interface MetricSources {
   readonly waiters: () => number;
   readonly blockingQueries: () => number;
+  /** The state of each active rollout. */
+  readonly rollouts: () => readonly string[];
   readonly belowFloor: () => number;
   /** When certificates run out, in seconds since 1970, by the setting that names their file. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
@@ -31,6 +33,18 @@ export class ApiMetrics {
     this.#registry.registerMetric(this.#requests as unknown as Metric);
     this.#streams = new Gauge({ name: 'confman_event_streams', help: 'Event streams that are open', labelNames: ['route'], registers });
     this.#signIns = new Counter({ name: 'confman_sign_ins_total', help: 'Attempts to sign in', labelNames: ['result'], registers });
+    this.#registry.registerMetric(
+      new Gauge({
+        name: 'confman_rollouts',
+        help: 'Rollouts in progress, in the groups of this node',
+        labelNames: ['state'],
+        registers: [],
+        collect() {
+          for (const state of ['running', 'paused']) this.set({ state }, 0);
+          for (const state of sources.rollouts()) this.inc({ state });
+        },
+      }),
+    );
     registers[0]?.registerMetric(
       new Gauge({
         name: 'confman_read_waiters',

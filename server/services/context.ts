@@ -6,6 +6,8 @@ import type { ServiceSettings, Sources } from './settings.ts';
 import type { TypeGuess } from './values/type-guess.ts';
 import type { ValueValidator } from './values/validator.ts';
 import type { RuleTable } from '../auth/rule-table.ts';
+import type { Instances } from './rollouts/instances.ts';
+import type { Selections } from './rollouts/selections.ts';
 
 export interface Services extends Access {
   readonly settings: ServiceSettings;
@@ -14,6 +16,8 @@ export interface Services extends Access {
   readonly accessRules: RuleTable;
   /** Returns the principal with its rights as they are now, or null if it has lost access. */
   readonly refresh: (principal: Principal) => Principal | null;
+  readonly instances: Instances;
+  readonly selections: Selections;
   readonly values: ValueValidator;
   /** Guesses types for values that are written without one. */
   readonly types: TypeGuess;

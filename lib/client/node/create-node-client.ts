@@ -46,8 +46,10 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
   return {
     client: new ConfmanClient(exchange),
     close: async () => {
-      for (const subscription of exchange.subscriptions) subscription.close();
+      const subscriptions = [...exchange.subscriptions];
+      for (const subscription of subscriptions) subscription.close();
       cache?.flush();
+      await Promise.all(subscriptions.map(async (subscription) => subscription.leave?.()));
       await close();
     },
   };

@@ -17,6 +17,7 @@ import type { Exchange } from '../exchange.ts';
 import { Listing, type PageOptions } from '../listing.ts';
 import { type WriteRequest, query } from '../request.ts';
 import type { Answer, ConfirmedWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
+import type { Rollout, RolloutControl, RolloutPreview } from '../../contract/schemas/rollouts.ts';
 
 /** Names a change request. A receipt or an item of a list will do. */
 export interface RequestName {
@@ -75,7 +76,28 @@ export class ChangeRequests {
     body: RequestPublication,
     { confirm, ...options }: ConfirmedWriteOptions = {},
   ): Promise<Answer<RequestReceipt>> {
-    return this.#post(`${pathOf(request)}/publish${query({ confirm })}`, body, options, { namespace: request.namespace });
+    return this.#post(
+      `${pathOf(request)}/publish${query({ confirm })}`,
+      body,
+      options,
+      body.rollout === undefined ? { namespace: request.namespace } : undefined,
+    );
+  }
+
+  /** Returns the plan in force, how many readers would take part in a rollout, and the namespace's latest one. */
+  async previewRollout(namespace: string, options: ReadOptions = {}): Promise<Answer<RolloutPreview>> {
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: `${namespacePath(namespace)}/rollout`, options, cacheable: false });
+  }
+
+  /** Returns the latest rollout of a request, with a page of its instances. `publish` with `rollout` starts one. */
+  async rollout(request: RequestName, { limit, cursor, ...options }: ReadOptions & PageOptions = {}): Promise<Answer<Rollout>> {
+    const path = `${pathOf(request)}/rollout${query({ limit, cursor })}`;
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
+  }
+
+  /** Pauses, resumes, advances or rolls back. */
+  async controlRollout(request: RequestName, body: RolloutControl, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/rollout`, body, options);
   }
 
   /** Starts a new iteration, which voids all reviews. */

@@ -6,11 +6,12 @@ import type { Exchange } from '../exchange.ts';
 import type { ReaderUsage } from '../resources/readers.ts';
 import type { SnapshotSource } from './source.ts';
 import type { NamespaceState, Snapshot } from './state.ts';
+import type { Candidate } from './candidate.ts';
 
 export interface AcceptanceOptions {
   /**
    * Puts a state to use. It gets the first state and every later one, one call at a time; states that are superseded during a call are
-   * skipped. A state is accepted only if this succeeds.
+   * skipped. A state is accepted only if this succeeds. With `apply`, a view of a whole namespace takes part in rollouts.
    */
   readonly apply?: ((snapshot: Snapshot) => unknown) | undefined;
   /** With `false`, only `view.accept` accepts a state. */
@@ -21,6 +22,7 @@ export interface AcceptanceParts {
   readonly exchange: Exchange;
   readonly source: SnapshotSource;
   readonly state: NamespaceState;
+  readonly candidate: Candidate;
   readonly prefix: string | undefined;
   readonly closed: AbortSignal;
   readonly onError: (error: unknown) => void;
@@ -47,26 +49,31 @@ export class Acceptance {
 
   /** Offers the current state to the program. @throws what `apply` throws */
   async offer(): Promise<void> {
-    const { state, source, closed, onError } = this.#parts;
+    const { state, candidate, source, closed, onError } = this.#parts;
     const { apply } = this.#options;
     if (apply === undefined) {
       this.#soon(() => (source.isPersistent ? this.accept(state.snapshot()) : this.report({ version: state.changeToken ?? '0:0' })));
       return;
     }
     if (this.#applying || closed.aborted) return;
-    const snapshot = state.snapshot();
+    const snapshot = candidate.snapshot();
     this.#applying = true;
     try {
       await apply(snapshot);
-      this.#soon(() => this.accept(snapshot));
+      if (snapshot.rollout === undefined) this.#soon(() => this.accept(snapshot));
+      else if (this.#options.autoAccept !== false) this.accept(snapshot);
+    } catch (error) {
+      if (snapshot.rollout !== undefined) candidate.decline(snapshot.rollout.id, 'invalid');
+      throw error;
     } finally {
       this.#applying = false;
-      if (state.snapshot() !== snapshot) this.offer().catch(onError);
+      if (candidate.snapshot() !== snapshot) this.offer().catch(onError);
     }
   }
 
   accept(snapshot: Snapshot, usage: Partial<UsageReport> = {}): void {
-    this.#parts.source.save(snapshot);
+    if (snapshot.rollout === undefined) this.#parts.source.save(snapshot);
+    else this.#parts.candidate.applied(snapshot.rollout.id);
     this.report({ version: snapshot.token ?? '0:0', ...usage });
   }
 

@@ -13,6 +13,8 @@ export interface Snapshot {
   readonly fromCache: boolean;
   /** When the cluster last confirmed these entries, in milliseconds since 1970. It advances until the next change. */
   readonly confirmedAtMs: number;
+  /** Set if `entries` include the candidate of a rollout. `published` is the same state without it. */
+  readonly rollout?: { readonly id: string; readonly published: Snapshot } | undefined;
 }
 
 /** A change of one key. `entry` is null after a deletion, and `previous` for a new key. */

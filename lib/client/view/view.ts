@@ -20,9 +20,11 @@ import type { AcceptanceOptions, UsageReport } from './acceptance.ts';
 import type { Demand } from './freshness.ts';
 import type { Loaded, SourceOptions } from './source.ts';
 import type { EntryChange, Snapshot } from './state.ts';
+import { Candidate, type CandidateOptions } from './candidate.ts';
+import type { RejectionReason } from '../../contract/rollouts.ts';
 
 /** The read options apply to the first read. `signal` also closes the view. */
-export interface SubscribeOptions extends ReadOptions, SourceOptions, AcceptanceOptions {}
+export interface SubscribeOptions extends ReadOptions, SourceOptions, AcceptanceOptions, CandidateOptions {}
 
 /** Time in which the stream normally delivers a version, before the cluster is asked for it. */
 const streamGraceMs = 25;
@@ -37,6 +39,8 @@ export class View {
   readonly #source: SnapshotSource;
   readonly #state: NamespaceState;
   readonly #acceptance: Acceptance;
+  readonly #candidate: Candidate;
+  readonly #isInstance: boolean;
   readonly #lifetime: LinkedSignal;
   readonly #freshness = new Freshness();
   readonly #changeListeners = new Set<(changes: readonly EntryChange[]) => unknown>();
@@ -58,6 +62,7 @@ export class View {
     const subscription: Subscription = {
       namespace,
       close: () => lifetime.abort(),
+      leave: async () => view?.leave(),
       afterWrite: async (token) => (view === null ? void earlyWrites.push(token) : view.#afterWrite(token)),
     };
     exchange.subscriptions.add(subscription);
@@ -88,7 +93,21 @@ export class View {
     this.#status = this.#statusText();
     if (!snapshot.fromCache) this.#freshness.advance(snapshot.token);
     const onError = (error: unknown): void => this.#callbackFailed(error);
-    this.#acceptance = new Acceptance({ exchange, source, state: this.#state, prefix, closed: lifetime.signal, onError }, options);
+    const candidate = new Candidate({
+      exchange,
+      state: this.#state,
+      healthy: options.healthy,
+      onReject: (reason) => void this.#call(() => options.onReject?.(reason)),
+      onChange: (changes) => this.#changed(changes),
+      onUnavailable: () => this.#idleStream?.abort(),
+    });
+    this.#candidate = candidate;
+    this.#isInstance = options.apply !== undefined && options.rollouts !== false && (prefix ?? '') === '';
+    onAbort(lifetime.signal, () => void candidate.leave());
+    this.#acceptance = new Acceptance(
+      { exchange, source, candidate, state: this.#state, prefix, closed: lifetime.signal, onError },
+      options,
+    );
     onAbort(lifetime.signal, () => this.#acceptance.close());
   }
 
@@ -100,7 +119,7 @@ export class View {
   get<T>(key: string, options: Conversion & { readonly schema: ValueSchema<T>; readonly fallback?: T | undefined }): T;
   get(key: string, options?: Conversion & { readonly fallback?: unknown }): unknown;
   get(key: string, options: Conversion & { readonly fallback?: unknown } = noConversion): unknown {
-    const entry = this.#state.entries.get(key);
+    const entry = this.#candidate.entry(key);
     if (entry !== undefined) return cachedValue(entry, options);
     if (options.fallback !== undefined) return options.fallback;
     throw new ConfmanError('entry-not-found', `there is no entry ${key} in ${this.namespace}`);
@@ -108,12 +127,12 @@ export class View {
 
   /** Returns an entry with its text and metadata. */
   entry(key: string): FullEntry | undefined {
-    return this.#state.entries.get(key);
+    return this.#candidate.entry(key);
   }
 
   /** Returns all entries, for reads that must agree across an `await`. */
   snapshot(): Snapshot {
-    return this.#state.snapshot();
+    return this.#candidate.snapshot();
   }
 
   /** Version up to which the view has every change. */
@@ -188,6 +207,16 @@ export class View {
     this.#acceptance.report(usage);
   }
 
+  /** Rejects the candidate in a snapshot, or reports that the program does not use it. The view returns to the published entries. */
+  decline({ rollout }: Snapshot, why: RejectionReason | 'unaffected'): void {
+    if (rollout !== undefined) this.#candidate.decline(rollout.id, why);
+  }
+
+  /** Leaves rollouts before a shutdown, which would otherwise look like a crash. `close` does the same, but does not wait for the report. */
+  async leave(): Promise<void> {
+    await this.#candidate.leave();
+  }
+
   /** Stops the updates. The entries stay readable. */
   close(): void {
     this.#lifetime.abort();
@@ -219,6 +248,7 @@ export class View {
   async #run(): Promise<void> {
     const { environment, retry } = this.#exchange;
     const { signal } = this.#lifetime;
+    const instance = this.#isInstance ? this.#candidate.instance : undefined;
     let mustList = this.#state.head.fromCache;
     for (let failures = 0; !signal.aborted;) {
       const stream = linkedSignal(signal);
@@ -227,7 +257,7 @@ export class View {
         mustList = false;
         const since = this.token ?? undefined;
         const options = { namespace: this.namespace, prefix: this.#prefix, since, minVersion: this.#streamVersion, signal: stream.signal };
-        for await (const item of watchLive(this.#exchange, options)) {
+        for await (const item of watchLive(this.#exchange, { ...options, instance })) {
           if (stream.signal.aborted) break;
           failures = 0;
           this.#receive(item, stream);
@@ -252,7 +282,7 @@ export class View {
     // The list demands the session's token, which includes these.
     const included = [...this.#missedWrites];
     const { snapshot, error } = await this.#source.relist(this.#lifetime.signal);
-    const changes = this.#state.replace(snapshot);
+    const changes = this.#candidate.rebase(this.#state.replace(snapshot));
     [this.#error, this.#streamVersion] = [error, undefined];
     for (const demand of included) this.#freshness.release(demand);
     this.#changed(changes);
@@ -263,7 +293,11 @@ export class View {
     const nowMs = this.#exchange.environment.now();
     switch (item.type) {
       case 'change':
-        this.#changed(this.#state.apply(item.change, item.token, nowMs));
+        this.#changed(this.#candidate.rebase(this.#state.apply(item.change, item.token, nowMs)));
+        break;
+      case 'rollout':
+        this.#state.confirm(item.token, null);
+        this.#candidate.receive(item.rollout);
         break;
       case 'heartbeat':
         this.#state.confirm(item.token, item.stale ? null : nowMs);

@@ -16,6 +16,8 @@ import {
   pageOf,
 } from './common.ts';
 import { ProblemDetailError } from './problem.ts';
+import { RolloutId, RolloutPlan } from './rollouts.ts';
+import { ROLLOUT_STATES } from '../rollouts.ts';
 
 function filledText(maxLength: number, description: string): z.ZodString {
   return judged((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, maxLength)), {
@@ -109,12 +111,14 @@ export const RequestPublication = z
   .strictObject({
     iteration: Iteration,
     whenApproved: z.boolean().optional().meta({ description: '`true`: publish as soon as the request is approved' }),
+    rollout: RolloutPlan.optional().meta({ description: 'Publish through a staged rollout; `{}` uses the default plan' }),
     emergency: Reason.optional().meta({ description: 'Reason for publishing without approvals; for administrators of the namespace' }),
   })
   .refine(
     ({ whenApproved, emergency }) => whenApproved !== true || emergency === undefined,
     'whenApproved and emergency cannot be used together',
   )
+  .refine(({ rollout, emergency }) => rollout === undefined || emergency === undefined, 'rollout and emergency cannot be used together')
   .meta({ id: 'RequestPublication' });
 export type RequestPublication = z.infer<typeof RequestPublication>;
 
@@ -151,6 +155,10 @@ export const RequestSummary = z
     outOfDate: z.array(KeyName).meta({ description: 'Keys whose entries have changed since their base revision' }),
     status: z.string().meta({ description: 'One sentence on what the request still needs' }),
     whenApproved: Actor.nullable().meta({ description: 'Who turned automatic publication on' }),
+    rollout: z
+      .object({ id: RolloutId, state: z.enum(ROLLOUT_STATES) })
+      .optional()
+      .meta({ description: 'The latest rollout, if any' }),
     publishedVersion: Version.nullable(),
     emergency: z.object({ reason: z.string(), acknowledgedBy: Actor.nullable() }).nullable(),
     reverts: z.int().nullable().meta({ description: 'Number of the request that this one reverts' }),

@@ -4,6 +4,7 @@ import { POLICY_COLOURS } from '../policy.ts';
 import { KEY_CHARS_MAX, labelFault } from '../names.ts';
 import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
 import { ScopePattern } from './people.ts';
+import { RolloutRule } from './rollouts.ts';
 
 const LABEL_CHARS_MAX = 40;
 const PATTERNS_MAX = 100;
@@ -55,6 +56,7 @@ const fields = {
     .optional()
     .meta({ description: 'JSON Schemas that the values of matching keys must satisfy' }),
   review: ReviewRule.optional().meta({ description: 'Entries change only through approved change requests' }),
+  rollout: RolloutRule.optional().meta({ description: 'Default plan of staged rollouts' }),
   emergency: z.boolean().optional().meta({ description: '`false`: not even administrators can publish without approvals' }),
 };
 

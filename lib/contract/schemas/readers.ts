@@ -1,6 +1,8 @@
 /** Schemas of readers: programs that follow a namespace, and the version that each has reached. */
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
+import { RolloutId } from './rollouts.ts';
+import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS } from '../rollouts.ts';
 
 export const READER_STATES = ['has', 'told', 'behind'] as const;
 
@@ -59,7 +61,15 @@ export const ReportReaderRequest = z
       .strictObject({ version: Version, keys: KeyPatterns })
       .optional()
       .meta({ description: 'Keys that it still uses at an older version' }),
+    rollout: RolloutId.optional(),
+    status: z
+      .enum([...LIVE_STATUSES, ...FINAL_STATUSES])
+      .optional()
+      .meta({ description: 'What the instance has done with the candidate' }),
+    reason: z.enum(REJECTION_REASONS).optional(),
   })
+  .refine(({ rollout, status }) => (rollout === undefined) === (status === undefined), 'rollout and status are sent together')
+  .refine(({ status, reason }) => reason === undefined || status === 'rejected', 'only a rejection has a reason')
   .meta({ id: 'ReportReaderRequest' });
 export type ReportReaderRequest = z.infer<typeof ReportReaderRequest>;
 

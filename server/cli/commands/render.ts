@@ -4,7 +4,7 @@ import { durationOption, openSettings } from '../follow/open-settings.ts';
 import { unifiedDiff } from '../line-diff.ts';
 import { currentText, modeOption } from '../render/place-file.ts';
 import { Renderer } from '../render/renderer.ts';
-import { commandRunner } from '../render/run-command.ts';
+import { commandRunner, healthCheck } from '../render/run-command.ts';
 import { changedFiles, parseTargets, renderTargets, STDOUT } from '../render/target.ts';
 import { validatorOf } from '../render/validate.ts';
 import type { OpenSettings } from '../follow/open-settings.ts';
@@ -23,13 +23,24 @@ export async function render(run: Run, texts: readonly string[]): Promise<number
   const once = check || prints || flagOption(run, 'once');
   const stopping = new AbortController();
   const options = rendererOptions(run, targets, once ? io.interrupted : stopping.signal, prints);
-  const source = await openSettings(run, { consumer: targets.map(({ file }) => file), once, live: check, onNotice: options.onNotice });
+  const source = await openSettings(run, {
+    consumer: targets.map(({ file }) => file),
+    once,
+    live: check,
+    healthy: healthCheck(run, options.signal, options.onNotice),
+    onNotice: options.onNotice,
+  });
   try {
     if (check) return await printChanges(source, options);
     const renderer = new Renderer(source, options);
     if (once) return (await renderer.once()) ? EXIT.ok : EXIT.other;
     await untilStopped(renderer, io.interrupted, stopping);
-    return EXIT.ok;
+    await source.leave();
+    // Once this process has exited, nothing would roll a candidate back.
+    const first = renderer.fallback;
+    if (first === null) return EXIT.ok;
+    const restorer = new Renderer({ ...source, first }, rendererOptions(run, targets, new AbortController().signal, false));
+    return (await restorer.once()) ? EXIT.ok : EXIT.other;
   } finally {
     await source.close();
   }

@@ -3,7 +3,7 @@ import { flagOption, listOption, textOption } from '../arguments.ts';
 import { CommandError, explain, NOT_STARTED, UsageError } from '../exit.ts';
 import { durationOption, openSettings } from '../follow/open-settings.ts';
 import { modeOption } from '../render/place-file.ts';
-import { childEnvironment, commandRunner } from '../render/run-command.ts';
+import { childEnvironment, commandRunner, healthCheck } from '../render/run-command.ts';
 import { changedFiles, parseTargets, renderTargets, STDOUT } from '../render/target.ts';
 import { validatorOf } from '../render/validate.ts';
 import { Driver } from '../run/driver.ts';
@@ -15,6 +15,7 @@ import type { Target } from '../render/target.ts';
 import type { Desired } from '../run/driver.ts';
 import type { EnvironmentOptions } from '../run/environment.ts';
 import type { Run } from '../program.ts';
+import { hasCandidate, published, unusedCandidate } from '../follow/candidates.ts';
 
 /** Runs a program with entries as its environment, and restarts it when they change. The exit code is that of the program. */
 export async function runProgram(run: Run, command: readonly string[]): Promise<number> {
@@ -27,7 +28,13 @@ export async function runProgram(run: Run, command: readonly string[]): Promise<
     const supervision = supervisionOf(run, plan.targets);
     // The program and its script identify it. Further arguments often differ from run to run.
     const consumer = command.filter((word) => !word.startsWith('-')).slice(0, 2);
-    source = await openSettings(run, { consumer, once: flagOption(run, 'once'), live: false, onNotice: notice });
+    source = await openSettings(run, {
+      consumer,
+      once: flagOption(run, 'once'),
+      live: false,
+      healthy: healthCheck(run, ended.signal, notice),
+      onNotice: notice,
+    });
     const desired = await plan.desire(source.first);
     if (process.pid === 1)
       notice('this is process 1, and it does not reap zombie processes: start the container with --init, or with tini');
@@ -47,6 +54,8 @@ interface Plan {
   readonly base: Readonly<Record<string, string | undefined>>;
   /** Returns what the program should have. @throws Error if these settings cannot be given to a program */
   readonly desire: (settings: Desired['settings']) => Promise<Desired>;
+  /** Returns the variables and the texts of the files, without validating them. */
+  readonly output: (settings: Desired['settings']) => { readonly environment: unknown; readonly files: readonly string[] };
 }
 
 function planOf(run: Run, command: readonly string[], ended: AbortSignal, notice: (text: string) => void): Plan {
@@ -70,7 +79,11 @@ function planOf(run: Run, command: readonly string[], ended: AbortSignal, notice
     const keys = options.only.length === 0 ? ['*'] : [...options.only, ...options.map.values(), ...rendered.keys];
     return { environment: JSON.stringify(variables), files, variables, sources, rendered, settings, keys };
   };
-  return { targets, base, desire };
+  const output: Plan['output'] = (settings) => {
+    const { variables, faults } = variablesOf(settings, options, base);
+    return { environment: [variables, faults], files: renderTargets(targets, settings).files.map(({ text }) => text) };
+  };
+  return { targets, base, desire, output };
 }
 
 function environmentOptions(run: Run): EnvironmentOptions {
@@ -130,7 +143,8 @@ interface Parts {
   readonly notice: (text: string) => void;
 }
 
-async function supervise(run: Run, command: readonly string[], { source, desired, plan, supervision, notice }: Parts): Promise<number> {
+async function supervise(run: Run, command: readonly string[], parts: Parts): Promise<number> {
+  const { source, desired, plan, supervision, notice } = parts;
   const { io } = run;
   const terminal = io.stdin.isTerminal;
   const driver = new Driver(desired, {
@@ -138,12 +152,14 @@ async function supervise(run: Run, command: readonly string[], { source, desired
     program: { command, env: plan.base, cwd: io.cwd, terminal },
     onNotice: notice,
     onAccept: source.accept,
+    onReject: source.decline,
   });
   const release = handleSignals(terminal, {
     forward: (signal) => {
       driver.signal(signal);
     },
     toldToEnd: () => {
+      void source.leave();
       driver.dispatch({ type: 'told-to-end' });
     },
   });
@@ -152,24 +168,44 @@ async function supervise(run: Run, command: readonly string[], { source, desired
     driver.dispatch({ type: 'told-to-end' });
     driver.signal(io.interrupted.reason as NodeJS.Signals);
   }
-  // Validation takes time, so states are prepared one after the other, and superseded ones are skipped.
-  let latest = desired.settings;
-  let preparing = Promise.resolve();
-  const prepare = async (settings: Desired['settings'], previous: Promise<void>): Promise<void> => {
-    await previous;
-    try {
-      if (settings === latest) driver.dispatch({ type: 'wanted', wanted: await plan.desire(settings), random: Math.random() });
-    } catch (error) {
-      notice(`the program keeps its current values: ${explain(error)}`);
-    }
-  };
-  source.follow(desired.keys, (settings) => {
-    latest = settings;
-    preparing = prepare(settings, preparing);
-  });
+  followSettings(driver, parts);
   try {
     return await driver.exited;
   } finally {
     release();
   }
+}
+
+/** Validation takes time, so states are prepared one after the other, and superseded ones are skipped. */
+function followSettings(driver: Driver, { source, desired, plan, supervision, notice }: Parts): void {
+  let latest = desired.settings;
+  /** The latest published settings that a program can be given. */
+  let fallback = desired;
+  let urgent = false;
+  const prepare = async (settings: Desired['settings'], previous: Promise<void>): Promise<void> => {
+    await previous;
+    if (settings !== latest) return;
+    const unused = unusedCandidate(settings, (some) => (supervision.signals ? plan.output(some).files : plan.output(some)));
+    if (unused !== undefined) return source.decline([unused], 'unaffected');
+    try {
+      fallback = await plan.desire(published(settings));
+    } catch (error) {
+      notice(`the program keeps its current values: ${explain(error)}`);
+    }
+    try {
+      const wanted = hasCandidate(settings) ? { ...(await plan.desire(settings)), fallback } : fallback;
+      // The candidate may have been withdrawn meanwhile.
+      if (wanted !== fallback && settings !== latest) return;
+      driver.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent });
+      urgent &&= settings !== latest;
+    } catch (error) {
+      notice(explain(error));
+      source.decline(settings, 'invalid');
+    }
+  };
+  let preparing = Promise.resolve();
+  source.follow(desired.keys, (settings, isUrgent) => {
+    [latest, urgent] = [settings, urgent || isUrgent];
+    preparing = prepare(settings, preparing);
+  });
 }

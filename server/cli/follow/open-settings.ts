@@ -16,6 +16,8 @@ import type { Snapshot } from '../../../lib/client/view/state.ts';
 import type { View } from '../../../lib/client/view/view.ts';
 import type { Run } from '../program.ts';
 import type { Usage } from './usage.ts';
+import { hasCandidate, published } from './candidates.ts';
+import type { RejectionReason } from '../../../lib/contract/rollouts.ts';
 
 export interface OpenOptions {
   /** See `SavedStateOptions`. */
@@ -24,16 +26,24 @@ export interface OpenOptions {
   readonly once: boolean;
   /** Whether the first state must come from the cluster. */
   readonly live: boolean;
+  readonly healthy: (() => Promise<boolean>) | undefined;
   readonly onNotice: (text: string) => void;
 }
+
+/** @param urgent whether this process recovers from its own failure, which `--splay` does not delay */
+type OnSettings = (settings: readonly Snapshot[], urgent: boolean) => void;
 
 export interface OpenSettings {
   readonly first: readonly Snapshot[];
   readonly saved: SavedState;
   /** Registers as a reader of `keys`, and calls back with every later state, at once if there is one already. */
-  readonly follow: (keys: readonly string[], onSettings: (settings: readonly Snapshot[]) => void) => void;
+  readonly follow: (keys: readonly string[], onSettings: OnSettings) => void;
   /** Saves a state that has worked as last known good, and reports it to the cluster. */
   readonly accept: (usage: Usage) => void;
+  /** Declines all candidates among `settings`. The published state follows. */
+  readonly decline: (settings: readonly Snapshot[], why: RejectionReason | 'unaffected') => void;
+  /** Takes no further part in rollouts. */
+  readonly leave: () => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
@@ -51,7 +61,7 @@ export function durationOption(run: Run, name: string, fallback: number | null):
 }
 
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
-export async function openSettings(run: Run, { consumer, once, live, onNotice }: OpenOptions): Promise<OpenSettings> {
+export async function openSettings(run: Run, { consumer, once, live, healthy, onNotice }: OpenOptions): Promise<OpenSettings> {
   const { io } = run;
   const namespaces = listOption(run, 'namespace').map(namespaceArgument);
   if (namespaces.length === 0) throw new UsageError('name the namespaces to read: -n shop/prod');
@@ -77,18 +87,30 @@ export async function openSettings(run: Run, { consumer, once, live, onNotice }:
   const views = new Map<string, View>();
   const latest = new Map<string, Snapshot>();
   const current = (): readonly Snapshot[] => namespaces.flatMap((namespace) => latest.get(namespace) ?? []);
-  let onSettings: ((settings: readonly Snapshot[]) => void) | null = null;
+  let onSettings: OnSettings | null = null;
+  let isRecovering = false;
+  const decline: OpenSettings['decline'] = (settings, why) => {
+    for (const snapshot of settings) views.get(snapshot.namespace)?.decline(snapshot, why);
+  };
+  const leave = async (): Promise<void> => void (await Promise.all([...views.values()].map(async (view) => view.leave())));
+  const onReject = (reason: RejectionReason): void => {
+    if (!isRecovering) onNotice(`rejected the values of a rollout (${reason}): returning to the published values`);
+    isRecovering = true;
+    decline(current(), reason);
+  };
+  const rolloutOptions = { rollouts: !once && run.options['rollout'] !== false, healthy, onReject };
   const apply = (snapshot: Snapshot): void => {
-    if (snapshot.deleted) {
-      onNotice(`${snapshot.namespace} does not exist any more; the current values stay in use until it has entries again`);
-      return;
-    }
-    latest.set(snapshot.namespace, snapshot);
-    onSettings?.(current());
+    const { namespace, deleted } = snapshot;
+    if (deleted) onNotice(`${namespace} does not exist any more; the current values stay in use until it has entries again`);
+    const next = deleted ? latest.get(namespace)?.rollout?.published : snapshot;
+    if (next === undefined) return;
+    latest.set(namespace, next);
+    onSettings?.(current(), isRecovering);
+    isRecovering &&= hasCandidate(current());
   };
   const open = async (namespace: string): Promise<void> => {
     const options = { ...read, signal: closing.signal, cache: saved, maxAgeMs: isStrict ? 0 : maxAgeMs, apply, autoAccept: false };
-    const view = await subscribe(client, namespace, options, patience);
+    const view = await subscribe(client, namespace, { ...options, ...rolloutOptions }, patience);
     views.set(namespace, view);
     logStatus(view, closing.signal, onNotice);
     if (once) view.close();
@@ -96,6 +118,7 @@ export async function openSettings(run: Run, { consumer, once, live, onNotice }:
   const close = async (): Promise<void> => {
     closing.abort();
     saved.flush();
+    await leave();
     await connection.close();
   };
   // Only the start is interrupted. Later, SIGHUP must not end the views.
@@ -108,19 +131,21 @@ export async function openSettings(run: Run, { consumer, once, live, onNotice }:
   } finally {
     release();
   }
-  const first = current();
+  const first = published(current());
   return {
     first,
     saved,
     follow: (keys, callback) => {
       for (const view of views.values()) view.report({ version: '0:0', keys: reportedKeys(keys) });
       onSettings = callback;
-      if (current().some((snapshot, at) => snapshot !== first[at])) callback(current());
+      if (current().some((snapshot, at) => snapshot !== first[at])) callback(current(), false);
     },
     accept: (usage) => {
       for (const snapshot of usage.settings) views.get(snapshot.namespace)?.accept(...inUse(snapshot, usage));
       saved.flush();
     },
+    decline,
+    leave,
     close,
   };
 }

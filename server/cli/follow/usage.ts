@@ -28,7 +28,7 @@ export function inUse(snapshot: Snapshot, { keys, pinned }: Usage): readonly [Sn
     else entries.set(key, entry);
   }
   return [
-    { ...older, entries, fromCache: false },
+    { ...older, entries, fromCache: false, rollout: snapshot.rollout },
     { ...report, pinned: { version: older.token ?? '0:0', keys: reportedKeys(pinned.keys) } },
   ];
 }

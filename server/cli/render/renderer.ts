@@ -11,6 +11,7 @@ import type { PlaceOptions } from './place-file.ts';
 import type { RunCommand } from './run-command.ts';
 import type { Target } from './target.ts';
 import type { Validate } from './validate.ts';
+import { hasCandidate, published, unusedCandidate } from '../follow/candidates.ts';
 
 export interface RendererOptions extends SettleOptions {
   readonly targets: readonly Target[];
@@ -32,6 +33,9 @@ export class Renderer {
   #settings: Usage['settings'];
   /** What the files contain, until it is accepted. */
   #written: Usage | null = null;
+  /** The latest published settings that could be written. */
+  #published: Usage['settings'];
+  #holdsCandidate = false;
   #settling: Settling | null = null;
   #queue: CommandQueue = emptyQueue;
   /** Commands that wait for all files to be in place. */
@@ -45,7 +49,13 @@ export class Renderer {
     this.#source = source;
     this.#options = options;
     this.#settings = source.first;
+    this.#published = source.first;
     this.#owed = options.targets.flatMap(({ file, command }) => (command !== null && source.saved.isOwed(file, command) ? [command] : []));
+  }
+
+  /** The settings to return to if the files hold the candidate of a rollout; otherwise null. */
+  get fallback(): Usage['settings'] | null {
+    return this.#holdsCandidate ? published(this.#settings) : null;
   }
 
   /** Renders the files now, and runs each command once. @returns whether everything has succeeded */
@@ -60,7 +70,8 @@ export class Renderer {
   async follow(): Promise<void> {
     const { signal } = this.#options;
     signal.addEventListener('abort', () => this.#wake?.());
-    this.#source.follow(['*'], (settings) => {
+    this.#source.follow(['*'], (settings, urgent) => {
+      if (urgent) this.#renderAtMs = 0;
       this.#settings = settings;
       this.#settling = gather(this.#settling, performance.now(), this.#options, Math.random());
       this.#wake?.();
@@ -91,10 +102,14 @@ export class Renderer {
   }
 
   /** @returns whether all files are up to date */
-  async #render(): Promise<boolean> {
+  async #render(settings: Usage['settings'] = this.#settings): Promise<boolean> {
     const { targets, place, validate, print, onNotice } = this.#options;
-    const settings = this.#settings;
     [this.#settling, this.#renderAtMs] = [null, Infinity];
+    const unused = unusedCandidate(settings, (some) => renderTargets(targets, some).files.map(({ text }) => text));
+    if (unused !== undefined) {
+      this.#source.decline([unused], 'unaffected');
+      return false;
+    }
     let stage: 'render' | 'validate' | 'write' = 'render';
     try {
       const { files, keys } = renderTargets(targets, settings);
@@ -103,6 +118,7 @@ export class Renderer {
       await validate(changed);
       stage = 'write';
       this.#written = null;
+      this.#holdsCandidate ||= hasCandidate(settings);
       for (const target of changed) {
         const { file, command, text } = target;
         if (file === STDOUT) {
@@ -116,8 +132,13 @@ export class Renderer {
         onNotice(`wrote ${file}`);
       }
       this.#written = { settings, keys };
+      this.#holdsCandidate = hasCandidate(settings);
+      if (!this.#holdsCandidate) this.#published = settings;
     } catch (error) {
       onNotice(`${stage === 'write' ? '' : 'nothing was written: '}${explain(error)}`);
+      if (hasCandidate(settings)) this.#reject(settings, 'invalid');
+      // A withdrawn candidate must not stay in the files because the published values have become unusable.
+      else if (this.#holdsCandidate && settings !== this.#published) await this.#render(this.#published);
       const pauseMs = stage === 'render' ? Infinity : Math.min(retryMsMax, retryMsMin * 2 ** this.#failures++);
       this.#renderAtMs = Math.min(this.#renderAtMs, performance.now() + pauseMs);
       return false;
@@ -132,10 +153,17 @@ export class Renderer {
     const { runCommand, targets, onNotice } = this.#options;
     const fault = await runCommand(command);
     this.#queue = ended(queue, fault === null, performance.now());
-    if (fault !== null) onNotice(`${command}: ${fault}`);
-    else if (!this.#owed.includes(command))
+    if (fault !== null) {
+      onNotice(`${command}: ${fault}`);
+      this.#reject(this.#written?.settings ?? [], 'command-failed');
+    } else if (!this.#owed.includes(command))
       for (const target of targets) if (target.command === command) this.#source.saved.setOwed(target.file, command, false);
     this.#acceptWhenDone();
+  }
+
+  #reject(settings: Usage['settings'], reason: 'invalid' | 'command-failed'): void {
+    // A command that the shutdown has interrupted says nothing about the candidate.
+    if (!this.#options.signal.aborted) this.#source.decline(settings, reason);
   }
 
   #acceptWhenDone(): void {

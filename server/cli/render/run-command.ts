@@ -1,9 +1,10 @@
 /** Runs a command after files have changed. */
 import { spawn } from 'node:child_process';
-import { flagOption } from '../arguments.ts';
+import { flagOption, textOption } from '../arguments.ts';
 import { durationOption } from '../follow/open-settings.ts';
 import { ProcessTree } from '../run/process-tree.ts';
 import type { Run } from '../program.ts';
+import { REPORT_MS } from '../../../lib/contract/rollouts.ts';
 
 /** Runs a command. @returns the reason why it has failed; null if it has succeeded */
 export type RunCommand = (command: string) => Promise<string | null>;
@@ -27,6 +28,23 @@ export function childEnvironment(run: Run): Run['io']['env'] {
 export function commandRunner(run: Run, signal: AbortSignal, output: CommandOptions['output']): RunCommand {
   const timeoutMs = durationOption(run, 'commandTimeout', 30_000);
   return async (command) => runCommand(command, { cwd: run.io.cwd, env: childEnvironment(run), timeoutMs, signal, output });
+}
+
+/** The check of `--health-command`, if there is one. */
+export function healthCheck(run: Run, signal: AbortSignal, onNotice: (text: string) => void): (() => Promise<boolean>) | undefined {
+  const command = textOption(run, 'healthCommand');
+  if (command === undefined) return undefined;
+  return async () => {
+    const fault = await runCommand(command, {
+      cwd: run.io.cwd,
+      env: childEnvironment(run),
+      timeoutMs: REPORT_MS,
+      signal,
+      output: 'stderr',
+    });
+    if (fault !== null) onNotice(`the health command failed: ${fault}`);
+    return fault === null;
+  };
 }
 
 async function runCommand(command: string, { cwd, env, timeoutMs, signal, output }: CommandOptions): Promise<string | null> {

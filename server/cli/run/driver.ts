@@ -22,6 +22,8 @@ export interface DriverOptions extends SupervisorOptions {
   readonly onNotice: (text: string) => void;
   /** Called when the program has proven to work with these values. */
   readonly onAccept: (usage: Usage) => void;
+  /** Called when these values have failed. It concerns only the candidates among them. */
+  readonly onReject: (settings: Usage['settings'], reason: 'exited' | 'invalid') => void;
 }
 
 /** Time before a failed write, for example on a full disk, is tried again. */
@@ -97,6 +99,9 @@ export class Driver {
           pinned: { settings: this.#started.settings, keys: outdatedKeys(this.#started, effect.wanted) },
         });
         return;
+      case 'reject':
+        this.#options.onReject(effect.wanted.settings, 'exited');
+        return;
       case 'drain':
         void this.#waitUntilGone();
         return;
@@ -144,6 +149,7 @@ export class Driver {
     } catch (error) {
       this.#options.onNotice(error instanceof Error ? error.message : String(error));
       this.dispatch({ type: 'not-written' });
+      this.#options.onReject(desired.settings, 'invalid');
       clearTimeout(this.#writeTimer);
       this.#writeTimer = setTimeout(() => {
         const { wants } = this.#state;

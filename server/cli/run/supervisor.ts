@@ -18,6 +18,8 @@ export interface SupervisorOptions extends SettleOptions {
 export interface Wanted {
   readonly environment: string;
   readonly files: string;
+  /** The published settings, if these contain the candidate of a rollout. */
+  readonly fallback?: this | undefined;
 }
 
 export interface Supervisor<W extends Wanted> {
@@ -37,8 +39,8 @@ export interface Supervisor<W extends Wanted> {
 }
 
 export type SupervisorEvent<W extends Wanted> =
-  /** New settings have arrived. `random` is uniform in [0, 1). */
-  | { readonly type: 'wanted'; readonly wanted: W; readonly random: number }
+  /** New settings have arrived. `random` is uniform in [0, 1). `urgent` ones are not splayed. */
+  | { readonly type: 'wanted'; readonly wanted: W; readonly random: number; readonly urgent?: boolean }
   | { readonly type: 'time' }
   | { readonly type: 'told-to-end' }
   /** The program itself has ended. Processes that it has started may still run. */
@@ -58,6 +60,8 @@ export type SupervisorEffect<W extends Wanted> =
   | { readonly type: 'drain' }
   /** The program works with these values. */
   | { readonly type: 'accept'; readonly wanted: W }
+  /** The program has ended while it had a candidate. */
+  | { readonly type: 'reject'; readonly wanted: W }
   | { readonly type: 'kill' }
   | { readonly type: 'exit'; readonly status: number };
 
@@ -78,8 +82,8 @@ export function step<W extends Wanted>(
   switch (event.type) {
     case 'wanted': {
       const { wanted } = event;
-      if (differs(state.has, wanted, options))
-        return [{ ...state, wants: wanted, settling: gather(state.settling, nowMs, options, event.random) }, []];
+      const settling = event.urgent === true ? gather(null, nowMs, options, 0) : gather(state.settling, nowMs, options, event.random);
+      if (differs(state.has, wanted, options)) return [{ ...state, wants: wanted, settling }, []];
       // The program would get what it has, so it is up to date without a restart.
       const isProven = state.phase === 'running' && state.acceptAtMs === 'accepted';
       return [{ ...state, has: wanted, wants: wanted, settling: null }, isProven ? [{ type: 'accept', wanted }] : []];
@@ -113,6 +117,11 @@ export function dueAtMs<W extends Wanted>(
 
 /** The program has ended without a restart. After a shutdown signal, the processes that it has started get the grace period. */
 function onEnded<W extends Wanted>(state: Supervisor<W>, status: number, nowMs: number, { graceMs }: SupervisorOptions): Step<W> {
+  const { has, wants } = state;
+  if (has.fallback !== undefined && !state.leaving) {
+    const recovering = { phase: 'stopping', wants: wants.fallback ?? wants, settling: null, status, killAtMs: nowMs + graceMs } as const;
+    return [{ ...state, ...recovering }, [{ type: 'reject', wanted: has }, { type: 'stop' }]];
+  }
   const [after, effects]: Step<W> = state.leaving
     ? [{ ...state, phase: 'stopping', status, killAtMs: nowMs + graceMs }, [{ type: 'drain' }]]
     : end(state, status);

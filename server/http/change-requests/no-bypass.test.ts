@@ -45,9 +45,14 @@ const ATTEMPTS: readonly Attempt[] = [
   ...['delete', 'delete-cas', 'delete-tree'].map((verb) => valueless('consul', 'PUT /v1/txn', txn(verb))),
 ];
 
+/** A required rollout refuses what review refuses, and `whenApproved` without a plan. */
+function rolloutRefusal({ route, review }: Pick<Attempt, 'route' | 'review'>): string | null {
+  return review === REVIEW || (route === 'publishChangeRequest' && review !== 'does not allow') ? 'requires a staged rollout' : review;
+}
+
 /** Routes that neither change an entry nor take a value for one. */
 const WITHOUT_ENTRIES = `
-  putNamespace putPolicy deletePolicy putClusterPolicy deleteClusterPolicy reportReader
+  putNamespace putPolicy deletePolicy putClusterPolicy deleteClusterPolicy reportReader controlRollout
   reviewChangeRequest dismissReview commentOnChangeRequest cancelAutoPublish acknowledgeEmergency closeChangeRequest reopenChangeRequest
   putAccessRule deleteAccessRule tryAccess createKey recoverKey revokeKey signIn signOut endSessions createOwnKey revokeOwnKey
   inviteUser resetUser removeUser removeAccess signInWithPassword createSignInLink
@@ -74,6 +79,7 @@ async function prepared(): Promise<Reviewed> {
 
 test.each([
   ['review', { review: { approvals: 1 }, emergency: false }],
+  ['rollout', { rollout: { required: true }, emergency: false }],
   ['schema', { schemas: [{ keys: 'pool', schema: { type: 'integer', maximum: 100 } }] }],
 ] as const)('not even a cluster administrator gets around a %s policy', async (kind, policy) => {
   const n = await prepared();
@@ -84,7 +90,8 @@ test.each([
   };
   const [{ ModifyIndex }] = (await (await send('GET', `/v1/kv/${n.name}/pool`)).json()) as [{ ModifyIndex: number }];
   const fill = (text: string): string => text.replace('NS/', `${n.name}/`).replace(/"?INDEX"?/, String(ModifyIndex));
-  for (const { request, body, [kind]: refusal } of ATTEMPTS) {
+  for (const { request, body, ...refusals } of ATTEMPTS) {
+    const refusal = kind === 'rollout' ? rolloutRefusal(refusals) : refusals[kind];
     if (kind === 'schema' && refusal === null) continue;
     const [method = '', path = ''] = fill(request).split(' ');
     const response = await send(method, path, body === undefined ? null : fill(JSON.stringify(body)));

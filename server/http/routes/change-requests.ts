@@ -18,6 +18,9 @@ import type { Services } from '../../services/context.ts';
 import { readAnswer, wroteAnswer } from '../answer.ts';
 import { BATCH_BODY_BYTES_MAX } from '../limits.ts';
 import { type AnyRoute, type Route, route } from '../route.ts';
+import { Rollout, RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
+import { controlRollout, dryRunRollout } from '../../services/rollouts/control.ts';
+import { getRollout, previewRollout } from '../../services/rollouts/status.ts';
 
 const REQUESTS = '/api/v1/namespaces/:namespace/change-requests';
 const PAGE = { 200: { description: 'A page of requests; an empty page may still have a next', schema: schemas.RequestList } };
@@ -142,15 +145,59 @@ export const changeRequestRoutes = [
     body: schemas.RequestComment,
     run: commentOnRequest,
   }),
-  action('publish', {
+  route<queries.BatchQuery, schemas.RequestPublication>({
+    method: 'POST',
+    path: `${REQUESTS}/:number/publish`,
+    kind: 'write',
     id: 'publishChangeRequest',
     right: 'write',
     summary: 'Publish a change request',
     description:
-      'Writes all changes at one version, or none. A retry returns the first version. With `whenApproved`, the state stays `open` until the approvals are there.',
-    query: queries.ConfirmQuery,
+      'Writes all changes at one version, or none. A retry returns the first version. With `whenApproved`, the state stays `open` until the approvals are there. With `rollout`, it stays `open` until the last stage has passed.',
+    query: queries.BatchQuery,
     body: schemas.RequestPublication,
-    run: publishRequest,
+    answers: {
+      200: {
+        description: 'The state of the request; with `dryRun`, who would take part in the rollout',
+        schema: schemas.RequestReceipt.or(RolloutPreview),
+      },
+      202: { description: 'The rollout has started, or starts once the request is approved', schema: schemas.RequestReceipt },
+    },
+    handle: async ({ api, write, params, query, body }) =>
+      query.dryRun
+        ? readAnswer(await dryRunRollout(api.services, write(), nameOf(params), body))
+        : wroteAnswer(await publishRequest(api.services, write(), nameOf(params), body), body.rollout === undefined ? 200 : 202),
+  }),
+  route({
+    id: 'previewRollout',
+    method: 'GET',
+    path: '/api/v1/namespaces/:namespace/rollout',
+    right: 'read',
+    kind: 'read',
+    summary: 'Get the rollout plan and instances of a namespace',
+    description: 'Returns the plan in force, how many readers would take part, and the latest rollout. For those who see change requests.',
+    answers: { 200: { description: 'What a rollout would do now', schema: RolloutPreview } },
+    handle: async ({ api, call, params }) => readAnswer(await previewRollout(api.services, call, params.namespace)),
+  }),
+  route<queries.PageQuery>({
+    id: 'getRollout',
+    method: 'GET',
+    path: `${REQUESTS}/:number/rollout`,
+    right: 'read',
+    kind: 'read',
+    summary: 'Get the rollout of a change request',
+    description: 'The latest attempt, with a page of its instances. Their order changes as reports arrive.',
+    query: queries.PageQuery,
+    answers: { 200: { description: 'The rollout', schema: Rollout } },
+    handle: async ({ api, call, params, query }) => readAnswer(await getRollout(api.services, call, nameOf(params), query)),
+  }),
+  action('rollout', {
+    id: 'controlRollout',
+    right: 'write',
+    summary: 'Pause, resume, advance or roll back a rollout',
+    description: 'Needs no approval. `resume` repeats the current stage, and `advance` ends its bake time.',
+    body: RolloutControl,
+    run: controlRollout,
   }),
   editorAction('cancel-auto-publish', 'cancelAutoPublish', 'Cancel automatic publication', 'Turns `whenApproved` off. Reviews stay.'),
   action('acknowledge', {

@@ -9,6 +9,9 @@ import { header } from '../request-context.ts';
 import { route } from '../route.ts';
 import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../exchange.ts';
+import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
+import { instanceOf } from '../../services/rollouts/instances.ts';
+import { reportRollout } from '../../services/rollouts/control.ts';
 
 /** Name of the reader: its own if that is valid, otherwise that of its API key. A bad name never fails a read. */
 export function readerName(request: ApiRequest, call: Call): string {
@@ -44,13 +47,23 @@ export const readerRoutes = [
     right: 'read',
     kind: 'node',
     summary: 'Report the version that a watcher uses',
-    description: 'Until then, a watcher that was sent a change counts as unconfirmed.',
+    description:
+      'Until then, a watcher that was sent a change counts as unconfirmed. With `rollout`, a selected instance reports on a candidate.',
     body: schemas.ReportReaderRequest,
-    headers: { 'X-Confman-Client': 'Name of the reader; by default that of its API key' },
-    answers: { 200: { description: 'Noted, in memory only', schema: schemas.ReportReaderAnswer } },
-    handle: ({ api, call, body, request }) => {
+    headers: {
+      'X-Confman-Client': 'Name of the reader; by default that of its API key',
+      'X-Confman-Instance': 'With `rollout`: the id that the watch has sent',
+    },
+    answers: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
+    handle: async ({ api, call, write, body, request }) => {
       requireNamespace(call.principal, 'read', body.namespace);
       const name = readerName(request, call);
+      const { namespace, rollout: id, status, reason = null } = body;
+      if (id !== undefined && status !== undefined) {
+        const { instance } = instanceOf(call.principal, header(request.raw, INSTANCE_HEADER), name);
+        await reportRollout(api.services, write(), { namespace, id, instance, status, reason });
+        return plainAnswer({ name });
+      }
       try {
         api.readers.report(name, body.namespace, body.version, body);
       } catch (error) {

@@ -42,6 +42,11 @@ export async function refusalOf(
     case 'namespace-not-found':
       return error('namespace-not-found', `there is no namespace ${subject.namespace}`);
     case 'namespace-not-empty':
+      if (services.rules.review(subject.namespace).review.length === 0)
+        return error(
+          'rollout-required',
+          `${subject.namespace} requires a staged rollout, so it can be deleted only when it is empty: roll out the deletion of its entries first`,
+        );
       return error(
         'review-required',
         `${subject.namespace} requires review, so it can be deleted only when it is empty: delete its entries with a change request first`,

@@ -3,23 +3,33 @@
  * follows, so two nodes that both believe they lead do no harm, and a cancellation that comes first wins.
  */
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
-import type { Participant, Query, RequestPlace, RequestRow } from '../../state/types.ts';
+import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
-import type { WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { REVIEW_LEVEL } from '../levels.ts';
-import { EnginePorts, systemCall } from '../moves/engine-ports.ts';
+import { EnginePorts } from '../moves/engine-ports.ts';
 import { Approvals } from './approvals.ts';
 import { placeOf } from './read.ts';
-import { publishBody, stepBody, submit } from './submit.ts';
+import { driverCall, publishBody, stepBody, submit } from './submit.ts';
+import { startBody } from '../rollouts/control.ts';
 
 const PAGE_ROWS = 100;
 /** Interval at which a group without a replica on this node is polled. */
 const POLL_MS = 1_000;
 
 /** Errors that a retry would not cure. They turn `whenApproved` off, with the reason on record. */
-const PERMANENT: ReadonlySet<ProblemCode> = new Set(['out-of-date', 'schema-mismatch', 'schema-too-slow', 'namespace-not-found']);
+const PERMANENT: ReadonlySet<ProblemCode> = new Set([
+  'out-of-date',
+  'schema-mismatch',
+  'schema-too-slow',
+  'namespace-not-found',
+  'rollout-required',
+  'rollout-in-progress',
+  'no-instances',
+  'unhealthy',
+  'request-limit',
+]);
 
 export class AutoPublisher {
   readonly #services: Services;
@@ -90,20 +100,14 @@ export class AutoPublisher {
     const services = this.#services;
     const { namespace, iteration, stepCount: after } = row;
     try {
-      await submit(services, this.#callAs(row.whenApproved, namespace), { ...publishBody(services, row, iteration, null), after }, 'open');
+      const call = driverCall(this.#stopping, row.whenApproved, namespace);
+      const body =
+        row.plan === undefined ? publishBody(services, row, iteration, null) : await startBody(services, call, row, iteration, row.plan);
+      await submit(services, call, { ...body, after }, 'open');
     } catch (error) {
       if (!(error instanceof ServiceError) || !PERMANENT.has(error.code)) throw error;
       const body = stepBody(row, iteration, { kind: 'cancel-auto-publish', text: error.message });
-      await submit(services, this.#callAs(null, namespace), { ...body, after }, 'open');
+      await submit(services, driverCall(this.#stopping, null, namespace), { ...body, after }, 'open');
     }
-  }
-
-  #callAs(actor: Participant | null, confirmed: string): WriteCall {
-    const call = systemCall(this.#stopping);
-    return {
-      ...call,
-      principal: actor === null ? call.principal : { ...call.principal, keyId: actor.id, name: actor.name },
-      write: { idempotencyKey: null, resource: 'auto-publish', bodyHash: '', forward: 'always', clock: null, confirmed },
-    };
   }
 }

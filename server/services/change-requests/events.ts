@@ -6,7 +6,7 @@ import type { StreamEvent } from '../streams/stream-event.ts';
 import { Approvals } from './approvals.ts';
 
 export function requestEvents(services: Services, principal: Principal, audit: readonly AuditEvent[]): readonly StreamEvent[] {
-  const events = audit.filter(({ action }) => action.startsWith('request.'));
+  const events = audit.filter(({ action }) => action.startsWith('request.') || action.startsWith('rollout.'));
   if (events.length === 0) return [];
   const approvals = new Approvals(services);
   return events

@@ -22,7 +22,7 @@ const [SCAN_ROWS, SCANS_MAX] = [200, 25];
 export type FoundRequest = NonNullable<AnswerOf<'changeRequest'>>;
 
 /** The rules, as fresh as the call requires. @throws ServiceError `forbidden` if the caller sees no requests of the namespace */
-async function approvalsFor(services: Services, call: Call, namespace: string | null): Promise<Approvals> {
+export async function approvalsFor(services: Services, call: Call, namespace: string | null): Promise<Approvals> {
   if (namespace === null) requireRight(call.principal, 'read');
   else requireNamespace(call.principal, 'read', namespace);
   await services.reads.ofCluster({ type: 'guard' }, call);

@@ -18,6 +18,7 @@ import type { Approvals } from './approvals.ts';
 import type { RequestName } from './errors.ts';
 import { findRequest } from './read.ts';
 import { type Submitted, publishBody, stepBody, submit } from './submit.ts';
+import { startRollout } from '../rollouts/control.ts';
 
 /** Adds a step for which a right to the namespace is enough. */
 export async function addStep(
@@ -74,6 +75,7 @@ export async function acknowledgeEmergency(
 }
 
 export async function publishRequest(services: Services, call: WriteCall, name: RequestName, body: RequestPublication): Submitted {
+  if (body.rollout !== undefined) return startRollout(services, call, name, body);
   const { iteration, whenApproved = false, emergency = null } = body;
   const right = emergency === null ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);

@@ -2,15 +2,29 @@
 import type { RequestReceipt } from '../../../lib/contract/schemas/change-requests.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { Right } from '../../auth/principal.ts';
-import type { PublishBody, Step, StepBody } from '../../state/types.ts';
+import type { Participant, PublishBody, Step, StepBody } from '../../state/types.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand } from '../access/write.ts';
 import type { WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { type RequestName, outOfDate } from './errors.ts';
+import { systemCall } from '../moves/engine-ports.ts';
 
 export type Submitted = Promise<WriteResult<RequestReceipt>>;
+
+/** Steps that are accepted even when storage is full. */
+const STOPPING: ReadonlySet<Step['kind']> = new Set(['close', 'cancel-auto-publish', 'rollout-control', 'rollout-report']);
+
+/** A call that the driving node makes in the name of `actor`, whose permission and confirmation were checked earlier. */
+export function driverCall(stopping: AbortSignal, actor: Participant | null, confirmed: string): WriteCall {
+  const call = systemCall(stopping);
+  return {
+    ...call,
+    principal: actor === null ? call.principal : { ...call.principal, keyId: actor.id, name: actor.name },
+    write: { idempotencyKey: null, resource: 'auto-publish', bodyHash: '', forward: 'always', clock: null, confirmed },
+  };
+}
 
 export function stepBody({ namespace, number }: RequestName, iteration: number, step: Step): StepBody {
   return { type: 'step-change', namespace, number, iteration, after: null, step };
@@ -38,7 +52,7 @@ export function publishBody(
 /** @param right what the caller must still have if the rules change meanwhile */
 export async function submit(services: Services, call: WriteCall, body: StepBody | PublishBody, right: Right): Submitted {
   const { namespace } = body;
-  const frees = body.type === 'step-change' && (body.step.kind === 'close' || body.step.kind === 'cancel-auto-publish');
+  const frees = body.type === 'step-change' && STOPPING.has(body.step.kind);
   const written = await writeCommand(services, call, { namespace, body, frees, right });
   const { data } = written;
   if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });

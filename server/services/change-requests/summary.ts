@@ -8,6 +8,7 @@ import type { Services } from '../context.ts';
 import { timeOf } from '../rows.ts';
 import { type Approvals, type Standing, isApprover } from './approvals.ts';
 import { outOfDateText } from './errors.ts';
+import { isActive } from '../../../lib/contract/rollouts.ts';
 
 type Action = RequestSummary['allowed'][number];
 
@@ -22,6 +23,8 @@ function isFlagged({ published }: RequestRow): boolean {
 function statusOf(row: RequestRow, { missing }: Standing): string {
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
+  if (row.rollout?.state === 'running') return `Rolling out: stage ${row.rollout.stage} of ${row.rollout.plan.stages.length}.`;
+  if (row.rollout?.state === 'paused') return 'The rollout is paused.';
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
   return missing.length > 0 ? `Not approved yet: ${missing.join('; ')}.` : 'Ready to publish.';
@@ -39,7 +42,7 @@ function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, pri
     comment: true,
     review: isOpen && reviews && !row.writers.some(({ id }) => id === keyId),
     dismiss: isOpen && administers && row.reviews.some(({ verdict }) => verdict === 'request-changes'),
-    publish: isOpen && writes,
+    publish: isOpen && writes && !isActive(row.rollout?.state),
     emergency: isOpen && administers && rules.review(namespace).emergency,
     acknowledge: isFlagged(row) && reviews && row.published?.by.id !== keyId,
     close: edits,
@@ -52,6 +55,7 @@ function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, pri
 /** A request waits for its author if it can be published or needs an edit, and otherwise for the users whose approval would help. */
 function waitsFor(approvals: Approvals, { keyId }: Principal, row: RequestRow, standing: Standing, allowed: readonly Action[]): boolean {
   if (row.state !== 'open') return allowed.includes('acknowledge');
+  if (row.rollout?.state === 'running') return false;
   const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
   if (needsEdit || standing.missing.length === 0) return row.author.id === keyId;
   if (!allowed.includes('review') || row.reviews.some(({ id }) => id === keyId)) return false;
@@ -84,6 +88,7 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     outOfDate: [...row.outOfDate],
     status: statusOf(row, standing),
     whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
+    ...(row.rollout === undefined ? {} : { rollout: { id: row.rollout.id, state: row.rollout.state } }),
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
     emergency: emergencyOf(row),
     reverts,

@@ -1,6 +1,6 @@
 /** The part of the validation of writes (`rules/judge-write.ts`) that concerns review. It runs again whenever the rules have changed. */
 import { namespacePath } from '../../../lib/contract/api-paths.ts';
-import type { CommandBody, ProposedChange, PublishBody, StepBody } from '../../state/types.ts';
+import type { CommandBody, ProposedChange, PublishBody, RequestHead, StepBody } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -8,17 +8,21 @@ import { ServiceError } from '../errors.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals, policyName } from './approvals.ts';
 import { notFound, outOfDate } from './errors.ts';
+import { requirePlan, rolloutRequired } from '../rollouts/policy.ts';
+import type { Plan } from '../../../lib/contract/rollouts.ts';
 
 /**
- * Returns the command to propose in place of a direct write. Under review, any command that is not listed here is refused.
+ * Returns the command to propose in place of a direct write. Where review or a rollout is required, all others are refused.
  *
- * @throws ServiceError `review-required`
+ * @throws ServiceError `review-required` or `rollout-required`
  */
 export function checkDirectWrite({ rules }: Pick<Services, 'rules'>, namespace: string, body: CommandBody): CommandBody {
   const [rule] = rules.review(namespace).review;
-  if (rule === undefined || body.type === 'put-namespace') return body;
+  const { requiredBy } = rules.rollout(namespace);
+  if ((rule === undefined && requiredBy === null) || body.type === 'put-namespace') return body;
   if (body.type === 'write' && body.operations.every(({ op }) => op === 'check')) return body;
   if (body.type === 'delete-namespace') return { ...body, ifEmpty: true };
+  if (rule === undefined) throw rolloutRequired(requiredBy ?? '', namespace);
   throw new ServiceError(
     'review-required',
     `${policyName(rule.from)} requires review of changes to ${namespace}: open a change request in the console, with --propose on the command line, or by POST ${namespacePath(namespace)}/change-requests`,
@@ -31,6 +35,21 @@ export async function checkSchemas(services: Services, namespace: string, change
   await requireSchemas(services, namespace, puts, (key) => `/${list}/${changes.findIndex((change) => change.key === key)}/value`);
 }
 
+/** Steps that lead to a publication, and are validated like one. */
+const PUBLISHING: ReadonlySet<StepBody['step']['kind']> = new Set(['auto-publish', 'rollout-start', 'rollout-stage']);
+
+/** The plan by which a command publishes; undefined for all at once. */
+function planOf(body: StepBody | PublishBody, { rollout }: RequestHead): Plan | undefined {
+  if (body.type === 'publish-change') return body.rollout === undefined ? undefined : rollout?.plan;
+  if (body.step.kind === 'rollout-stage') return rollout?.plan;
+  return 'plan' in body.step ? body.step.plan : undefined;
+}
+
+function withApprovals(body: StepBody | PublishBody, approvals: readonly string[]): CommandBody {
+  if (body.type === 'publish-change') return { ...body, approvals };
+  return body.step.kind === 'rollout-start' ? { ...body, step: { ...body.step, approvals } } : body;
+}
+
 /** Returns the command to propose, and the number of entries that it deletes, now or once the request is approved. */
 export async function validateRequestCommand(
   services: Services,
@@ -38,7 +57,7 @@ export async function validateRequestCommand(
   body: StepBody | PublishBody,
 ): Promise<{ readonly body: CommandBody; readonly deletions: number }> {
   const { namespace, number, iteration } = body;
-  if (body.type === 'step-change' && body.step.kind !== 'auto-publish') {
+  if (body.type === 'step-change' && !PUBLISHING.has(body.step.kind)) {
     if ('changes' in body.step) await checkSchemas(services, namespace, body.step.changes, 'operations');
     return { body, deletions: 0 };
   }
@@ -63,15 +82,13 @@ export async function validateRequestCommand(
   if (request.outOfDate.length > 0) throw outOfDate(request.outOfDate, { read });
 
   const { counted, missing } = new Approvals(services).standingOf(request);
-  if (body.type === 'publish-change') {
-    if (body.emergency === null && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
-    if (body.emergency !== null && !services.rules.review(namespace).emergency)
-      throw new ServiceError(
-        'forbidden',
-        `a policy of ${namespace} does not allow emergency publications: the request needs its approvals`,
-      );
-  }
+  if (body.type === 'step-change' || body.emergency === null) {
+    const waits = body.type === 'step-change' && body.step.kind === 'auto-publish';
+    if (!waits && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
+    requirePlan(services, namespace, planOf(body, request));
+  } else if (!services.rules.review(namespace).emergency)
+    throw new ServiceError('forbidden', `a policy of ${namespace} does not allow emergency publications: the request needs its approvals`);
   await checkSchemas(services, namespace, request.changes, 'changes');
   const deletions = request.changes.filter(({ op }) => op === 'delete').length;
-  return { body: body.type === 'publish-change' ? { ...body, approvals: counted } : body, deletions };
+  return { body: withApprovals(body, counted), deletions };
 }

@@ -1,10 +1,11 @@
-/** Starts what the leader of `default` drives: moves, and the automatic publication of change requests. */
+/** Starts what the leader of `default` drives: moves, rollouts, and the automatic publication of change requests. */
 import { AutoPublisher } from '../change-requests/auto-publisher.ts';
 import type { Services } from '../context.ts';
 import type { MoveProgress } from './drive.ts';
 import { MoveDriver } from './driver.ts';
 import { EnginePorts } from './engine-ports.ts';
 import { MoveLoop } from './loop.ts';
+import { RolloutDriver } from '../rollouts/driver.ts';
 
 /** Log of the driver. */
 export interface MoveLog {
@@ -28,7 +29,9 @@ export function startMoves(services: Services, log: MoveLog, stopping: AbortSign
     onRetired: (group) => log.info({ group }, 'group-retired'),
     onFailure: (move, error) => log.warn({ move, error: String(error) }, 'move-failed'),
   });
+  const rolloutFailed = (error: unknown): void => log.warn({ error: String(error) }, 'rollout-failed');
   const loops = [
+    new MoveLoop(engine, new RolloutDriver(services, stopping, rolloutFailed), rolloutFailed),
     new MoveLoop(engine, driver, (error) => log.warn({ error: String(error) }, 'moves-failed')),
     new MoveLoop(engine, new AutoPublisher(services, stopping), (error) => log.warn({ error: String(error) }, 'auto-publish-failed')),
   ];

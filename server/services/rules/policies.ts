@@ -20,6 +20,7 @@ import { PEOPLE_LEVEL, REVIEW_LEVEL } from '../levels.ts';
 import { lintSchemas, weakenedSchemas } from '../schemas/policy-schemas.ts';
 import { impactOf } from '../schemas/stored-entries.ts';
 import { changeDocument, readDocument, requireDocuments } from './documents.ts';
+import { weakenedRollout } from '../rollouts/policy.ts';
 
 const KIND = 'policy';
 
@@ -83,7 +84,11 @@ export async function policyHistory(
 /** Describes in which ways a change protects less than before. */
 export function weakened(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
   const where = path === '' ? 'the cluster' : path;
-  const weaker = [...weakenedSchemas(before.schemas, after.schemas), ...weakenedReview(where, before, after)];
+  const weaker = [
+    ...weakenedSchemas(before.schemas, after.schemas),
+    ...weakenedReview(where, before, after),
+    ...weakenedRollout(where, before, after),
+  ];
   if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
   const known = before.except ?? [];
   const excepted = protects(before) && protects(after) ? (after.except ?? []).filter((one) => !known.includes(one)) : [];
@@ -92,7 +97,11 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
 
 /** Whether a policy has anything that `except` exempts from. */
 const protects = (policy: PolicyContent): boolean =>
-  policy.protected === true || policy.review !== undefined || policy.emergency === false || (policy.schemas ?? []).length > 0;
+  policy.protected === true ||
+  policy.review !== undefined ||
+  policy.rollout?.required === true ||
+  policy.emergency === false ||
+  (policy.schemas ?? []).length > 0;
 
 interface Findings {
   readonly warnings: string[];
@@ -107,7 +116,7 @@ async function validateContent(services: Services, call: Call, { path, body }: P
   await requireDocuments(
     services,
     call,
-    schemas.length > 0 || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
+    schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
   );
   const warnings = await lintSchemas(services, path, schemas);
   if (review === undefined) return { warnings, shortage: null };

@@ -15,6 +15,7 @@ import {
 import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from '../access/read-faults.ts';
+import { type RolloutInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 
 const GROUP = 'default';
 /** Longest time that a request takes from its headers to its command. */
@@ -72,6 +73,12 @@ export class Rules {
   review(namespace: string): ReviewInForce {
     this.epoch();
     return reviewInForce(namespace, (path) => this.#policies.get(path));
+  }
+
+  /** The rollout plan in force for a namespace, as this node has applied it. */
+  rollout(namespace: string): RolloutInForce {
+    this.epoch();
+    return rolloutInForce(namespace, (path) => this.#policies.get(path));
   }
 
   /** Whether the rules changed so recently that a request now under way may have been admitted by the old ones. */

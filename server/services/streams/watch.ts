@@ -18,6 +18,8 @@ import { requireNamespace, requireRight } from '../guards.ts';
 import type { StartPosition } from './moved-changes.ts';
 import { Alarm } from './stream-event.ts';
 import type { StreamEvent } from './stream-event.ts';
+import type { Connected } from '../rollouts/decide.ts';
+import { Offers } from '../rollouts/offers.ts';
 
 const BOOKMARK_MS = 5_000;
 const PAGE_ROWS = 200;
@@ -29,6 +31,8 @@ export interface WatchInput {
   readonly subtree: boolean;
   readonly prefix: string;
   readonly values: boolean;
+  /** Set if the watcher takes part in rollouts. */
+  readonly instance?: Connected | undefined;
   /** Position to resume from, and the parameter that named it; null to start now. */
   readonly since: { readonly text: string; readonly parameter: string } | null;
 }
@@ -87,7 +91,7 @@ export async function startWatch(
 async function* changeEvents(
   services: Services,
   call: Call,
-  input: Pick<WatchInput, 'namespace' | 'subtree' | 'prefix' | 'values'>,
+  input: Pick<WatchInput, 'namespace' | 'subtree' | 'prefix' | 'values' | 'instance'>,
   { authenticator, signal }: StreamContext,
   start: ReadonlyMap<string, StartPosition>,
 ): AsyncGenerator<StreamEvent> {
@@ -108,11 +112,14 @@ async function* changeEvents(
     data: { version: feed.version, ...(stale ? { stale } : {}) },
   });
   const isStale = staleCheck(services, input);
+  const offers =
+    input.instance === undefined || input.namespace === null ? null : new Offers(services, feed, input.namespace, input.instance);
   // The second bookmark is due as soon as the stream has caught up.
   let saidAtMs = -Infinity;
   try {
     yield bookmark();
     while (!signal.aborted) {
+      if (offers !== null) await offers.read();
       const caller = authenticator.refresh(call.principal);
       if (caller === null) return;
       for await (const item of feed.next(caller.scope)) {
@@ -120,12 +127,14 @@ async function* changeEvents(
           yield compactedEvent(services, feed, item);
           return;
         }
+        offers?.passed(item.command);
         yield { event: 'change', id: feed.token, data: toWatchEvent(item.group, item.command) };
       }
       if (feed.behind) {
         await nextTurn();
         continue;
       }
+      if (offers !== null) yield* offers.events();
       const idleMs = sources.tickMs() - saidAtMs;
       if (idleMs >= BOOKMARK_MS) {
         yield bookmark(isStale());
@@ -136,6 +145,7 @@ async function* changeEvents(
     }
   } finally {
     feed.close();
+    offers?.close();
   }
 }
 

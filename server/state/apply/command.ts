@@ -4,6 +4,7 @@ import { COMMANDS } from '../commands/table.ts';
 import type { Command, CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { REVIEW_LEVEL } from '../levels.ts';
+import { rollBackIfInvalid } from '../rollouts/apply.ts';
 
 /** Lowest command level at which the record of a request has the namespace that it was about. */
 const LEVEL_OF_SUBJECTS = 2;
@@ -57,6 +58,7 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
     return { result: { kind: 'refused', code: 'rules-changed', epoch: guard }, replayed: false, resultPosition: position };
   }
   const result = applyBody(context, command.body.type, command.body);
+  if (namespace !== null && context.mayBeRollingOut(namespace)) rollBackIfInvalid(context, namespace, command.body, result);
   if (idempotency !== null && isAnswer(result)) {
     const { scope, request } = idempotency;
     const { term, index } = position;

@@ -70,6 +70,7 @@ export class ApplyContext {
   #ownership: Ownership;
   #sealed: boolean;
   #deletions = NO_DELETIONS;
+  #rollingOut: ReadonlySet<string> | null = null;
 
   /** Most entries that the deletion of a namespace ends in one step. */
   readonly endedAtOnceMax: number;
@@ -217,7 +218,14 @@ export class ApplyContext {
   /** Like `store`, by the SQL names of table and columns. */
   storeCells(table: string, cells: Readonly<Record<string, Cell>>): void {
     this.progress.lastRowId += 1;
+    if (table === 'rollouts') this.#rollingOut = null;
     must(this.statements.namespaceTables.get(table), `${table} moves with its namespace`).put({ ...cells, id: this.progress.lastRowId });
+  }
+
+  /** Whether a namespace may have an active rollout. It is cached, so that other writes need no query. */
+  mayBeRollingOut(namespace: string): boolean {
+    this.#rollingOut ??= new Set(this.statements.rollouts.active.all().map((row) => row.namespace));
+    return this.#rollingOut.has(namespace);
   }
 
   namespaceExists(namespace: string): boolean {

@@ -17,6 +17,7 @@ import { retentionStatements } from './retention-statements.ts';
 import { shardStatements } from './shard-statements.ts';
 import { onKey, p, revisionRow, value } from './placeholders.ts';
 import { userStatements } from '../users/statements.ts';
+import { prepareRolloutStore } from '../rollouts/store.ts';
 
 function entryStatements({ sqlite, db }: Connection) {
   return {
@@ -306,6 +307,7 @@ export function prepareStatements(connection: Connection) {
     markFormat: () => (level: number) => markFormat(connection.sqlite, level),
     ...shardStatements(db),
     requests: () => prepareRequestStore(db),
+    rollouts: () => prepareRolloutStore(db),
     namespaceTables: () => prepareNamespaceTables(connection),
   });
 }

@@ -9,7 +9,8 @@ import { applyWrite } from '../apply/write.ts';
 import type { CommandResult, Operation } from '../types.ts';
 import { actorOf, findRequest, recordStep, refuse, resultOf, wrongState } from './record.ts';
 import type { StoredChange } from './store.ts';
-import type { PublishBody, RequestHead } from './types.ts';
+import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
+import { changed, findRollout, inProgress, isRolling } from '../rollouts/record.ts';
 
 function approvalsStand({ reviews, writers }: RequestHead, approvals: readonly string[]): boolean {
   if (reviews.some(({ verdict }) => verdict === 'request-changes')) return false;
@@ -29,27 +30,44 @@ function operationOf({ statements }: ApplyContext, head: RequestHead, change: St
   return { op, key, type, value: statements.requests.value(head, change), validFor: ENTRY_TYPES, description: description ?? undefined };
 }
 
+/** Keys of a request whose entries are not at their base revision. */
+export function outdatedKeys(context: ApplyContext, head: RequestHead): readonly string[] {
+  const changes = context.statements.requests.changes(head);
+  return changes.filter(({ key, revision }) => liveRevision(context, head.namespace, key) !== revision).map(({ key }) => key);
+}
+
+/** @param approvals those that the node has counted; null in an emergency */
+export function checkPublishable(context: ApplyContext, head: RequestHead, approvals: readonly string[] | null): RequestRefusal | null {
+  if (head.state !== 'open') return wrongState(head);
+  if (approvals !== null && !approvalsStand(head, approvals))
+    return refuse('not-approved', `the reviews of change request ${head.number} have just changed: read it again`);
+  const keys = outdatedKeys(context, head);
+  return keys.length === 0 ? null : { ...refuse('out-of-date', 'entries have changed'), keys };
+}
+
 export function applyPublish(context: ApplyContext, body: PublishBody): CommandResult {
   const { namespace, number, emergency, createNamespace } = body;
   const head = findRequest(context, body);
   if ('kind' in head) return head;
   if (head.state === 'published') return resultOf(head);
-  if (head.state !== 'open') return wrongState(head);
-  if (emergency === null && !approvalsStand(head, body.approvals))
-    return refuse('not-approved', `the reviews of change request ${number} have just changed: read it again`);
-  const changes = context.statements.requests.changes(head);
-  const keys = changes.filter(({ key, revision }) => liveRevision(context, namespace, key) !== revision).map(({ key }) => key);
-  if (keys.length > 0) return { ...refuse('out-of-date', 'entries have changed'), keys };
+  const rolling = body.rollout === undefined ? head : findRollout(head, body.rollout);
+  if ('kind' in rolling) return rolling;
+  if (isRolling(head) && body.rollout === undefined && emergency === null) return inProgress(head);
+  const refusal = checkPublishable(context, head, emergency === null ? body.approvals : null);
+  if (refusal !== null) return refusal;
 
+  const changes = context.statements.requests.changes(head);
   const operations = changes.map((change) => operationOf(context, head, change));
   const written = applyWrite(context, { type: 'write', namespace, operations, message: `${head.title} (#${number})`, createNamespace });
   if (written.kind !== 'written') return written;
   const revisions = written.changes.map((change) => (change.op === 'delete' ? 0 : change.entry.revision));
   const published = { at: { group: context.group, ...context.position }, by: actorOf(context), revisions, emergency, acknowledgedBy: null };
   const action = emergency === null ? 'request.published' : 'request.emergency';
+  if (isRolling(head)) context.audit({ action: 'rollout.published', namespace, message: `#${number}` });
+  const ended = isRolling(head) ? changed(context, head, { state: 'published', cause: null }) : head;
   return recordStep(
     context,
-    { ...head, state: 'published', whenApproved: null, published },
-    { kind: 'publish', action, text: emergency ?? '' },
+    { ...ended, state: 'published', whenApproved: null, published },
+    { kind: 'publish', action, text: emergency ?? '', note: emergency ?? '' },
   );
 }

@@ -35,18 +35,13 @@ export interface StepRecord {
   readonly kind: StepKind;
   readonly action: AuditAction;
   readonly text?: string | undefined;
+  /** What the audit event says after the number. */
+  readonly note?: string | undefined;
   readonly subject?: string | null | undefined;
   readonly iteration?: number | undefined;
 }
 
-/** Appends a step, and stores the request as it is after it. */
-export function recordStep(
-  context: ApplyContext,
-  next: RequestHead,
-  { kind, action, text = '', subject = null, iteration = next.iteration }: StepRecord,
-): RequestResult {
-  const { timeMs, actor } = context;
-  const head: RequestHead = { ...next, stepCount: next.stepCount + 1, updatedMs: timeMs };
+export function storeHead(context: ApplyContext, head: RequestHead): RequestResult {
   const { namespace, number, state, createdMs, published } = head;
   const isEnded = state === 'closed' || (published !== null && (published.emergency === null || published.acknowledgedBy !== null));
   const automatic = head.whenApproved === null ? 0 : 1;
@@ -55,10 +50,23 @@ export function recordStep(
     number,
     state,
     createdMs,
-    endedMs: isEnded ? timeMs : null,
+    endedMs: isEnded ? context.timeMs : null,
     automatic,
     head: JSON.stringify(head),
   });
+  return resultOf(head);
+}
+
+/** Appends a step, and stores the request as it is after it. */
+export function recordStep(
+  context: ApplyContext,
+  next: RequestHead,
+  { kind, action, text = '', note = '', subject = null, iteration = next.iteration }: StepRecord,
+): RequestResult {
+  const { timeMs, actor } = context;
+  const head: RequestHead = { ...next, stepCount: next.stepCount + 1, updatedMs: timeMs };
+  const { namespace, number } = head;
+  storeHead(context, head);
   context.store(requestSteps, {
     namespace,
     number,
@@ -71,7 +79,7 @@ export function recordStep(
     subject,
     text,
   });
-  // Viewers read the audit log but no requests, so an event has only the number, and the reason for an emergency.
-  if (!head.isPrivate) context.audit({ action, namespace, message: action === 'request.emergency' ? `#${number}: ${text}` : `#${number}` });
+  // Viewers read the audit log but no requests, so an event has only the number, and a note that is meant for them.
+  if (!head.isPrivate) context.audit({ action, namespace, message: note === '' ? `#${number}` : `#${number}: ${note}` });
   return resultOf(head);
 }

@@ -5,6 +5,8 @@ import { actorOf, findRequest, recordStep, refuse, wrongState } from './record.t
 import { requestChanges } from './schema.ts';
 import { changeHash } from './store.ts';
 import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from './types.ts';
+import { applyRolloutStep } from '../rollouts/apply.ts';
+import { inProgress, isRolling } from '../rollouts/record.ts';
 
 // These limits are part of level 4, because replicas must agree on them.
 const ITERATIONS_MAX = 50;
@@ -17,7 +19,9 @@ const CHANGE_BYTES_MAX = 4 * 1024 * 1024;
 type StepOf<Kind extends Step['kind']> = Extract<Step, { kind: Kind }>;
 
 /** States in which each step is possible. */
-const STATES: Readonly<Record<Exclude<Step['kind'], 'create'>, readonly RequestState[]>> = {
+const STATES: Readonly<
+  Record<Exclude<Step['kind'], 'create' | 'rollout-stage' | 'rollout-control' | 'rollout-report'>, readonly RequestState[]>
+> = {
   edit: ['draft', 'open'],
   comment: ['draft', 'open', 'published', 'closed'],
   approve: ['open'],
@@ -29,10 +33,15 @@ const STATES: Readonly<Record<Exclude<Step['kind'], 'create'>, readonly RequestS
   acknowledge: ['published'],
   close: ['draft', 'open'],
   reopen: ['closed'],
+  'rollout-start': ['open'],
 };
 
 /** Steps that end something. They are possible beyond `STEPS_MAX`. */
-const ENDING: ReadonlySet<Step['kind']> = new Set(['close', 'acknowledge', 'cancel-auto-publish']);
+const ENDING: ReadonlySet<Step['kind']> = new Set(['close', 'acknowledge', 'cancel-auto-publish', 'rollout-stage', 'rollout-report']);
+
+function isEnding(step: Step): boolean {
+  return step.kind === 'rollout-control' ? step.action === 'rollback' || step.action === 'pause' : ENDING.has(step.kind);
+}
 
 function checkRoom({ statements }: ApplyContext, namespace: string): RequestRefusal | null {
   if ((statements.requests.unfinished.get({ namespace })?.count ?? 0) < UNFINISHED_MAX) return null;
@@ -143,11 +152,12 @@ function acknowledge(context: ApplyContext, head: RequestHead, step: StepOf<'ack
 export function applyStep(context: ApplyContext, body: StepBody): RequestResult {
   const { namespace, iteration, step } = body;
   if (step.kind === 'create') return create(context, namespace, step);
-  const head = findRequest(context, body, step.kind === 'comment');
+  const head = findRequest(context, body, step.kind === 'comment' || 'id' in step);
   if ('kind' in head) return head;
-  if (!STATES[step.kind].includes(head.state)) return wrongState(head);
-  if (head.stepCount >= STEPS_MAX && !ENDING.has(step.kind))
+  if (head.stepCount >= STEPS_MAX && !isEnding(step))
     return refuse('request-limit', `a change request has at most ${STEPS_MAX} steps: open a new one`);
+  if ('id' in step) return applyRolloutStep(context, head, step);
+  if (!STATES[step.kind].includes(head.state)) return wrongState(head);
   switch (step.kind) {
     case 'edit':
       return iterate(context, head, step, step.opens);
@@ -164,8 +174,15 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
       return review(context, head, step);
     case 'dismiss':
       return dismiss(context, head, step);
+    case 'rollout-start':
+      return applyRolloutStep(context, head, step);
     case 'auto-publish':
-      return recordStep(context, { ...head, whenApproved: actorOf(context) }, { ...step, action: 'request.auto-publish-on' });
+      if (isRolling(head)) return inProgress(head);
+      return recordStep(
+        context,
+        { ...head, whenApproved: actorOf(context), plan: step.plan },
+        { ...step, action: 'request.auto-publish-on' },
+      );
     case 'cancel-auto-publish':
       if (head.whenApproved === null) return refuse('request-state', `change request ${head.number} is not set to publish when approved`);
       return recordStep(context, { ...head, whenApproved: null }, { ...step, action: 'request.auto-publish-off' });

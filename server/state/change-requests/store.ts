@@ -1,10 +1,11 @@
 /** Statements on the tables of change requests, for the writer and for readers. */
 import { crc32c } from '@node-rs/crc32';
-import { type SQL, and, count, desc, eq, inArray, lt, sql } from 'drizzle-orm';
+import { type Column, type SQL, and, count, desc, eq, inArray, lt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { StateCorruptionError } from '../errors.ts';
 import { changeRequests, requestChanges, requestSteps } from './schema.ts';
 import type { RequestChangeRow, RequestHead } from './types.ts';
+import { rolloutInstances, rollouts } from '../rollouts/schema.ts';
 
 const p = sql.placeholder;
 
@@ -20,7 +21,7 @@ export function changeHash({ namespace, number }: Name, key: string, value: stri
   return crc32c(value, crc32c(`${namespace}\n${number}\n${key}\n`));
 }
 
-function ofRequest(table: typeof changeRequests | typeof requestChanges | typeof requestSteps): SQL | undefined {
+function ofRequest(table: Readonly<Record<'namespace' | 'number', Column>>): SQL | undefined {
   return and(eq(table.namespace, p('namespace')), eq(table.number, p('number')));
 }
 
@@ -85,6 +86,8 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       .limit(p('rows'))
       .prepare(),
     /** Statements that remove a request from each table. */
-    removals: [changeRequests, requestChanges, requestSteps].map((table) => db.delete(table).where(ofRequest(table)).prepare()),
+    removals: [changeRequests, requestChanges, requestSteps, rollouts, rolloutInstances].map((table) =>
+      db.delete(table).where(ofRequest(table)).prepare(),
+    ),
   };
 }

@@ -2,7 +2,9 @@
 import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { Origin } from '../../shards/import.ts';
-import { type Infer, type InferShape, count, flag, list, nullable, object, oneOf, text, union, value } from '../commands/fields.ts';
+import { type Infer, type InferShape, added, count, flag, list, nullable, object, oneOf, text, union, value } from '../commands/fields.ts';
+import { BASIS, PLAN, ROLLOUT_STEPS, type RolloutHead } from '../rollouts/types.ts';
+import type { Plan } from '../../../lib/contract/rollouts.ts';
 
 /** One change, based on an entry's revision (0: no entry). Only a put has a type and a value. `drop` takes a key out of the request. */
 const change = object({
@@ -39,11 +41,16 @@ const STEPS = {
   approve: note('approve'),
   'request-changes': note('request-changes'),
   withdraw: note('withdraw'),
-  'auto-publish': note('auto-publish'),
+  'auto-publish': object<{ readonly kind: 'auto-publish'; readonly text: string; readonly plan?: Plan | undefined }>({
+    kind: oneOf(['auto-publish']),
+    text,
+    plan: added(4, PLAN),
+  }),
   'cancel-auto-publish': note('cancel-auto-publish'),
   acknowledge: note('acknowledge'),
   close: note('close'),
   reopen: note('reopen'),
+  ...ROLLOUT_STEPS,
 };
 export type Step = Infer<(typeof STEPS)[keyof typeof STEPS]>;
 
@@ -67,6 +74,8 @@ export const PUBLISH_FIELDS = {
   /** Reason for publishing without approvals. */
   emergency: nullable(text),
   createNamespace: flag,
+  /** The rollout that this publication completes. */
+  rollout: added(4, BASIS),
 };
 export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;
 
@@ -79,6 +88,9 @@ export interface RequestRefusal {
     | 'request-limit'
     | 'not-approved'
     | 'out-of-date'
+    | 'rollout-in-progress'
+    | 'rollout-ended'
+    | 'not-selected'
     | 'forbidden';
   readonly detail: string;
   readonly keys?: readonly string[] | undefined;
@@ -120,6 +132,9 @@ export interface RequestHead {
   /** Reviews of the current iteration, one per user. */
   readonly reviews: readonly (Participant & { readonly verdict: 'approve' | 'request-changes' })[];
   readonly whenApproved: Participant | null;
+  /** With `whenApproved`: the plan of the rollout that starts then. */
+  readonly plan?: Plan | undefined;
+  readonly rollout?: RolloutHead | undefined;
   readonly reverts: number | null;
   readonly published: {
     readonly at: Origin;

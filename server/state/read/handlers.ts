@@ -33,6 +33,7 @@ import { type SearchTools, prepareNextNamespace, searchEntries } from './search.
 import type { TermTable } from './terms.ts';
 import { prepareTouched } from './touched.ts';
 import { userStatements } from '../users/statements.ts';
+import { prepareRolloutReads } from '../rollouts/read.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The moment was read first. */
 export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
@@ -66,6 +67,7 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
   const histories = lazily({ history: () => prepareHistory(db, tools.valueOf, tools.ended) });
   const others = lazily({
     archive: () => prepareArchive(db, histories.history, tools.valueOf),
+    rollouts: () => prepareRolloutReads(db),
     requests: () => prepareRequestReads(db, group, histories.history, tools.valueOf),
     compare: () => prepareCompare(db, tools.scan, histories.history, tools.valueOf),
   });
@@ -112,6 +114,8 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
     indexAt: () => others.compare.indexAt,
     changeRequest: () => others.requests.changeRequest,
     changeRequests: () => others.requests.changeRequests,
+    rollout: () => others.rollouts.rollout,
+    activeRollouts: () => others.rollouts.activeRollouts,
     entryHeads: () => others.requests.entryHeads,
     guard: () => tools.people.guard,
     documents: () => tools.people.documents,

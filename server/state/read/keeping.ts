@@ -60,6 +60,7 @@ const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<Nam
   changeRequest: null,
   changeRequests: { rows: [], more: false },
   entryHeads: [],
+  rollout: null,
 };
 
 /**

@@ -33,7 +33,7 @@ function filled(): Connection {
     if (sqlite.prepare(`SELECT 1 FROM ${name}`).get() !== undefined) continue;
     for (const [at, namespace] of ['shop', 'stays', 'shop'].entries()) {
       const cells = columns.map((one) => (one.name === 'namespace' ? namespace : one.type === 'TEXT' ? `${one.name} ü ${at}` : at + 1));
-      sqlite.prepare(`INSERT INTO ${name} VALUES (${cells.map(() => '?').join(', ')})`).run(cells);
+      sqlite.prepare(`INSERT OR IGNORE INTO ${name} VALUES (${cells.map(() => '?').join(', ')})`).run(cells);
     }
   }
   return connection;

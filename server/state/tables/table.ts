@@ -23,6 +23,7 @@ import {
 } from '../schema.ts';
 import type { TableDeclaration } from './declaration.ts';
 import { LOCAL_USERS_TABLE } from '../users/schema.ts';
+import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
 
 const OF_GROUP = { stays: 'describes the group itself' };
 const OF_CLUSTER = { stays: 'describes the cluster, and is in `default` only' };
@@ -99,4 +100,5 @@ export const TABLES: readonly TableDeclaration[] = [
   DESCRIPTIONS_TABLE,
   LOCAL_USERS_TABLE,
   ...REQUEST_TABLES,
+  ...ROLLOUT_TABLES,
 ];

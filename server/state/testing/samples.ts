@@ -162,12 +162,19 @@ export const LEVEL_3_SAMPLES: readonly CommandBody[] = [
 const REQUEST = { namespace: 'a', number: 3, iteration: 2, after: 5 };
 const CHANGE = { op: 'put', key: 'k', revision: 1, type: 'json', value: '"ü"', description: 'd' } as const;
 const NOTES = ['approve', 'request-changes', 'withdraw', 'auto-publish', 'cancel-auto-publish', 'acknowledge', 'close', 'reopen'] as const;
+const PLAN = { stages: [10, 100], bake: '2m', timeout: '5m', maxSilent: 5 };
+const BASIS = { id: '3.0.a', sequence: 2 };
 const STEPS: readonly Step[] = [
   { kind: 'create', title: 't', description: 'd', draft: true, reverts: 1, aliases: ['ci'], changes: [CHANGE] },
   { kind: 'edit', title: null, description: 'd', opens: true, aliases: [], changes: [{ ...CHANGE, op: 'drop', type: null, value: null }] },
   { kind: 'comment', key: 'k', text: 'why' },
   { kind: 'dismiss', reviewer: 'p1', text: 'why' },
   ...NOTES.map((kind) => ({ kind, text: 'why' })),
+  { kind: 'auto-publish', text: '', plan: PLAN },
+  { kind: 'rollout-start', plan: { ...PLAN, healthUrl: 'https://a.example/' }, history: 'c.l', approvals: ['p1'] },
+  { kind: 'rollout-stage', ...BASIS, stage: 1, quota: 1, total: 9, instances: [{ instance: 'i', name: 'web', caller: 'shop' }] },
+  { kind: 'rollout-control', ...BASIS, action: 'rollback', cause: 'silent', text: 'why', blamed: ['i'] },
+  { kind: 'rollout-report', id: BASIS.id, instance: 'i', status: 'rejected', reason: 'exited' },
 ];
 
 /** The commands and fields that level 4 adds. */
@@ -187,6 +194,7 @@ export const LEVEL_4_SAMPLES: readonly CommandBody[] = [
   { type: 'delete-namespace', namespace: 'a', ifEmpty: true },
   ...STEPS.map((step): CommandBody => ({ type: 'step-change', ...REQUEST, step })),
   { type: 'publish-change', ...REQUEST, approvals: ['p1'], emergency: 'why', createNamespace: true },
+  { type: 'publish-change', ...REQUEST, approvals: [], emergency: null, createNamespace: true, rollout: BASIS },
   { type: 'invite-user', person: 'p2', username: 'zoe', name: 'Zoë', groups: ['dev'], tokenHash: 'ab', reset: false },
   { type: 'local-sign-in', person: 'p2', secretIndex: 7, passwordHash: 'cd' },
   { type: 'remove-user', person: 'p2' },

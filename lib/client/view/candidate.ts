@@ -1,0 +1,159 @@
+/** The part of a view in rollouts: it lays a candidate over the published entries, which stay untouched beneath it. */
+import { type TrialParts, Trial } from './trial.ts';
+import type { FinalStatus, RejectionReason } from '../../contract/rollouts.ts';
+import type { CandidateChange, RolloutEvent } from '../../contract/schemas/rollouts.ts';
+import type { FullEntry } from '../resources/config.ts';
+import type { EntryChange, Snapshot } from './state.ts';
+
+export interface CandidateOptions {
+  /** With `false`, a view with `apply` takes no part in rollouts. */
+  readonly rollouts?: boolean | undefined;
+  /** Called every 5 s while a candidate is in use. It fails by returning `false`, throwing, or taking longer than that. */
+  readonly healthy?: (() => unknown) | undefined;
+  /** Called when this view rejects a candidate, before it returns to the published entries. */
+  readonly onReject?: ((reason: RejectionReason) => void) | undefined;
+}
+
+interface CandidateParts extends Omit<TrialParts, 'instance' | 'onUnhealthy'>, Pick<CandidateOptions, 'onReject'> {
+  /** Called when a candidate has come or gone without a change of the published entries. */
+  readonly onChange: (changes: readonly EntryChange[]) => void;
+}
+
+interface Current {
+  readonly trial: Trial;
+  readonly changes: readonly CandidateChange[];
+  readonly entries: ReadonlyMap<string, FullEntry | undefined>;
+  snapshot: Snapshot | null;
+}
+
+/** Time that final reports get at shutdown. */
+const leaveMs = 3000;
+/** Number of past rollouts that are remembered, in case a lagging node offers one again. */
+const pastMax = 16;
+
+export class Candidate {
+  readonly instance: string;
+  readonly #parts: CandidateParts;
+  readonly #unsent = new Map<AbortController, Promise<unknown>>();
+  #current: Current | null = null;
+  #past: readonly string[] = [];
+  #isLeaving = false;
+
+  constructor(parts: CandidateParts) {
+    this.#parts = parts;
+    this.instance = parts.exchange.environment.uniqueId();
+  }
+
+  entry(key: string): FullEntry | undefined {
+    return (this.#current?.entries.has(key) === true ? this.#current : this.#parts.state).entries.get(key);
+  }
+
+  /** Returns the same object until the entries change. */
+  snapshot(): Snapshot {
+    const published = this.#parts.state.snapshot();
+    const current = this.#current;
+    if (current === null) return published;
+    if (current.snapshot?.rollout?.published === published) return current.snapshot;
+    const entries = new Map(published.entries);
+    for (const [key, entry] of current.entries) {
+      if (entry === undefined) entries.delete(key);
+      else entries.set(key, entry);
+    }
+    return (current.snapshot = { ...published, entries, deleted: false, rollout: { id: current.trial.id, published } });
+  }
+
+  receive(event: RolloutEvent): void {
+    if (event.id === this.#current?.trial.id || (event.id !== null && this.#past.includes(event.id))) return;
+    const { state, onChange } = this.#parts;
+    if (this.#current !== null) onChange(this.#drop());
+    if (event.id === null || !this.#fits(event.changes)) return;
+    const { id, changes } = event;
+    this.#past = [id, ...this.#past].slice(0, pastMax);
+    const trial = new Trial(id, { ...this.#parts, instance: this.instance, onUnhealthy: () => this.decline(id, 'unhealthy') });
+    const differences = changes.map((change) => ({
+      key: change.key,
+      entry: this.#entryOf(change),
+      previous: state.entries.get(change.key) ?? null,
+    }));
+    if (this.#isLeaving || differences.every(({ entry, previous }) => entry?.value === previous?.value && entry?.type === previous?.type)) {
+      this.#finish(trial, this.#isLeaving ? 'left' : 'unaffected');
+      return;
+    }
+    this.#current = { trial, changes, entries: new Map(differences.map(({ key, entry }) => [key, entry ?? undefined])), snapshot: null };
+    trial.start();
+    onChange(differences);
+  }
+
+  /** Drops the candidate if published changes have altered its base. @returns the changes as a reader of the view sees them */
+  rebase(changes: readonly EntryChange[]): readonly EntryChange[] {
+    if (this.#current === null) return changes;
+    const { entries } = this.#current;
+    const others = changes.filter(({ key }) => !entries.has(key));
+    return others.length === changes.length && !this.#parts.state.head.deleted ? changes : [...others, ...this.#drop()];
+  }
+
+  applied(id: string): void {
+    if (this.#current?.trial.id === id) this.#current.trial.applied();
+  }
+
+  decline(id: string, why: RejectionReason | 'unaffected' | 'left'): void {
+    const trial = this.#current?.trial;
+    if (trial?.id !== id) return;
+    const changes = this.#drop();
+    if (why === 'unaffected' || why === 'left') this.#finish(trial, why);
+    else {
+      this.#finish(trial, 'rejected', why);
+      this.#parts.onReject?.(why);
+    }
+    this.#parts.onChange(changes);
+  }
+
+  /** Declines this candidate and all later ones. Resolves when the final reports are delivered, or their time is up. */
+  async leave(): Promise<void> {
+    this.#isLeaving = true;
+    if (this.#current !== null) this.decline(this.#current.trial.id, 'left');
+    if (this.#unsent.size === 0) return;
+    const cancel = this.#parts.exchange.environment.after(leaveMs, () => {
+      for (const sending of this.#unsent.keys()) sending.abort();
+    });
+    await Promise.all(this.#unsent.values());
+    cancel();
+  }
+
+  #finish(trial: Trial, status: FinalStatus, reason?: RejectionReason): void {
+    const sending = new AbortController();
+    this.#unsent.set(
+      sending,
+      trial.finish(status, reason, sending.signal).finally(() => this.#unsent.delete(sending)),
+    );
+  }
+
+  #fits(changes: readonly CandidateChange[]): boolean {
+    return changes.every(({ key, revision }) => (this.#parts.state.entries.get(key)?.revision ?? 0) === revision);
+  }
+
+  /** A candidate has no version, so its entry keeps the metadata of its base. */
+  #entryOf({ key, type, value }: CandidateChange): FullEntry | null {
+    if (type === null || value === null) return null;
+    const { state, exchange } = this.#parts;
+    const now = new Date(exchange.environment.now()).toISOString();
+    const unwritten = {
+      namespace: state.head.namespace,
+      key,
+      revision: 0,
+      version: '0:0',
+      createdAt: now,
+      updatedAt: now,
+      updatedBy: '',
+      message: '',
+    };
+    return { ...(state.entries.get(key) ?? unwritten), type, value };
+  }
+
+  #drop(): readonly EntryChange[] {
+    const dropped = [...(this.#current?.entries ?? [])];
+    this.#current?.trial.stop();
+    this.#current = null;
+    return dropped.map(([key, previous = null]) => ({ key, entry: this.entry(key) ?? null, previous }));
+  }
+}

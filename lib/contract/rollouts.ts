@@ -1,0 +1,100 @@
+/** Plans, states and timings of staged rollouts, which the API, its clients and the state machine share. */
+import { isWithin } from './names.ts';
+import { type PolicyContent, policyPaths } from './policy.ts';
+
+export const ROLLOUT_STATES = ['running', 'paused', 'published', 'rolled-back'] as const;
+export type RolloutState = (typeof ROLLOUT_STATES)[number];
+
+/** Reports that end the selection of an instance. They are stored in the log. */
+export const FINAL_STATUSES = ['rejected', 'unaffected', 'left'] as const;
+export type FinalStatus = (typeof FINAL_STATUSES)[number];
+export const LIVE_STATUSES = ['applying', 'accepted'] as const;
+export type LiveStatus = (typeof LIVE_STATUSES)[number];
+
+/** Reasons are codes, because an error message may quote a secret. */
+export const REJECTION_REASONS = ['invalid', 'exited', 'command-failed', 'unhealthy'] as const;
+export type RejectionReason = (typeof REJECTION_REASONS)[number];
+
+/** Why a rollout was rolled back or paused. */
+export const ROLLOUT_CAUSES = [
+  'manual',
+  'rejected',
+  'silent',
+  'timeout',
+  'unhealthy',
+  'overwritten',
+  'edited',
+  'closed',
+  'changes-requested',
+  'expired',
+  'restored',
+  'no-instances',
+  'unaffected',
+  'left',
+  'not-allowed',
+] as const;
+export type RolloutCause = (typeof ROLLOUT_CAUSES)[number];
+
+export const ROLLOUT_ACTIONS = ['pause', 'resume', 'advance', 'rollback'] as const;
+export type RolloutAction = (typeof ROLLOUT_ACTIONS)[number];
+
+export const INSTANCE_HEADER = 'x-confman-instance';
+/** Interval of an instance's reports and health checks. */
+export const REPORT_MS = 5_000;
+export const SILENT_MS = 30_000;
+/** Consecutive failed health checks that end a rollout. */
+export const HEALTH_FAILURES_MAX = 3;
+/** Part of command level 4. */
+export const SELECTED_MAX = 10_000;
+
+export interface Plan {
+  readonly stages: readonly number[];
+  /** A duration, or `manual`. */
+  readonly bake: string;
+  readonly timeout: string;
+  readonly maxSilent: number;
+  readonly healthUrl?: string | undefined;
+}
+
+const DEFAULT_PLAN: Plan = { stages: [1, 10, 50, 100], bake: '2m', timeout: '5m', maxSilent: 5 };
+
+export function isActive(state: RolloutState | undefined): boolean {
+  return state === 'running' || state === 'paused';
+}
+
+/** Milliseconds of a duration such as `90s` or `1h30m`. Anything else, such as `manual`, is infinite. */
+export function planMs(text: string): number {
+  const match = /^(?:(\d{1,5})h)?(?:(\d{1,5})m)?(?:(\d{1,5})s)?$/.exec(text);
+  return match === null ? Infinity : ((Number(match[1] ?? 0) * 60 + Number(match[2] ?? 0)) * 60 + Number(match[3] ?? 0)) * 1000;
+}
+
+export function completePlan(given: { readonly [K in keyof Plan]?: Plan[K] | undefined }, base: Plan = DEFAULT_PLAN): Plan {
+  const { stages = base.stages, bake = base.bake, timeout = base.timeout, maxSilent = base.maxSilent, healthUrl = base.healthUrl } = given;
+  return { stages, bake, timeout, maxSilent, ...(healthUrl === undefined ? {} : { healthUrl }) };
+}
+
+function fingerprint({ stages, bake, timeout, maxSilent, healthUrl }: Plan): string {
+  return JSON.stringify([stages, planMs(bake), planMs(timeout), maxSilent, healthUrl]);
+}
+
+export function isSamePlan(a: Plan, b: Plan): boolean {
+  return fingerprint(a) === fingerprint(b);
+}
+
+export interface RolloutInForce {
+  readonly plan: Plan;
+  /** Path of the policy that makes the plan binding; null if it is only the default. */
+  readonly requiredBy: string | null;
+}
+
+/** The outermost required plan, or else the nearest one. */
+export function rolloutInForce(namespace: string, policyOf: (path: string) => PolicyContent | undefined): RolloutInForce {
+  let found: RolloutInForce | null = null;
+  for (const path of policyPaths(namespace)) {
+    const policy = policyOf(path);
+    if (policy?.rollout === undefined || policy.except?.some((one) => isWithin(namespace, one)) === true) continue;
+    if (policy.rollout.required === true) found = { plan: completePlan(policy.rollout), requiredBy: path };
+    else found ??= { plan: completePlan(policy.rollout), requiredBy: null };
+  }
+  return found ?? { plan: DEFAULT_PLAN, requiredBy: null };
+}

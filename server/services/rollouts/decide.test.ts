@@ -1,0 +1,151 @@
+import { expect, test } from 'vitest';
+import { type LiveStatus, type Plan, completePlan } from '../../../lib/contract/rollouts.ts';
+import type { InstanceRow, RolloutHead } from '../../state/types.ts';
+import { type Connected, type Observation, type Report, type Timers, decide } from './decide.ts';
+
+const connect = (name: string, caller = 'key'): Connected => ({ instance: name, name, caller, callerId: caller });
+
+/** A fleet in virtual time. Selected instances report `accepted` every second, unless `behaviour` says otherwise. */
+class Fleet {
+  readonly instances = new Map<string, InstanceRow>();
+  readonly reports = new Map<string, Report>();
+  readonly behaviour = new Map<string, LiveStatus | 'dead'>();
+  readonly sizes: number[] = [];
+  connected: Connected[];
+  head: RolloutHead;
+  timers: Timers | null = null;
+  nowMs = 0;
+
+  constructor(size: number, plan: Partial<Plan> = {}) {
+    this.connected = Array.from({ length: size }, (_, at) => connect(`i${at}`));
+    const zeros = { sequence: 0, firstSequence: 0, stageSequence: 0, startedMs: 0, total: 0, selected: 0, leftInStage: 0 };
+    this.head = {
+      ...zeros,
+      id: 'r',
+      history: 'h',
+      plan: completePlan(plan),
+      state: 'running',
+      by: { id: '', name: '' },
+      stage: 1,
+      quota: null,
+      advanced: false,
+      cause: null,
+    };
+  }
+
+  /** Returns the first decision other than a selection, or null if there is none within `seconds`. */
+  run(seconds: number, more: Partial<Observation> = {}): string | null {
+    for (let second = 0; second < seconds; second++) {
+      const nowMs = (this.nowMs += 1000);
+      const { head, instances, connected, reports } = this;
+      for (const id of instances.keys()) {
+        const status = this.behaviour.get(id) ?? 'accepted';
+        if (status !== 'dead') reports.set(id, { status, atMs: nowMs });
+      }
+      const [timers, decision] = decide(this.timers, {
+        head,
+        instances,
+        connected,
+        reports,
+        missing: [],
+        healthFailures: null,
+        history: 'h',
+        nowMs,
+        wallMs: nowMs,
+        ...more,
+      });
+      this.timers = timers;
+      if (decision === null) continue;
+      if (decision.kind !== 'rollout-stage') return decision.kind === 'publish' ? 'publish' : `${decision.action} ${decision.cause}`;
+      const { stage, quota } = decision;
+      for (const one of decision.instances) instances.set(one.instance, { ...one, stage, status: null, reason: null });
+      this.head = { ...head, stage, quota, stageSequence: stage, selected: instances.size, advanced: false };
+      this.sizes[stage] = instances.size;
+    }
+    return null;
+  }
+}
+
+test.each([
+  [20, [1, 2, 10, 20]],
+  [3, [1, 2, 3]],
+  [1, [1]],
+  [10_500, [105, 1050, 5250, 10_000]],
+])('takes %i instances through the stages %j', (size, sizes) => {
+  const fleet = new Fleet(size, { bake: '1s' });
+  expect([fleet.run(60), Object.values(fleet.sizes)]).toEqual(['publish', sizes]);
+});
+
+test('takes from each caller in turn, across stages', () => {
+  const fleet = new Fleet(19, { bake: '1s' });
+  fleet.connected.push(connect('z', 'other'));
+  fleet.run(60);
+  expect([...fleet.instances.keys()].slice(0, 2)).toEqual(['i0', 'z']);
+});
+
+test('an instance that dies during a bake of 1 s rolls back, and nobody else is selected', () => {
+  const fleet = new Fleet(20, { bake: '1s' });
+  fleet.run(2);
+  fleet.behaviour.set('i0', 'dead');
+  expect([fleet.run(29), fleet.run(1), fleet.instances.size]).toEqual([null, 'rollback silent', 1]);
+});
+
+test.each([
+  [1, 'publish'],
+  [2, 'rollback silent'],
+])('with %i of 20 instances silent: %s', (count, outcome) => {
+  const fleet = new Fleet(20, { stages: [100], bake: '1s' });
+  for (let at = 0; at < count; at++) fleet.behaviour.set(`i${at}`, 'dead');
+  expect([fleet.run(30), fleet.run(10)]).toEqual([null, outcome]);
+});
+
+test('an instance that keeps applying times out', () => {
+  const fleet = new Fleet(2, { timeout: '1m' });
+  fleet.behaviour.set('i0', 'applying');
+  expect([fleet.run(60), fleet.run(2)]).toEqual([null, 'rollback timeout']);
+});
+
+test.each([
+  ['unhealthy', { healthFailures: 3 }],
+  ['restored', { history: 'other' }],
+  ['expired', { wallMs: 7 * 86_400_000 }],
+])('a pause stops progress, but not the rollback for %s', (cause, seen) => {
+  const fleet = new Fleet(1);
+  fleet.run(2);
+  fleet.head = { ...fleet.head, state: 'paused' };
+  expect([fleet.run(300), fleet.run(1, seen)]).toEqual([null, `rollback ${cause}`]);
+});
+
+test('a stage ends only after a passed health check', () => {
+  const fleet = new Fleet(1, { bake: '1s', healthUrl: 'https://shop.example/' });
+  expect([null, 2, 0].map((healthFailures) => fleet.run(10, { healthFailures }))).toEqual([null, null, 'publish']);
+});
+
+test.each(['an outage', 'a new driver'])('after %s, nobody is silent and the bake starts over', (event) => {
+  const fleet = new Fleet(1);
+  fleet.run(100);
+  if (event === 'an outage') fleet.nowMs += 120_000;
+  else fleet.timers = null;
+  fleet.behaviour.set('i0', 'dead');
+  expect(fleet.run(20)).toBeNull();
+  fleet.behaviour.clear();
+  expect([fleet.run(100), fleet.run(3)]).toEqual([null, 'publish']);
+});
+
+test('skips no stage while the instances of a lost node reconnect', () => {
+  const fleet = new Fleet(20, { bake: '1s' });
+  fleet.run(2);
+  expect(fleet.run(25, { missing: ['n2'], connected: fleet.connected.slice(0, 1) })).toBeNull();
+  expect([fleet.run(60, { missing: ['n2'] }), Object.values(fleet.sizes)]).toEqual(['publish', [1, 2, 10, 20]]);
+});
+
+test('newcomers do not restart the last bake', () => {
+  const fleet = new Fleet(2, { stages: [100] });
+  fleet.run(100);
+  fleet.connected.push(connect('late'));
+  expect(fleet.run(25)).toBe('publish');
+});
+
+test('pauses without instances', () => {
+  expect(new Fleet(0).run(1)).toBe('pause no-instances');
+});

@@ -1,0 +1,133 @@
+/** Observes every active rollout once a second, and proposes what `decide` returns. It runs on the node that drives moves. */
+import type { ProblemCode } from '../../../lib/contract/problems.ts';
+import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
+import { historyOf } from '../../consistency/judge.ts';
+import { CLUSTER_GROUP } from '../access/place.ts';
+import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
+import { EnginePorts, systemCall } from '../moves/engine-ports.ts';
+import { type Decision, decide, stop } from './decide.ts';
+import { HealthMonitor } from './health.ts';
+import type { KnownRollout } from './selections.ts';
+
+const OBSERVE_MS = 1_000;
+
+/** Errors of a stage or a publication that pause the rollout, because a user has to act. */
+const BLOCKING: ReadonlySet<ProblemCode> = new Set([
+  'not-approved',
+  'schema-mismatch',
+  'schema-too-slow',
+  'rollout-required',
+  'namespace-not-found',
+]);
+
+interface Driven {
+  dueMs: number;
+  health: HealthMonitor | null;
+}
+
+export class RolloutDriver {
+  readonly #services: Services;
+  readonly #stopping: AbortSignal;
+  readonly #onFailure: (error: unknown) => void;
+  readonly #ports: EnginePorts;
+  /** For each group, the state in which it was last searched for rollouts. */
+  readonly #searched = new Map<string, number>();
+  readonly #driven = new Map<string, Driven>();
+
+  constructor(services: Services, stopping: AbortSignal, onFailure: (error: unknown) => void) {
+    this.#services = services;
+    this.#stopping = stopping;
+    this.#onFailure = onFailure;
+    this.#ports = new EnginePorts({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
+  }
+
+  leads(): boolean {
+    return this.#ports.leads();
+  }
+
+  /** @returns whether any rollout is active */
+  async step(): Promise<boolean> {
+    const { engine, map, instances, sources } = this.#services;
+    if (!this.leads() || engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) {
+      for (const memory of [this.#searched, this.#driven, instances.timers]) memory.clear();
+      return false;
+    }
+    map.refresh();
+    await Promise.all(map.groups.map(async (group) => this.#search(group)));
+    // A rollout whose group has no quorum must not delay the others.
+    for (const [namespace, driven] of this.#driven) if (driven.dueMs <= sources.tickMs()) void this.#drive(namespace, driven);
+    return this.#driven.size > 0;
+  }
+
+  async #search(group: string): Promise<void> {
+    const { engine, remote, sources } = this.#services;
+    const state = remote.isHere(group) ? engine.view(group).commonIndex : -Math.floor(sources.tickMs() / OBSERVE_MS);
+    if (this.#searched.get(group) === state) return;
+    const read = await this.#ports.read(group, { type: 'activeRollouts' }, 0);
+    if (read === null) return;
+    this.#searched.set(group, state);
+    for (const { namespace } of read.data)
+      if (!this.#driven.has(namespace)) this.#driven.set(namespace, { dueMs: -Infinity, health: null });
+  }
+
+  async #drive(namespace: string, driven: Driven): Promise<void> {
+    let dueMs = this.#services.sources.tickMs() + OBSERVE_MS;
+    driven.dueMs = Infinity;
+    try {
+      if (await this.#observe(namespace, driven)) dueMs = -Infinity;
+    } catch (error) {
+      // A decision that was outdated or got lost is made again from the next observation.
+      if (!(error instanceof ServiceError) && !this.#stopping.aborted) this.#onFailure(error);
+    }
+    driven.dueMs = dueMs;
+  }
+
+  /** @returns whether a decision was committed */
+  async #observe(namespace: string, driven: Driven): Promise<boolean> {
+    const { engine, selections, instances, sources } = this.#services;
+    const selection = await selections.latest(namespace);
+    const rollout = selection?.rollout ?? null;
+    if (rollout === null || !isActive(rollout.head.state)) {
+      instances.timers.delete(namespace);
+      driven.health = null;
+      // The next rollout may have started since the read, so the groups are searched again.
+      if (selection !== null && this.#driven.delete(namespace)) this.#searched.clear();
+      return false;
+    }
+    const { head } = rollout;
+    if (driven.health?.id !== head.id) driven.health = new HealthMonitor(this.#services, head, this.#stopping);
+    const askedMs = sources.tickMs();
+    const census = await instances.census(systemCall(this.#stopping), { namespace, id: head.id });
+    // If this process was suspended during the census, its reports are too old to judge by.
+    if (sources.tickMs() - askedMs > REPORT_MS) return false;
+    const [timers, decision] = decide(instances.timers.get(namespace) ?? null, {
+      ...census,
+      ...rollout,
+      healthFailures: driven.health.poll(),
+      history: historyOf(engine, CLUSTER_GROUP),
+      nowMs: sources.tickMs(),
+      wallMs: sources.nowMs(),
+    });
+    instances.timers.set(namespace, timers);
+    if (decision === null) return false;
+    try {
+      await this.#propose(namespace, rollout, decision);
+    } catch (error) {
+      if (!(error instanceof ServiceError) || !BLOCKING.has(error.code)) throw error;
+      await this.#propose(namespace, rollout, stop(head, 'pause', 'not-allowed', error.message));
+    }
+    return true;
+  }
+
+  async #propose(namespace: string, { number, iteration, head }: KnownRollout, decision: Decision): Promise<void> {
+    const name = { namespace, number };
+    const body =
+      decision.kind === 'publish'
+        ? { ...publishBody(this.#services, name, iteration, null), rollout: { id: head.id, sequence: head.sequence } }
+        : stepBody(name, iteration, decision);
+    await submit(this.#services, driverCall(this.#stopping, decision.kind === 'publish' ? head.by : null, namespace), body, 'open');
+  }
+}

@@ -1,0 +1,51 @@
+/** The `rollout` events of one instance's stream. The selection is read before each round of changes, and sent after it. */
+import type { RolloutEvent } from '../../../lib/contract/schemas/rollouts.ts';
+import { historyOf } from '../../consistency/judge.ts';
+import type { WatchCommand } from '../../state/watch-types.ts';
+import { CLUSTER_GROUP } from '../access/place.ts';
+import type { Services } from '../context.ts';
+import type { ChangeFeed } from '../streams/change-feed.ts';
+import type { StreamEvent } from '../streams/stream-event.ts';
+import type { Connected } from './decide.ts';
+import { type Selection, isSelected } from './selections.ts';
+
+export class Offers {
+  readonly close: () => void;
+  readonly #services: Services;
+  readonly #feed: ChangeFeed;
+  readonly #namespace: string;
+  readonly #instance: string;
+  #selection: Selection | null = null;
+  #sent: RolloutEvent['id'] | undefined;
+
+  constructor(services: Services, feed: ChangeFeed, namespace: string, instance: Connected) {
+    this.#services = services;
+    this.#feed = feed;
+    this.#namespace = namespace;
+    this.#instance = instance.instance;
+    this.close = services.instances.connect(namespace, instance);
+  }
+
+  async read(): Promise<void> {
+    this.#selection = await this.#services.selections.current(this.#namespace, this.#feed.positions);
+  }
+
+  /** A later change of a candidate's key has ended the rollout that was read. */
+  passed({ position, changes }: WatchCommand): void {
+    const { index = Infinity, rollout } = this.#selection ?? {};
+    if (position.index > index && rollout?.changes.some((one) => changes.some(({ key }) => key === null || key === one.key)) === true)
+      this.#selection = null;
+  }
+
+  /** The event that is due, if any. */
+  events(): readonly StreamEvent[] {
+    if (this.#selection === null) return [];
+    const { group, index, rollout } = this.#selection;
+    if ((this.#feed.positions.get(group)?.index ?? 0) < index) return [];
+    const isOffered = isSelected(rollout, this.#instance) && rollout.head.history === historyOf(this.#services.engine, CLUSTER_GROUP);
+    const data: RolloutEvent = isOffered ? { id: rollout.head.id, changes: rollout.changes } : { id: null };
+    if (data.id === this.#sent) return [];
+    this.#sent = data.id;
+    return [{ event: 'rollout', id: this.#feed.token, data }];
+  }
+}

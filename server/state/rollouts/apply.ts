@@ -1,0 +1,132 @@
+/** Applies the steps of a rollout, and rolls one back when another command invalidates its candidate. */
+import { type RejectionReason, SELECTED_MAX, isActive } from '../../../lib/contract/rollouts.ts';
+import type { ApplyContext } from '../apply/context.ts';
+import { checkPublishable, outdatedKeys } from '../change-requests/publish.ts';
+import { actorOf, refuse, resultOf, storeHead } from '../change-requests/record.ts';
+import type { RequestHead, RequestResult } from '../change-requests/types.ts';
+import type { CommandBody, CommandResult } from '../types.ts';
+import { type Rolling, changed, findRollout, inProgress, isRolling, recordRollout, rollBack } from './record.ts';
+import { rolloutInstances } from './schema.ts';
+import type { RolloutHead, RolloutStep } from './types.ts';
+
+/** Most active rollouts in a group. Like the stored texts below, it is part of level 4. */
+const ACTIVE_MAX = 100;
+
+const REJECTIONS: Readonly<Record<RejectionReason, string>> = {
+  invalid: 'could not apply the new value',
+  exited: 'exited with the new value',
+  'command-failed': 'failed to reload with the new value',
+  unhealthy: 'failed its health check with the new value',
+};
+
+const NEW_STAGE = { quota: null, leftInStage: 0, advanced: false, cause: null } as const;
+
+type StepOf<Kind extends RolloutStep['kind']> = Extract<RolloutStep, { kind: Kind }>;
+
+function start(context: ApplyContext, head: RequestHead, { plan, history, approvals }: StepOf<'rollout-start'>): RequestResult {
+  const { timeMs, statements } = context;
+  const latest = statements.rollouts.latest.get({ namespace: head.namespace });
+  if (latest !== undefined && isActive(latest.state)) return inProgress(latest);
+  const refusal = checkPublishable(context, head, approvals);
+  if (refusal !== null) return refusal;
+  if (statements.rollouts.active.all().filter(({ namespace }) => context.keeps(namespace)).length >= ACTIVE_MAX)
+    return refuse('request-limit', `the group ${context.group} has ${ACTIVE_MAX} rollouts in progress: wait for one to end`);
+  const sequence = head.rollout?.sequence ?? 0;
+  // The time keeps ids distinct when a restore makes numbers repeat.
+  const id = `${head.number}.${sequence}.${timeMs.toString(36)}`;
+  const rollout: RolloutHead = {
+    ...NEW_STAGE,
+    id,
+    sequence,
+    firstSequence: sequence,
+    stageSequence: sequence,
+    history,
+    plan,
+    state: 'running',
+    by: actorOf(context),
+    startedMs: timeMs,
+    stage: 1,
+    total: 0,
+    selected: 0,
+  };
+  return recordRollout(context, changed(context, { ...head, whenApproved: null, rollout }, { state: 'running' }), 'rollout-start');
+}
+
+function select(context: ApplyContext, head: Rolling, { stage, quota, total, instances }: StepOf<'rollout-stage'>): RequestResult {
+  const { namespace, number, rollout } = head;
+  const selected = rollout.selected + instances.length;
+  if (rollout.state !== 'running') return refuse('request-state', 'the rollout is paused');
+  if (selected > SELECTED_MAX) return refuse('request-limit', `a rollout selects at most ${SELECTED_MAX} instances`);
+  const sequence = rollout.sequence + 1;
+  for (const one of instances) context.store(rolloutInstances, { namespace, number, ...one, sequence, stage, status: null, reason: null });
+  if (rollout.quota !== null && stage === rollout.stage) return storeHead(context, changed(context, head, { selected, total }));
+  const advanced = stage === rollout.stage && rollout.advanced && rollout.selected === 0;
+  const next = changed(context, head, { ...NEW_STAGE, advanced, stage, quota, total, selected, stageSequence: sequence });
+  return recordRollout(context, next, 'rollout-stage', `stage ${stage} of ${rollout.plan.stages.length}: ${quota} of ${total} instances`);
+}
+
+function control(context: ApplyContext, head: Rolling, { action, cause: code, text, blamed }: StepOf<'rollout-control'>): RequestResult {
+  const { state, cause, sequence } = head.rollout;
+  const resumed = { ...NEW_STAGE, state: 'running', stageSequence: sequence + 1 } as const;
+  switch (action) {
+    case 'rollback':
+      return rollBack(context, head, code, text, blamed);
+    case 'pause':
+      if (state === 'paused') return resultOf(head);
+      return recordRollout(
+        context,
+        changed(context, head, { state: 'paused', cause: { code, text, blamed } }),
+        'rollout-pause',
+        text,
+        code,
+      );
+    case 'resume':
+      return state === 'running' ? resultOf(head) : recordRollout(context, changed(context, head, resumed), 'rollout-resume');
+    case 'advance':
+      if (state === 'paused' && cause?.code !== 'unaffected') return refuse('request-state', 'the rollout is paused: resume it first');
+      return recordRollout(
+        context,
+        changed(context, head, { ...(state === 'paused' ? resumed : {}), advanced: true }),
+        'rollout-advance',
+        text,
+      );
+  }
+}
+
+function report(context: ApplyContext, head: RequestHead, { id, instance, status, reason }: StepOf<'rollout-report'>): RequestResult {
+  const { namespace, number, rollout } = head;
+  const row =
+    rollout?.id === id
+      ? context.statements.rollouts.instance.get({ namespace, number, instance, after: rollout.firstSequence })
+      : undefined;
+  if (row?.status !== null || !isRolling(head)) return refuse('not-selected', 'this instance is not selected by a rollout in progress');
+  const { sequence, leftInStage, total } = head.rollout;
+  context.store(rolloutInstances, { namespace, number, ...row, sequence: sequence + 1, status, reason });
+  if (status === 'rejected') return rollBack(context, head, 'rejected', `${row.name} ${REJECTIONS[reason ?? 'invalid']}`);
+  return storeHead(context, changed(context, head, status === 'left' ? { leftInStage: leftInStage + 1 } : { total: total - 1 }));
+}
+
+export function applyRolloutStep(context: ApplyContext, request: RequestHead, step: RolloutStep): RequestResult {
+  if (step.kind === 'rollout-start') return start(context, request, step);
+  if (step.kind === 'rollout-report') return report(context, request, step);
+  const head = findRollout(request, step);
+  if ('kind' in head) return head;
+  return step.kind === 'rollout-stage' ? select(context, head, step) : control(context, head, step);
+}
+
+/** Runs after every command on a namespace with an active rollout, so that no kind of write can be masked by a candidate. */
+export function rollBackIfInvalid(context: ApplyContext, namespace: string, body: CommandBody, result: CommandResult): void {
+  const { statements, actor } = context;
+  const latest = statements.rollouts.latest.get({ namespace });
+  const head = latest === undefined ? null : statements.requests.head(latest);
+  if (head === null || !isRolling(head)) return;
+  if (body.type !== 'step-change') {
+    const [key] = outdatedKeys(context, head);
+    if (result.kind === 'namespace-deleted') rollBack(context, head, 'overwritten', `${actor.name} deleted the namespace`);
+    else if (key !== undefined) rollBack(context, head, 'overwritten', `${actor.name} changed ${key}`);
+  } else if (result.kind === 'request' && result.number === head.number) {
+    if (body.step.kind === 'edit') rollBack(context, head, 'edited', `${actor.name} edited the change request`);
+    if (body.step.kind === 'close') rollBack(context, head, 'closed', `${actor.name} closed the change request`);
+    if (body.step.kind === 'request-changes') rollBack(context, head, 'changes-requested', `${actor.name} requested changes`);
+  }
+}

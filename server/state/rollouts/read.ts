@@ -1,0 +1,32 @@
+/** Queries on rollouts. */
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { isActive } from '../../../lib/contract/rollouts.ts';
+import { prepareRequestStore } from '../change-requests/store.ts';
+import type { Moment } from '../read/moment.ts';
+import type { AnswerOf, Query } from '../types.ts';
+import { prepareRolloutStore } from './store.ts';
+import type { RolloutQueries } from './types.ts';
+
+type Readers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+
+export function prepareRolloutReads(db: BetterSQLite3Database): Readers {
+  const requests = prepareRequestStore(db);
+  const store = prepareRolloutStore(db);
+  return {
+    rollout({ namespace, number: named, known }) {
+      const number = named ?? store.latest.get({ namespace })?.number;
+      const request = number === undefined ? null : requests.head({ namespace, number });
+      if (request?.rollout === undefined) return { rollout: null };
+      const { rollout: head, iteration } = request;
+      const isKnown = known?.id === head.id;
+      const changes = (isKnown || !isActive(head.state) ? [] : requests.changes(request)).flatMap((change) => {
+        const { op, key, revision, type } = change;
+        return op === 'describe' ? [] : { op, key, revision, type, value: op === 'put' ? requests.value(request, change) : null };
+      });
+      const after = isKnown ? known.sequence : head.firstSequence;
+      const instances = named !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }) : [];
+      return { rollout: { number: request.number, iteration, head, publishedAt: request.published?.at ?? null, changes, instances } };
+    },
+    activeRollouts: (_, { ownership }) => store.active.all().filter(({ namespace }) => ownership.keeps(namespace)),
+  };
+}

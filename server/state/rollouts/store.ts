@@ -1,0 +1,28 @@
+/** Statements on the tables of rollouts, for the writer and for readers. */
+import { and, eq, gt, inArray, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { rolloutInstances, rollouts } from './schema.ts';
+
+const p = sql.placeholder;
+
+export function prepareRolloutStore(db: BetterSQLite3Database) {
+  const { namespace, number, sequence, instance, name, caller, stage, status, reason } = rolloutInstances;
+  const since = and(eq(namespace, p('namespace')), eq(number, p('number')), gt(sequence, p('after')));
+  const instances = () => db.select({ instance, name, caller, stage, status, reason }).from(rolloutInstances);
+  return {
+    latest: db
+      .select()
+      .from(rollouts)
+      .where(eq(rollouts.namespace, p('namespace')))
+      .prepare(),
+    active: db
+      .select({ namespace: rollouts.namespace, state: rollouts.state })
+      .from(rollouts)
+      .where(inArray(rollouts.state, ['running', 'paused']))
+      .prepare(),
+    instances: instances().where(since).prepare(),
+    instance: instances()
+      .where(and(since, eq(instance, p('instance'))))
+      .prepare(),
+  };
+}

@@ -1,0 +1,110 @@
+/** Steps, records and queries of rollouts, from level 4 on. They are part of the contract in `../types.ts`. */
+import {
+  FINAL_STATUSES,
+  type FinalStatus,
+  type Plan,
+  REJECTION_REASONS,
+  ROLLOUT_ACTIONS,
+  ROLLOUT_CAUSES,
+  type RejectionReason,
+  type RolloutCause,
+  type RolloutState,
+} from '../../../lib/contract/rollouts.ts';
+import type { CandidateChange } from '../../../lib/contract/schemas/rollouts.ts';
+import { type Infer, count, list, nullable, object, oneOf, orElse, text } from '../commands/fields.ts';
+import type { Origin } from '../../shards/import.ts';
+
+export const PLAN = object<Plan>({ stages: list(count), bake: text, timeout: text, maxSilent: count, healthUrl: orElse(text, null) });
+
+/** The state of a rollout on which a decision is based. */
+export const BASIS = object({ id: text, sequence: count });
+export type RolloutBasis = Infer<typeof BASIS>;
+
+const instance = object({ instance: text, name: text, caller: text });
+export type InstanceName = Infer<typeof instance>;
+
+export const ROLLOUT_STEPS = {
+  'rollout-start': object({ kind: oneOf(['rollout-start']), plan: PLAN, history: text, approvals: list(text) }),
+  /** Begins a stage, or adds instances to the current one. */
+  'rollout-stage': object({
+    kind: oneOf(['rollout-stage']),
+    id: text,
+    sequence: count,
+    stage: count,
+    quota: count,
+    total: count,
+    instances: list(instance),
+  }),
+  /** `blamed` are the instances that were silent or too slow. */
+  'rollout-control': object({
+    kind: oneOf(['rollout-control']),
+    id: text,
+    sequence: nullable(count),
+    action: oneOf(ROLLOUT_ACTIONS),
+    cause: oneOf(ROLLOUT_CAUSES),
+    text,
+    blamed: list(text),
+  }),
+  'rollout-report': object({
+    kind: oneOf(['rollout-report']),
+    id: text,
+    instance: text,
+    status: oneOf(FINAL_STATUSES),
+    reason: nullable(oneOf(REJECTION_REASONS)),
+  }),
+};
+export type RolloutStep = Infer<(typeof ROLLOUT_STEPS)[keyof typeof ROLLOUT_STEPS]>;
+
+/** The latest attempt to roll out a change request. */
+export interface RolloutHead {
+  readonly id: string;
+  /** Rises with every change of the request's rollouts. Instances with a sequence above `firstSequence` belong to this attempt. */
+  readonly sequence: number;
+  readonly firstSequence: number;
+  /** Sequence at which the current stage began or was resumed. */
+  readonly stageSequence: number;
+  /** Cluster and lineage in which it started. A restore changes the lineage. */
+  readonly history: string;
+  readonly plan: Plan;
+  readonly state: RolloutState;
+  readonly by: { readonly id: string; readonly name: string };
+  readonly startedMs: number;
+  /** Counts from 1. */
+  readonly stage: number;
+  /** Affected instances that the stage should reach; null until the driver has begun the stage. */
+  readonly quota: number | null;
+  readonly total: number;
+  readonly selected: number;
+  readonly leftInStage: number;
+  /** Whether a user has ended the bake of this stage. */
+  readonly advanced: boolean;
+  readonly cause: { readonly code: RolloutCause; readonly text: string; readonly blamed: readonly string[] } | null;
+}
+
+export interface InstanceRow extends InstanceName {
+  readonly stage: number;
+  readonly status: FinalStatus | null;
+  readonly reason: RejectionReason | null;
+}
+
+export interface RolloutRow {
+  readonly number: number;
+  readonly iteration: number;
+  readonly head: RolloutHead;
+  readonly publishedAt: Origin | null;
+  /** Empty once the rollout has ended. */
+  readonly changes: readonly CandidateChange[];
+  readonly instances: readonly InstanceRow[];
+}
+
+export interface RolloutQueries {
+  /**
+   * The rollout of a request or, without `number`, the latest of the namespace, which has instances only while it is active. If it is the
+   * `known` one, the result has no changes, and only the instances that differ. The result is null if the namespace has moved.
+   */
+  rollout: {
+    readonly q: { readonly namespace: string; readonly number: number | null; readonly known: RolloutBasis | null };
+    readonly a: { readonly rollout: RolloutRow | null } | null;
+  };
+  activeRollouts: { readonly q: object; readonly a: readonly { readonly namespace: string; readonly state: RolloutState }[] };
+}
