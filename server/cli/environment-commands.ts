@@ -1,6 +1,7 @@
 import { confirmOption, exitCodeOption, messageOption, yesOption } from './shared-options.ts';
 import type { Command } from 'commander';
 import type { Register } from './program.ts';
+import { proposeOptions } from './requests/options.ts';
 
 /** Adds the commands that compare and promote environments, and those for policies. */
 export function addEnvironmentCommands(command: Register, program: Command): void {
@@ -16,13 +17,14 @@ export function addEnvironmentCommands(command: Register, program: Command): voi
       confirmOption(),
       messageOption,
       yesOption,
+      ...proposeOptions(),
     ],
   );
   command(
     'promote <from> <to> [keys...]',
     'copy differences to another namespace atomically; deletions, secrets and environment-specific keys only if they are named',
     async () => (await import('./commands/diff-env.ts')).promote,
-    [dryRun, confirmOption(), messageOption, yesOption],
+    [dryRun, confirmOption(), messageOption, yesOption, ...proposeOptions()],
   );
 
   const policy = program.command('policy').description('manage policies: protection, secret keys, schemas and review');

@@ -17,6 +17,7 @@ import { addFollowingCommands } from './following-commands.ts';
 import { unhideValue } from './hidden-values.ts';
 import type { Flags } from './connect.ts';
 import type { Io } from './io.ts';
+import { addRequestCommands, proposeOptions } from './requests/options.ts';
 
 /** Everything that a command gets besides its arguments. */
 export interface Run {
@@ -76,6 +77,7 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
 
   addEntryCommands(command);
   addEnvironmentCommands(command, program);
+  addRequestCommands(command, program);
   addTreeCommands(command);
   addFollowingCommands(command);
   addOperationCommands(command, program);
@@ -127,6 +129,7 @@ function addEntryCommands(command: Register): void {
   const ifMatch = ['--if-match <version>', 'only if the entry is at this version'] as const;
   command('get <namespace> <key>', 'print a value exactly as it is stored', async () => (await import('./commands/get.ts')).get, [
     ['--revision <n>', 'an old revision'],
+    new Option('--description', 'print the description instead of the value').conflicts('revision'),
   ]);
   command(
     'put <namespace> <key> [value]',
@@ -135,17 +138,19 @@ function addEntryCommands(command: Register): void {
     [
       ['--file <file>', 'read the value from a file'],
       type,
+      ['--description <text>', 'what the key is for; without a value only this is changed, and no client restarts'],
       messageOption,
       ifMatch,
       ['--create', 'only if there is no such entry'],
       ['--dry-run', 'only validate'],
+      ...proposeOptions(),
     ],
   );
   command(
     'rm <namespace> [keys...]',
     'delete entries atomically, or with --recursive a namespace with all of them',
     async () => (await import('./commands/rm.ts')).rm,
-    [messageOption, ifMatch, ['--recursive', 'delete the namespace and its entries'], confirmOption(), yesOption],
+    [messageOption, ifMatch, ['--recursive', 'delete the namespace and its entries'], confirmOption(), yesOption, ...proposeOptions()],
   );
   command('ls [namespace]', 'list namespaces, or the entries of one', async () => (await import('./commands/ls.ts')).ls, [
     ['--prefix <text>', 'only names that start with this'],
@@ -156,7 +161,7 @@ function addEntryCommands(command: Register): void {
     'edit <namespace> <key>',
     'change a value in $EDITOR; fails, and keeps your text, if the entry changed meanwhile',
     async () => (await import('./commands/edit.ts')).edit,
-    [type, messageOption],
+    [type, messageOption, ...proposeOptions()],
   );
   command(
     'history <namespace> <key>',
@@ -174,7 +179,7 @@ function addEntryCommands(command: Register): void {
     'restore <namespace> <key> <revision>',
     'roll back an entry: write an old value as a new revision',
     async () => (await import('./commands/history.ts')).restore,
-    [messageOption, ifMatch],
+    [messageOption, ifMatch, ...proposeOptions()],
   );
   command(
     'deleted <namespace>',

@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import { confirmOption, exitCodeOption, messageOption, yesOption } from './shared-options.ts';
 import type { Register } from './program.ts';
+import { proposeOptions } from './requests/options.ts';
 
 const sourceOptions = [
   ['-n, --namespace <namespace>', 'namespace of a document, or of the files at the top of a folder; subfolders go below it'],
@@ -36,6 +37,7 @@ export function addTreeCommands(command: Register): void {
       confirmOption(),
       messageOption,
       yesOption,
+      ...proposeOptions(),
     ],
   );
   command(
@@ -66,6 +68,6 @@ export function addTreeCommands(command: Register): void {
     'apply <path>',
     'write files or a saved plan, in one atomic batch per namespace',
     async () => (await import('./commands/apply.ts')).apply,
-    [...applyOptions, confirmOption(), messageOption, yesOption],
+    [...applyOptions, confirmOption(), messageOption, yesOption, ...proposeOptions()],
   );
 }

@@ -14,6 +14,7 @@ import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
 import type { Plan } from '../tree/plan.ts';
+import { isProposing, proposeAll } from '../requests/propose.ts';
 
 /** Options that decide what a plan contains. */
 const PLANNING = [
@@ -48,7 +49,7 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<u
   const { make, isSaved } = plannerOf(run, path);
   await withClient(run, async (connection) => {
     const { client, output, endpoints } = connection;
-    const plan = await checked(run, connection, await make(connection), false);
+    const plan = await checked(run, connection, await make(connection), isProposing(run));
     await failOnErrors(run, plan, 'nothing was applied');
     const isSecret = await readSecrecy(connection);
     const asks = plan.changes.length > 0 && !isSaved && !flagOption(run, 'yes');
@@ -57,6 +58,7 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<u
     if (asks && !run.io.stdin.isTerminal)
       throw new UsageError('without a terminal, apply needs --yes or a saved plan; nothing was applied');
     if (asks && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
+    if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan));
     const applied = await applyPlan(run, connection, plan, { atomic: true, split: flagOption(run, 'allowSplit') });
     const { token } = client.session.export();
     await print(run.io, output, { ...planData(applied, isSecret), token }, () => resultText(plan, applied, token));

@@ -12,6 +12,7 @@ import type { Table } from '../print.ts';
 import type { Run } from '../program.ts';
 import { preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
+import { allowingReview, isProposing, propose } from '../requests/propose.ts';
 
 const VALUE_CHARS = 40;
 const NO_POLICY: PolicyInForce = { label: null, colour: null, protectedBy: [], own: [], secret: [] };
@@ -28,7 +29,7 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
     await warnOfOptions(run, ['all', 'exitCode'], 'with --bring');
     return promote(run, args);
   }
-  await warnOfOptions(run, ['message', 'yes', 'confirm'], 'without --bring');
+  await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency'], 'without --bring');
   return withComparison(run, args, async ({ output }, from, to, rows) => {
     const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
     await print(run.io, output, shown.map(told), () =>
@@ -98,7 +99,8 @@ async function policyOf({ client, read }: Pick<Connection, 'client' | 'read'>, n
   }
 }
 
-async function bring(run: Run, { client, write, output }: Connection, from: string, to: string, rows: readonly Row[]): Promise<void> {
+async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly Row[]): Promise<void> {
+  const { client, write, output } = connection;
   const operations = bringOperations(rows);
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
@@ -110,12 +112,13 @@ async function bring(run: Run, { client, write, output }: Connection, from: stri
   const options = { ...write, confirm: confirmOption(run, to) };
   if (flagOption(run, 'dryRun')) {
     await print(run.io, output, rows.map(told), () => tableOf(from, to, rows));
-    await client.config.dryRunBatch(to, body, options);
+    await allowingReview(run, client.config.dryRunBatch(to, body, options));
     return;
   }
   const list = rows.map(({ key, left }) => `  ${key}${left === null ? ' (deleted)' : ''}\n`);
   if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list.join('')}`)))
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
+  if (isProposing(run)) return propose(run, connection, to, operations, body.message);
   const { data } = await client.config.batch(to, body, options);
   await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n`);
 }

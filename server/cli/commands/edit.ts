@@ -12,6 +12,7 @@ import type { FullEntry } from '../../../lib/client/resources/config.ts';
 import type { Connection } from '../connect.ts';
 import type { Io } from '../io.ts';
 import type { Run } from '../program.ts';
+import { isProposing, propose } from '../requests/propose.ts';
 
 /** Opens the value in an editor, and stores the result unless somebody else has changed the entry meanwhile. */
 export async function edit(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
@@ -45,7 +46,7 @@ async function readEntry({ client, read }: Connection, namespace: string, key: s
 
 async function store(
   run: Run,
-  { client, write, output }: Connection,
+  connection: Connection,
   namespace: string,
   key: string,
   entry: FullEntry | null,
@@ -57,6 +58,8 @@ async function store(
     return;
   }
   const condition = entry === null ? { ifNoneMatch: '*' as const } : { ifMatch: entry.version };
+  if (isProposing(run)) return propose(run, connection, namespace, [{ op: 'put', key, value, type, ...condition }]);
+  const { client, write, output } = connection;
   const { data } = await client.config.put(
     namespace,
     key,

@@ -1,4 +1,4 @@
-import { keyArgument, namespaceArgument, numberArgument, textOption } from '../arguments.ts';
+import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../arguments.ts';
 import { CommandError, EXIT } from '../exit.ts';
 import { print } from '../print.ts';
 import { withClient } from './with-client.ts';
@@ -15,6 +15,7 @@ export async function get(run: Run, [namespaceText, keyText]: readonly string[])
         ? await client.config.get(namespace, key, read)
         : await client.config.getRevision(namespace, key, numberArgument(revisionText, '--revision', 1), read);
     if (output === 'json' || output === 'yaml') await print(run.io, output, data, () => '');
+    else if (flagOption(run, 'description')) await printValue(run.io, 'description' in data ? (data.description ?? '') : '');
     else if (data.value === null) throw new CommandError(`revision ${data.revision} deleted the entry: it has no value`, EXIT.notFound);
     else await printValue(run.io, data.value);
   });

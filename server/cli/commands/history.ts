@@ -4,6 +4,8 @@ import { print } from '../print.ts';
 import { preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
 import type { Run } from '../program.ts';
+import { isProposing, propose } from '../requests/propose.ts';
+import { CommandError, EXIT } from '../exit.ts';
 
 export async function history(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
@@ -27,7 +29,14 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
 export async function restore(run: Run, [namespaceText, keyText, revisionText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revision = numberArgument(revisionText ?? '', 'the revision', 1);
-  await withClient(run, async ({ client, write, output }) => {
+  await withClient(run, async (connection) => {
+    const { client, write, output } = connection;
+    if (isProposing(run)) {
+      const { value, type } = (await client.config.getRevision(namespace, key, revision, { ...write, consistency: 'linearizable' })).data;
+      if (value === null) throw new CommandError(`revision ${revision} deleted the entry: it has no value`, EXIT.notFound);
+      const operation = { op: 'put', key, value, type, ifMatch: versionOption(run, 'ifMatch') } as const;
+      return propose(run, connection, namespace, [operation], `Restore revision ${revision} of ${key}`);
+    }
     const { data } = await client.config.restore(
       namespace,
       key,

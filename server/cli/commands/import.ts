@@ -4,7 +4,7 @@ import { flagOption, refuseOptions, textOption } from '../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import { printable } from '../text-table.ts';
-import { applyPlan, validatePlan } from '../tree/apply-plan.ts';
+import { applyPlan, operationsOf, validatePlan } from '../tree/apply-plan.ts';
 import { openSource } from '../tree/open-source.ts';
 import { actionOf, keepsValue, makePlan, valueOptions } from '../tree/plan.ts';
 import { countsOf, errorLines, failureCode, typeText } from '../tree/show-plan.ts';
@@ -13,6 +13,7 @@ import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
 import type { Change, Plan } from '../tree/plan.ts';
 import type { Origin } from '../tree/source.ts';
+import { isProposing, proposeAll } from '../requests/propose.ts';
 
 const LINES_MAX = 20;
 
@@ -32,10 +33,16 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
     const compared = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
     // A partial import without a preview meets the same refusals when it writes.
     const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
-    const plan = previews || !partial ? await validatePlan(run, connection, compared) : compared;
+    const plan = previews || !partial || isProposing(run) ? await validatePlan(run, connection, compared, isProposing(run)) : compared;
     if (dryRun) return report(run, connection, plan);
     if (!partial && plan.refused.length > 0) throw refusal(plan, deletes);
     await askFirst(run, connection, plan);
+    if (isProposing(run)) {
+      await proposeAll(run, connection, operationsOf(plan));
+      if (plan.refused.length > 0)
+        throw new CommandError(`${plan.refused.length} refused, and not proposed\n${shortened(errorLines(plan))}`);
+      return EXIT.ok;
+    }
     return report(run, connection, await applyPlan(run, connection, plan, { atomic: !partial, split: true }));
   });
 }

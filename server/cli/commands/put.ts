@@ -1,5 +1,5 @@
 import { ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
-import { flagOption, keyArgument, namespaceArgument, readValueFile, textOption, versionOption } from '../arguments.ts';
+import { flagOption, keyArgument, namespaceArgument, refuseOptions, readValueFile, textOption, versionOption } from '../arguments.ts';
 import { UsageError } from '../exit.ts';
 import { print } from '../print.ts';
 import { withClient } from './with-client.ts';
@@ -9,10 +9,13 @@ import type { FullEntry } from '../../../lib/client/resources/config.ts';
 import type { WriteOptions } from '../../../lib/client/types.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
+import { isProposing, propose } from '../requests/propose.ts';
 
 export async function put(run: Run, [namespaceText, keyText, valueText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const file = textOption(run, 'file') ?? (valueText === '-' ? '-' : undefined);
+  const description = textOption(run, 'description');
+  if (description !== undefined && file === undefined && valueText === undefined) return describe(run, namespace, key, description);
   if ((textOption(run, 'file') === undefined) === (valueText === undefined))
     throw new UsageError('give a value, "-" for standard input, or --file');
   const value = file === undefined ? (valueText ?? '') : await readValueFile(run.io, file);
@@ -20,12 +23,29 @@ export async function put(run: Run, [namespaceText, keyText, valueText]: readonl
   const create = flagOption(run, 'create');
   if (create && ifMatch !== undefined) throw new UsageError('--create and --if-match cannot be used together');
   // The parser has checked that the option is a type.
-  const body = { value, type: textOption(run, 'type') as EntryType | undefined, message: textOption(run, 'message') };
+  const body = { value, type: textOption(run, 'type') as EntryType | undefined, description, message: textOption(run, 'message') };
   await withClient(run, async (connection) => {
     const options = { ...connection.write, ifMatch, ifNoneMatch: create ? ('*' as const) : undefined };
     const target = { run, connection, namespace, key, options };
     if (file === undefined) await store(target, body);
     else await storeRead(target, body);
+  });
+}
+
+/** Changes only the description of an entry. */
+async function describe(run: Run, namespace: string, key: string, description: string): Promise<undefined> {
+  refuseOptions(run, ['type', 'create'], 'needs a value');
+  const operations = [{ op: 'describe' as const, key, description, ifMatch: versionOption(run, 'ifMatch') }];
+  await withClient(run, async (connection) => {
+    if (isProposing(run)) return propose(run, connection, namespace, operations);
+    const { client, write, output } = connection;
+    const dryRun = flagOption(run, 'dryRun');
+    const { data } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
+      namespace,
+      { operations, message: textOption(run, 'message') },
+      write,
+    );
+    return print(run.io, output, data, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
   });
 }
 
@@ -55,7 +75,7 @@ async function storeRead(target: Target, body: PutEntryRequest): Promise<void> {
 
 async function store({ run, connection, namespace, key, options }: Target, body: PutEntryRequest): Promise<void> {
   const { client, output } = connection;
-  if (flagOption(run, 'dryRun')) {
+  if (flagOption(run, 'dryRun') && !isProposing(run)) {
     const { data } = await client.config.dryRun(namespace, key, body, options);
     await print(
       run.io,
@@ -73,12 +93,17 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     await print(run.io, output, data, () => `${namespace} ${key}: unchanged, still revision ${revision}, version ${version}\n`);
     return;
   }
+  if (isProposing(run)) {
+    const { message: _, ...fields } = body;
+    return propose(run, connection, namespace, [{ op: 'put', key, ...fields, ifMatch: options.ifMatch, ifNoneMatch: options.ifNoneMatch }]);
+  }
   const { data } = await client.config.put(namespace, key, body, options);
   await print(
     run.io,
     output,
     data,
-    () => `${namespace} ${key}: ${data.created ? 'created' : 'changed'}, revision ${data.revision}, version ${data.version}\n`,
+    () =>
+      `${namespace} ${key}: ${data.created ? 'created' : data.revision === data.previousRevision ? 'description changed' : 'changed'}, revision ${data.revision}, version ${data.version}\n`,
   );
 }
 
@@ -87,10 +112,11 @@ async function readEqual(
   { client, write }: Connection,
   namespace: string,
   key: string,
-  { value, type }: PutEntryRequest,
+  { value, type, description }: PutEntryRequest,
 ): Promise<FullEntry | null> {
   try {
     const { data } = await client.config.get(namespace, key, { ...write, consistency: 'linearizable' });
+    if (description !== undefined && description !== (data.description ?? '')) return null;
     return data.value === value && (type === undefined || type === data.type) ? data : null;
   } catch (error) {
     // A retryable error means that the cluster is in trouble, so the write would fail too. All other errors are left to the write.

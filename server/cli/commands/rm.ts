@@ -4,6 +4,7 @@ import { confirm, print } from '../print.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
+import { isProposing, propose, proposeAll } from '../requests/propose.ts';
 
 export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string[]): Promise<undefined> {
   const namespace = namespaceArgument(namespaceText);
@@ -12,16 +13,29 @@ export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string
   if (recursive === keys.length > 0)
     throw new UsageError('name the keys to delete, or use --recursive to delete the namespace with all its entries');
   if (keys.length !== 1 && versionOption(run, 'ifMatch') !== undefined) throw new UsageError('--if-match works only with a single key');
-  if (recursive) await warnOfOptions(run, ['message'], 'with --recursive');
+  if (recursive && !isProposing(run)) await warnOfOptions(run, ['message'], 'with --recursive');
   await withClient(run, async (connection) => {
     if (recursive) await removeNamespace(run, connection, namespace);
+    else if (isProposing(run))
+      await propose(
+        run,
+        connection,
+        namespace,
+        keys.map((key) => ({ op: 'delete', key, ifMatch: versionOption(run, 'ifMatch') })),
+      );
     else await removeKeys(run, connection, namespace, keys);
   });
 }
 
-async function removeNamespace(run: Run, { client, write, output }: Connection, namespace: string): Promise<void> {
+async function removeNamespace(run: Run, connection: Connection, namespace: string): Promise<void> {
+  const { client, write, output } = connection;
   if (!flagOption(run, 'yes') && !(await confirm(run.io, `Delete the namespace ${namespace} with all its entries?`))) {
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was deleted' : 'without a terminal, deleting a namespace needs --yes');
+  }
+  if (isProposing(run)) {
+    const stored = await client.config.list(namespace, { ...write, consistency: 'linearizable', values: false, limit: 1000 }).all();
+    await proposeAll(run, connection, [[namespace, stored.map(({ key, version }) => ({ op: 'delete', key, ifMatch: version }))]]);
+    return run.io.stderr.write(`confman: a change request deletes only entries; once ${namespace} is empty, delete it without one\n`);
   }
   const { data } = await client.namespaces.delete(namespace, { ...write, confirm: confirmOption(run, namespace) });
   const entries = data.entriesDeleted === 1 ? '1 entry' : `${data.entriesDeleted} entries`;

@@ -7,7 +7,13 @@ type Row = readonly [kind: CommandKind, example: string, ...more: string[]];
 const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   Entries: {
     get: ['read', 'shop/prod db/pool', 'shop/prod db/pool --min-version 4:464'],
-    put: ['write', "shop/prod db/pool 30 --type number -m 'More load'", 'shop/prod limits.json --file limits.json --type json'],
+    put: [
+      'write',
+      "shop/prod db/pool 30 --type number -m 'More load'",
+      'shop/prod limits.json --file limits.json --type json',
+      "shop/prod db/pool --description 'Connections per instance'",
+      'shop/prod db/pool 40 --propose',
+    ],
     edit: ['read', 'shop/prod db/pool'],
     rm: ['write', 'shop/prod db/pool', 'shop/prod --recursive --confirm shop/prod'],
     ls: ['read', 'shop/prod --values'],
@@ -34,6 +40,20 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     ],
     'policy rm': ['write', 'shop/prod --yes'],
     check: ['read', 'shop/prod'],
+  },
+  'Change requests': {
+    'requests list': ['read', '--waiting', 'shop/prod --state all'],
+    'requests show': ['read', 'shop/prod 1'],
+    'requests approve': ['write', 'shop/prod 1', "shop/prod 1 --iteration 2 -m 'Better now'"],
+    'requests request-changes': ['write', "shop/prod 1 -m 'Too large'"],
+    'requests withdraw': ['write', 'shop/prod 1'],
+    'requests comment': ['write', "shop/prod 1 'Why 40?'"],
+    'requests dismiss': ['write', "shop/prod 1 ann 'On leave'"],
+    'requests publish': ['write', 'shop/prod 1', 'shop/prod 1 --when-approved'],
+    'requests close': ['write', 'shop/prod 1'],
+    'requests reopen': ['write', 'shop/prod 1'],
+    'requests revert': ['write', 'shop/prod 1'],
+    'requests acknowledge': ['write', 'shop/prod 1'],
   },
   'Files and git': {
     import: ['read', 'config --dry-run', '--from env .env -n shop/dev --infer-types'],

@@ -48,7 +48,7 @@ function requireApprover(approvals: Approvals, principal: Principal, namespace: 
     'forbidden',
     actorKind(principal.keyId) === 'person'
       ? `you are not an approver of ${namespace}: its policies name who is`
-      : 'API keys and workloads cannot review: sign in as a user, or use a personal key',
+      : 'API keys and workloads cannot review: sign in as a user, or use a personal access token',
   );
 }
 

@@ -1,0 +1,70 @@
+/** `requests show`: a change request with its diff and its discussion. */
+import { isSecretKey } from '../../../lib/contract/policy.ts';
+import type { ChangeRequest } from '../../../lib/contract/schemas/change-requests.ts';
+import { flagOption } from '../arguments.ts';
+import { withClient } from '../commands/with-client.ts';
+import { unifiedDiff } from '../line-diff.ts';
+import { print } from '../print.ts';
+import type { Run } from '../program.ts';
+import { printable } from '../text-table.ts';
+import { requestArguments } from './commands.ts';
+
+type Change = ChangeRequest['changes'][number] & { readonly masked?: boolean };
+
+function indented(text: string): readonly string[] {
+  return text === ''
+    ? []
+    : text
+        .replace(/\n$/, '')
+        .split('\n')
+        .map((line) => `    ${line}`);
+}
+
+function diffOf({ op, value, revision, base, masked }: Change): string {
+  if (op === 'describe') return '';
+  if (masked === true) return '(secret: --reveal shows it)';
+  const lines = (text: string | null): string => (text === null ? '' : `${text}\n`);
+  return (
+    (base === null && revision > 0 ? '(the previous value is not available)\n' : '') + unifiedDiff(lines(base?.value ?? null), lines(value))
+  );
+}
+
+function changeLines(change: Change): readonly string[] {
+  const { op, key, type, revision, base, description } = change;
+  const types = type === null ? '' : ` (${base === null || base.type === type ? '' : `${base.type} -> `}${type})`;
+  const sign = op === 'delete' ? '-' : revision === 0 ? '+' : '~';
+  return [`${sign} ${key}${types}`, ...indented(description === null ? '' : `description: ${description}`), ...indented(diffOf(change))];
+}
+
+function textOf(request: ChangeRequest): string {
+  const { namespace, number, title, author, iteration, whenApproved, publishedVersion } = request;
+  const lines = [
+    `${namespace} #${number}: ${title}`,
+    `By ${author.name}, iteration ${iteration}. ${request.status}`,
+    ...(whenApproved === null ? [] : [`It will be published when approved, as set by ${whenApproved.name}.`]),
+    ...(publishedVersion === null ? [] : [`Version ${publishedVersion}`]),
+    ...request.schemaErrors.map(({ key = '', valuePointer = '', detail }) => `Schema: ${key}${valuePointer} ${detail}`),
+    ...indented(request.description),
+    '',
+    ...request.changes.flatMap(changeLines),
+    '',
+    ...request.steps.flatMap(({ time, actor, kind, subject, text }) => [
+      `${time}  ${actor.name}  ${kind}  ${subject ?? ''}`.trimEnd(),
+      ...indented(text),
+    ]),
+  ];
+  return `${lines.map(printable).join('\n')}\n`;
+}
+
+export async function show(run: Run, args: readonly string[]): Promise<undefined> {
+  const name = requestArguments(args);
+  await withClient(run, async ({ client, read, output }) => {
+    const [{ data }, policy] = await Promise.all([client.changeRequests.get(name, read), client.policies.get(name.namespace, read)]);
+    const mask = (change: Change): Change =>
+      isSecretKey(policy.data.inForce, change.key, change.value, change.base?.value)
+        ? { ...change, value: null, base: null, masked: true }
+        : change;
+    const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
+    await print(run.io, output, shown, () => textOf(shown));
+  });
+}
