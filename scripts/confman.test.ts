@@ -128,7 +128,7 @@ describe('./confman on a machine without a C++ toolchain', () => {
     mkdirSync(bin);
     symlinkSync(process.execPath, join(bin, 'node'));
     for (const tool of ['dirname', 'readlink']) symlinkSync(join('/usr/bin', tool), join(bin, tool));
-    writeFileSync(join(bin, 'npm'), '#!/bin/sh\n[ "$1" = ci ]\n', { mode: 0o755 });
+    writeFileSync(join(bin, 'npm'), '#!/bin/sh\n[ "$1 $2" = "ci --include=dev" ]\n', { mode: 0o755 });
     const failed = await run(['ls'], { env: { PATH: bin } });
     expect(failed).toMatchObject({ stdout: '', code: 1 });
     expect(failed.stderr).toContain('python3, make, g++ not found');

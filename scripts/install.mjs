@@ -219,7 +219,8 @@ async function installPackages() {
   // `npm install` updates existing packages in seconds, while `npm ci` removes and writes all of them in minutes. Both run without scripts,
   // because the only necessary one compiles for minutes, and other work can be done meanwhile. Warnings are hidden, because the lockfile
   // has packages for several versions of Node, and users cannot do anything about them.
-  const quietly = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+  // The build needs development packages, which npm would omit under NODE_ENV=production.
+  const quietly = ['--include=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
   const isUpdated = existsSync(STAMP) && (await npm(['install', '--no-save', '--prefer-offline', ...quietly])) && isLockedTree();
   if (!isUpdated && !(await npm(['ci', ...quietly])))
     throw new SetupError("Installing the dependencies failed; npm's messages above say why.");
