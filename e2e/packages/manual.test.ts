@@ -18,7 +18,7 @@ let stop = async (): Promise<unknown> => null;
 
 beforeAll(async () => {
   symlinkSync(join(ROOT, 'confman'), join(cwd, 'confman'));
-  const up = spawn('./confman', ['up', '--demo', '--no-web', '--json', '--port', String(port)], {
+  const up = spawn(join(cwd, 'confman'), ['up', '--demo', '--no-web', '--json', '--port', String(port)], {
     cwd,
     env,
     stdio: ['ignore', 'pipe', 'inherit'],
