@@ -1,10 +1,12 @@
-/** Checks that a node accepts the examples of `docs/operating/authentication.md`, all together. */
+/** Checks that a node accepts the examples for SSO and workload identity in the manual, all together. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { AccessRule } from '../../lib/contract/schemas/people.ts';
 import { parseTrustedIssuers } from './trusted-issuers.ts';
 
-const manual = readFileSync(new URL('../../docs/operating/authentication.md', import.meta.url), 'utf8');
+const manual = ['authentication', 'workload-identity']
+  .map((page) => readFileSync(new URL(`../../docs/operating/${page}.md`, import.meta.url), 'utf8'))
+  .join('\n');
 
 test('the issuers of the manual can be trusted beside its settings for people, and its rules are of them', () => {
   const clientId = /^ +oidc-client-id: (.+)$/m.exec(manual)?.[1] ?? '';
