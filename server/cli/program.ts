@@ -18,6 +18,7 @@ import { unhideValue } from './hidden-values.ts';
 import type { Flags } from './connect.ts';
 import type { Io } from './io.ts';
 import { addRequestCommands, proposeOptions } from './requests/options.ts';
+import { addUserCommands } from './user-commands.ts';
 
 /** Everything that a command gets besides its arguments. */
 export interface Run {
@@ -268,7 +269,7 @@ function addOperationCommands(command: Register, program: Command): void {
       new Option('--issuer <url>', 'issuer of the tokens, as in their iss claim').makeOptionMandatory(),
       new Option(
         '--when <conditions>',
-        'such as "groups = platform-team" or "sub starts with repo:acme/"; several are separated by ";" and all have to hold',
+        'such as "groups = platform-team" or "sub starts with repo:acme/"; several are separated by ";" and all must match',
       ).makeOptionMandatory(),
       new Option('--role <role>', 'role that the rule grants').choices(ROLES).makeOptionMandatory(),
       ['--scope <namespaces>', 'only in these namespaces and those below them, separated by commas'],
@@ -279,6 +280,7 @@ function addOperationCommands(command: Register, program: Command): void {
   command('rm <name>', 'remove an access rule', async () => (await import('./commands/access.ts')).deleteRule, [yesOption], access);
   command('people', 'list the users who have signed in', async () => (await import('./commands/access.ts')).listPeople, [], access);
   command('end-sessions <id>', 'end all sessions of a user', async () => (await import('./commands/access.ts')).endSessions, [], access);
+  addUserCommands(command, program, access);
 
   const token = program.command('token').description('manage the version token that is saved between commands');
   command(

@@ -7,7 +7,7 @@ import type { Run } from '../program.ts';
 import { confirm, print } from '../print.ts';
 import { withClient } from './with-client.ts';
 
-function grantsText(grants: readonly { readonly role: string; readonly scope: readonly string[] | null }[]): string {
+export function grantsText(grants: readonly { readonly role: string; readonly scope: readonly string[] | null }[]): string {
   return grants.map(({ role, scope }) => `${role} ${scope === null ? 'everywhere' : `in ${scope.join(',')}`}`).join('; ') || 'nothing';
 }
 
@@ -68,7 +68,7 @@ export async function listPeople(run: Run): Promise<undefined> {
   await withClient(run, async ({ client, read, output }) => {
     const people = await client.people.list({ ...read, limit: 1000 }).all();
     await print(run.io, output, people, () => ({
-      header: ['ID', 'NAME', 'EMAIL', 'MAY', 'SIGNED IN'],
+      header: ['ID', 'NAME', 'EMAIL', 'PERMISSIONS', 'SIGNED IN'],
       rows: people.map(({ id, name, email, grants, signedInAt }) => [id, name, email ?? '-', grantsText(grants), signedInAt]),
     }));
   });

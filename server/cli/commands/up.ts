@@ -17,6 +17,7 @@ import type { Io } from '../io.ts';
 import type { Run } from '../program.ts';
 import type { ClusterSecrets } from '../up/cluster-file.ts';
 import type { LocalNode } from '../up/ports.ts';
+import { signInLink } from '../up/sign-in-link.ts';
 
 const readyMsMax = 120_000;
 /** How long the other nodes are waited for when one is ready. A node with a lost or damaged disk is not ready before somebody helps it. */
@@ -57,7 +58,7 @@ export async function up(run: Run): Promise<number> {
     const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
     const late = await untilReady(children, times, io.interrupted);
     if (values.demo) await fillWithDemo(nodes, secrets, io);
-    await io.stdout.write(values.json ? readyLine(children, secrets) : welcome(children, late, secrets, directory, values.web, io));
+    await io.stdout.write(values.json ? readyLine(children, secrets) : await welcome(children, late, secrets, directory, values.web, io));
     for (const { reason } of late) await io.stderr.write(`confman: ${reason}\n`);
     return await superviseUntilInterrupted(children, io);
   } catch (error) {
@@ -134,22 +135,24 @@ function readyLine(children: readonly Child[], { adminKey }: ClusterSecrets): st
   return `${JSON.stringify({ ready: true, adminKey, nodes })}\n`;
 }
 
-function welcome(
+async function welcome(
   children: readonly Child[],
   late: readonly Late[],
   { adminKey }: ClusterSecrets,
   directory: string,
   web: boolean,
   io: Io,
-): string {
+): Promise<string> {
   const ready = children.filter(({ node }) => late.every(({ id }) => id !== node.id));
   const first = ready[0]?.node.url ?? '';
   const count = late.length === 0 ? String(children.length) : `${ready.length} of ${children.length}`;
   const lines = [`Confman is ready: ${count} ${children.length === 1 ? 'node' : 'nodes'}, data in ${directory}`, ''];
   for (const { node, pid } of children) lines.push(`  ${node.id}  ${node.url}  peers ${node.peer}  pid ${pid}`);
+  const link = web ? await signInLink(first, adminKey) : null;
+  if (link !== null) lines.push('', 'Open the console (this link signs you in once, within 15 minutes):', '', `  ${link}`);
   lines.push(
     '',
-    web ? `Open ${first} and sign in with this key, an administrator's:` : "Its API takes this key, an administrator's:",
+    web ? `Admin API key, for the API and for signing in at ${first}:` : "Its API takes this key, an administrator's:",
     '',
     `  ${adminKey}`,
     '',

@@ -6,6 +6,8 @@ const [host, port] = flag('listen').split(':');
 if (process.env.TEST_DIE === flag('id')) { console.error('cannot start: ' + flag('id')); process.exit(3); }
 let asked = 0;
 const server = createServer((request, response) => {
+  if (request.url === '/api/v1/session/links' && request.headers.authorization === 'Bearer ' + process.env.CONFMAN_ADMIN_KEY)
+    return response.end('{"url":"/sign-in#link=once"}');
   const ready = request.url === '/health/ready' && ++asked > 1;
   response.writeHead(ready ? 200 : 503).end(JSON.stringify({ checks: [{ name: 'leader', ok: ready, detail: 'none yet' }] }));
 });

@@ -110,6 +110,7 @@ describe('up', () => {
     const key = readFileSync(join(bed.cwd, 'data', 'admin-key'), 'utf8').trim();
     for (const { stdout } of [first, second]) {
       expect(stdout).toContain(key);
+      expect(stdout).toContain('/sign-in#link=once');
       expect(stdout).toContain(`n1  http://127.0.0.1:${port}`);
       expect(stdout).not.toContain('n2  http');
     }
