@@ -67,7 +67,7 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   },
   'Access control': {
     'keys list': ['read', ''],
-    'keys create': ['write', 'deploy --role editor --scope shop'],
+    'keys create': ['write', 'deploy --role editor --scope shop', 'nightly --backup-only'],
     'keys revoke': ['write', 'key_4f2a9c'],
     'keys recover': ['membership', 'rescue --cluster-secret-file cluster-secret'],
     'access list': ['read', ''],
@@ -75,6 +75,11 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     'access rm': ['write', 'platform'],
     'access people': ['read', ''],
     'access end-sessions': ['write', 'person_4f2a9c'],
+    'access remove-user': ['write', 'person_4f2a9c'],
+    'users list': ['read', ''],
+    'users add': ['write', 'ana --role editor --namespace shop', "bo --name 'Bo Lund' --group leads"],
+    'users reset': ['write', 'ana'],
+    'users rm': ['write', 'ana'],
   },
   Cluster: {
     up: ['server', '--nodes 3', '--demo'],
