@@ -27,6 +27,7 @@ import type { Answer, ClientOptions, ReadOptions } from './types.ts';
 import type { SubscribeOptions, View } from './view/view.ts';
 import type { WatchItem, WatchOptions } from './watch.ts';
 import { Users } from './resources/users.ts';
+import { Webhooks } from './resources/webhooks.ts';
 
 export interface SearchOptions extends ReadOptions, PageOptions {
   /** Only keys that start with this text. */
@@ -64,6 +65,7 @@ export class ConfmanClient {
   readonly people: People;
   readonly ownKeys: OwnKeys;
   readonly users: Users;
+  readonly webhooks: Webhooks;
   readonly signIn: SignIn;
   readonly lab: Lab;
   readonly readers: Readers;
@@ -81,6 +83,7 @@ export class ConfmanClient {
     this.accessRules = new AccessRules(exchange);
     this.people = new People(exchange);
     this.users = new Users(exchange);
+    this.webhooks = new Webhooks(exchange);
     this.ownKeys = new OwnKeys(exchange);
     this.signIn = new SignIn(exchange);
     this.lab = new Lab(exchange);

@@ -11,6 +11,7 @@ import { confirmOption, limitOption, messageOption, settingOption, yesOption } f
 import { addEnvironmentCommands } from './environment-commands.ts';
 import { addHelp } from './help/add-help.ts';
 import { addLogCommands } from './log-commands.ts';
+import { addWebhookCommands } from './webhook-commands.ts';
 import { addTreeCommands } from './tree-commands.ts';
 import { UsageError } from './exit.ts';
 import { addFollowingCommands } from './following-commands.ts';
@@ -81,6 +82,7 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
   addRequestCommands(command, program);
   addTreeCommands(command);
   addFollowingCommands(command);
+  addWebhookCommands(command, program);
   addOperationCommands(command, program);
   addHelp(program, io, () => flagsOf(program));
   return program;

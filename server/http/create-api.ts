@@ -136,7 +136,8 @@ export function createApi(options: ApiOptions): FastifyInstance {
       void teller.tell();
     }, WRITE_DOWN_MS);
     writingDown.unref();
-    if (options.drivesMoves === true) moves = startMoves(api.services, options.logger, stop.signal);
+    if (options.drivesMoves === true)
+      moves = startMoves(api.services, options.logger, stop.signal, api.settings.allowedOrigins[0] ?? api.settings.advertiseUrl);
     done();
   });
   app.addHook('preClose', (done) => {

@@ -14,6 +14,7 @@ import type { ArchiveCommandBody, RangeCommandBody, RegistryCommandBody, ShardQu
 import type { WatchCommand } from './watch-types.ts';
 import type { Registry } from '../shards/registry.ts';
 import type { ConfState, Entry as LogEntry } from '../raft/types.ts';
+import type { WebhookCommandBody, WebhookQueries } from './webhooks/types.ts';
 import type { UserCommandBody, UserQueries } from './users/types.ts';
 import type { RolloutQueries } from './rollouts/types.ts';
 
@@ -131,6 +132,7 @@ export type CommandBody =
   | StepBody
   | PublishBody
   | PeopleCommandBody
+  | WebhookCommandBody
   | UserCommandBody
   | RegistryCommandBody
   | RangeCommandBody
@@ -325,7 +327,8 @@ export type Scope = readonly string[] | null;
  * Queries as data, with the types of their answers. `rowsMax` limits every list, and `after` is the position of the last row on the
  * previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are answered from revisions.
  */
-export interface Queries extends UserQueries, CompareQueries, RequestQueries, RolloutQueries, ShardQueries, PeopleQueries, PathQueries {
+export interface Queries
+  extends UserQueries, CompareQueries, WebhookQueries, RequestQueries, RolloutQueries, ShardQueries, PeopleQueries, PathQueries {
   entry: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryRow | null };
   /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if there are more than `rowsMax`, or the state does not have them all. */
   touched: {

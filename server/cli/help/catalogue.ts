@@ -81,6 +81,16 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     'users reset': ['write', 'ana'],
     'users rm': ['write', 'ana'],
   },
+  Webhooks: {
+    'webhooks list': ['read', ''],
+    'webhooks put': ['write', "deploy --url https://ci.example.com/confman --namespaces '*/prod'", 'team --format slack --url-file slack-url --events requests'],
+    'webhooks deliveries': ['read', 'deploy'],
+    'webhooks test': ['write', 'deploy'],
+    'webhooks pause': ['write', 'deploy'],
+    'webhooks resume': ['write', 'deploy'],
+    'webhooks rotate': ['write', 'deploy'],
+    'webhooks rm': ['write', 'deploy'],
+  },
   Cluster: {
     up: ['server', '--nodes 3', '--demo'],
     node: ['settings', '--config node.yaml'],

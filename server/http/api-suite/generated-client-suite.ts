@@ -74,6 +74,12 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   const tried = (await api.tryAccess({ issuer: rule.issuer, claims: { groups: [namespace] } })).data;
   if (tried.rules.join() !== namespace) throw new Error('the rule does not fit');
   await api.deleteAccessRule(namespace);
+  await api.putWebhook(namespace, { url: 'https://hooks.invalid/a', paused: true });
+  await api.getWebhook(namespace);
+  await api.listWebhooks();
+  await api.rotateWebhookSecret(namespace);
+  await api.deleteWebhook(namespace);
+  await refused(api.testWebhook(namespace));
   await api.listPeople();
   await refused(api.endSessions('nobody'));
   await refused(api.listOwnKeys());

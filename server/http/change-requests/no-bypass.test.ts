@@ -56,6 +56,7 @@ const WITHOUT_ENTRIES = `
   reviewChangeRequest dismissReview commentOnChangeRequest cancelAutoPublish acknowledgeEmergency closeChangeRequest reopenChangeRequest
   putAccessRule deleteAccessRule tryAccess createKey recoverKey revokeKey signIn signOut endSessions createOwnKey revokeOwnKey
   inviteUser resetUser removeUser removeAccess signInWithPassword createSignInLink
+  putWebhook deleteWebhook rotateWebhookSecret testWebhook
   backup transferLeader setLab addMember removeMember join
   createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove
 `;

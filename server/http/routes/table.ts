@@ -16,6 +16,7 @@ import { readerRoutes } from './readers.ts';
 import { shardRoutes } from './shards.ts';
 import { streamRoutes } from './streams.ts';
 import { userRoutes } from './users.ts';
+import { webhookRoutes } from './webhooks.ts';
 
 /** @param lab whether the node is a laboratory; otherwise the routes of fault injection do not exist */
 export function routeTable(lab: boolean): readonly AnyRoute[] {
@@ -28,6 +29,7 @@ export function routeTable(lab: boolean): readonly AnyRoute[] {
     ...auditRoutes,
     ...streamRoutes,
     ...readerRoutes,
+    ...webhookRoutes,
     ...clusterRoutes,
     ...backupRoutes,
     ...memberRoutes,

@@ -1,6 +1,7 @@
-/** Starts what the leader of `default` drives: moves, rollouts, and the automatic publication of change requests. */
+/** Starts what the leader of `default` drives: moves, webhooks, rollouts, and the automatic publication of change requests. */
 import { AutoPublisher } from '../change-requests/auto-publisher.ts';
 import type { Services } from '../context.ts';
+import { WebhookDispatcher } from '../webhooks/dispatcher.ts';
 import type { MoveProgress } from './drive.ts';
 import { MoveDriver } from './driver.ts';
 import { EnginePorts } from './engine-ports.ts';
@@ -14,7 +15,7 @@ export interface MoveLog {
 }
 
 /** @param stopping aborts when the node stops; call the returned `stop` as well */
-export function startMoves(services: Services, log: MoveLog, stopping: AbortSignal): { stop(): void } {
+export function startMoves(services: Services, log: MoveLog, stopping: AbortSignal, consoleUrl: string): { stop(): void } {
   const { engine, remote, sources } = services;
   const steps = new Map<string, MoveProgress['step']>();
   const driver = new MoveDriver({
@@ -30,7 +31,9 @@ export function startMoves(services: Services, log: MoveLog, stopping: AbortSign
     onFailure: (move, error) => log.warn({ move, error: String(error) }, 'move-failed'),
   });
   const rolloutFailed = (error: unknown): void => log.warn({ error: String(error) }, 'rollout-failed');
+  const webhooks = new WebhookDispatcher({ services, origin: consoleUrl, warn: (fields, event) => log.warn(fields, event) }, stopping);
   const loops = [
+    new MoveLoop(engine, webhooks, (error) => log.warn({ error: String(error) }, 'webhooks-failed')),
     new MoveLoop(engine, new RolloutDriver(services, stopping, rolloutFailed), rolloutFailed),
     new MoveLoop(engine, driver, (error) => log.warn({ error: String(error) }, 'moves-failed')),
     new MoveLoop(engine, new AutoPublisher(services, stopping), (error) => log.warn({ error: String(error) }, 'auto-publish-failed')),

@@ -50,6 +50,7 @@ export function applyPutDocument(context: ApplyContext, body: PutDocument): Comm
     message,
     content,
   });
+  if (kind === 'webhook' && content === null) statements.dropWebhookProgress.run({ name });
   changeRules(context);
   // The event of a policy belongs to its namespace, and is visible with it. Names of other documents are no namespaces.
   const subject = kind === 'policy' ? { namespace: name === '' ? undefined : name, message } : { message: labelOf(name, message) };

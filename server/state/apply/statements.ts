@@ -16,6 +16,7 @@ import { peopleStatements } from './people-statements.ts';
 import { retentionStatements } from './retention-statements.ts';
 import { shardStatements } from './shard-statements.ts';
 import { onKey, p, revisionRow, value } from './placeholders.ts';
+import { webhookStatements } from '../webhooks/statements.ts';
 import { userStatements } from '../users/statements.ts';
 import { prepareRolloutStore } from '../rollouts/store.ts';
 
@@ -302,6 +303,7 @@ export function prepareStatements(connection: Connection) {
     ...retentionStatements(db),
     ...placeStatements(connection),
     ...peopleStatements(db),
+    ...webhookStatements(db),
     ...userStatements(db),
     /** Marks the file so that only programs which know its level open it. */
     markFormat: () => (level: number) => markFormat(connection.sqlite, level),

@@ -8,12 +8,14 @@ import type { Commands } from './declaration.ts';
 import { ENTRY_COMMANDS } from './entries.ts';
 import { MAINTENANCE_COMMANDS } from './maintenance.ts';
 import { SHARD_COMMANDS } from './shards.ts';
+import { WEBHOOK_COMMANDS } from '../webhooks/commands.ts';
 import { USER_COMMANDS } from '../users/commands.ts';
 
 export const COMMANDS: Commands<CommandBody['type']> = {
   ...ENTRY_COMMANDS,
   ...ACCESS_COMMANDS,
   ...USER_COMMANDS,
+  ...WEBHOOK_COMMANDS,
   ...MAINTENANCE_COMMANDS,
   ...SHARD_COMMANDS,
   'step-change': { level: 4, scope: 'namespace', fields: STEP_FIELDS, apply: applyStep },

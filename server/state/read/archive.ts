@@ -28,7 +28,7 @@ export interface ArchiveReads {
   readonly changes: (query: Query<'changes'>, of: string) => AnswerOf<'changes'>;
 }
 
-const EVENT_FIELDS = {
+export const EVENT_FIELDS = {
   id: archivedEvents.id,
   term: archivedEvents.term,
   hlc: archivedEvents.hlc,

@@ -32,6 +32,7 @@ import { prepareValueReader } from './revision-rows.ts';
 import { type SearchTools, prepareNextNamespace, searchEntries } from './search.ts';
 import type { TermTable } from './terms.ts';
 import { prepareTouched } from './touched.ts';
+import { prepareEventPages, prepareWebhookProgress } from '../webhooks/read.ts';
 import { userStatements } from '../users/statements.ts';
 import { prepareRolloutReads } from '../rollouts/read.ts';
 
@@ -125,6 +126,8 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
     people: () => tools.people.people,
     localUser: (): Handlers['localUser'] => (query) => tools.users.localUser.get({ person: query.person }) ?? null,
     localUsers: (): Handlers['localUsers'] => () => tools.users.localUsers.all(),
+    webhookProgress: () => prepareWebhookProgress(db),
+    eventsAfter: () => prepareEventPages(db),
     paths: () => preparePaths(connection, tools.valueOf, tools.nextNamespace),
     move: (): Handlers['move'] => (query) => kept.records().find((record) => record.move === query.move) ?? null,
     moves: (): Handlers['moves'] => () => kept.records(),

@@ -22,6 +22,7 @@ import {
   terms,
 } from '../schema.ts';
 import type { TableDeclaration } from './declaration.ts';
+import { WEBHOOK_PROGRESS_TABLE } from '../webhooks/schema.ts';
 import { LOCAL_USERS_TABLE } from '../users/schema.ts';
 import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
 
@@ -101,4 +102,5 @@ export const TABLES: readonly TableDeclaration[] = [
   LOCAL_USERS_TABLE,
   ...REQUEST_TABLES,
   ...ROLLOUT_TABLES,
+  WEBHOOK_PROGRESS_TABLE,
 ];

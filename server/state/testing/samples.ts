@@ -197,5 +197,6 @@ export const LEVEL_4_SAMPLES: readonly CommandBody[] = [
   { type: 'publish-change', ...REQUEST, approvals: [], emergency: null, createNamespace: true, rollout: BASIS },
   { type: 'invite-user', person: 'p2', username: 'zoe', name: 'Zoë', groups: ['dev'], tokenHash: 'ab', reset: false },
   { type: 'local-sign-in', person: 'p2', secretIndex: 7, passwordHash: 'cd' },
+  { type: 'record-webhook', name: 'ci', revision: 2, progress: '{}' },
   { type: 'remove-user', person: 'p2' },
 ];

@@ -1,0 +1,82 @@
+/** Webhooks on real processes: the delivering node is killed during a delivery, on each of the three logs. */
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { WebhookReceiver } from '../../server/http/testing/webhook-receiver.ts';
+import { createLog } from '../../server/main/offline/create-log.ts';
+import { STORE_PASSWORD } from '../../server/shared-log/testing/credentials.ts';
+import { EtcdServer, hasEtcd } from '../../server/shared-log/testing/etcd-server.ts';
+import { hasPostgres, PostgresServer } from '../../server/shared-log/testing/postgres-server.ts';
+import { confman } from '../cluster/cli.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { until } from '../cluster/until.ts';
+
+const KEYS = Array.from({ length: 30 }, (_, at) => `k${at}`);
+const env = { CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' };
+
+async function put(cluster: RealCluster, node: NodeProcess, path: string, body: object): Promise<Readonly<Record<string, unknown>>> {
+  return until(`${path} is written`, async () => {
+    const { status, json, text } = await cluster.api(node, path, {
+      method: 'PUT',
+      body,
+      headers: { 'idempotency-key': Object.keys(body).join() },
+    });
+    if (status >= 300) throw new Error(text);
+    return json;
+  });
+}
+
+async function killWhileDelivering(store?: PostgresServer | EtcdServer) {
+  onTestFinished(() => store?.remove());
+  if (store !== undefined) await createLog({ log: [store.url], logPassword: STORE_PASSWORD, clusterName: 'confman' }, () => 'c0c0c0c0');
+  const cluster = await RealCluster.start({ nodes: store === undefined ? 3 : 2, log: store?.url, compares: false, env });
+  onTestFinished(() => cluster.stop());
+  const receiver = await WebhookReceiver.start();
+  onTestFinished(() => receiver.stop());
+  const leader = await cluster.leader();
+  const [other] = cluster.others(leader) as [NodeProcess];
+  const { secret } = await put(cluster, other, '/webhooks/ci', { url: receiver.url, events: ['config.created'] });
+  const delivered = (): readonly unknown[] => receiver.messages(String(secret)).map(({ data }) => data.key);
+  const write = async (from: number): Promise<void> => {
+    for (const key of KEYS.slice(from, from + 10)) await put(cluster, other, `/namespaces/shop/config/${key}`, { value: 'v' });
+  };
+  await write(0);
+  await until('the first events are delivered', () => delivered().length === 10);
+  receiver.status = null;
+  await write(10);
+  await until('a delivery hangs', () => receiver.requests.at(-1)?.status === null);
+  await leader.kill();
+  receiver.status = 204;
+  await write(20);
+  await until('the last event is delivered', () => delivered().includes('k29'));
+  return { cluster, other, delivered };
+}
+
+test('no event is missing after a leader change, and a restored cluster with another secret is paused until it is resumed', async () => {
+  const { cluster, other, delivered } = await killWhileDelivering();
+  expect(delivered()).toEqual(KEYS);
+  const file = join(cluster.folder, 'backup');
+  await confman(['backup', file, '--endpoint', other.url], { CONFMAN_KEY: cluster.adminKey, HOME: cluster.folder });
+  const restored = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, env });
+  onTestFinished(() => restored.stop());
+  const node = restored.node('n1');
+  expect(await confman(['restore-backup', file, ...node.spec.flags])).toMatchObject({ code: 0 });
+  node.start();
+  await put(restored, node, '/namespaces/shop/config/later', { value: 'v' });
+  expect((await restored.api(node, '/webhooks/ci')).json).toMatchObject({ paused: true, state: 'paused-after-restore' });
+  await put(restored, node, '/webhooks/ci', { paused: false });
+  await until('the new event is delivered', () => delivered().includes('later'));
+  expect(delivered()).toHaveLength(31);
+});
+
+describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', () => {
+  test('no event is missing after the writer is killed', async () => {
+    expect((await killWhileDelivering(await PostgresServer.start())).delivered()).toEqual(KEYS);
+  });
+});
+
+describe.runIf(hasEtcd)('with an etcd (apt-get install etcd-server)', () => {
+  test('no event is missing after the writer is killed', async () => {
+    expect((await killWhileDelivering(await EtcdServer.start())).delivered()).toEqual(KEYS);
+  });
+});

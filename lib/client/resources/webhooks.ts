@@ -1,0 +1,41 @@
+import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../contract/schemas/webhooks.ts';
+import type { Exchange } from '../exchange.ts';
+import type { Answer, ConditionalWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
+
+const WEBHOOKS = '/api/v1/webhooks';
+const pathOf = (name: string): string => `${WEBHOOKS}/${encodeURIComponent(name)}`;
+
+/** Methods of `/webhooks`, for cluster administrators. */
+export class Webhooks {
+  readonly #exchange: Exchange;
+
+  constructor(exchange: Exchange) {
+    this.#exchange = exchange;
+  }
+
+  async list(options: ReadOptions = {}): Promise<Answer<WebhookList>> {
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: WEBHOOKS, options, cacheable: false });
+  }
+
+  async get(name: string, options: ReadOptions = {}): Promise<Answer<Webhook>> {
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(name), options, cacheable: false });
+  }
+
+  /** Creates a webhook, or changes the given fields. `ifMatch` names its revision. */
+  async put(name: string, body: PutWebhookRequest, options: ConditionalWriteOptions = {}): Promise<Answer<WebhookChange>> {
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path: pathOf(name), body, options, repeatable: 'key' });
+  }
+
+  async delete(name: string, options: ConditionalWriteOptions = {}): Promise<Answer<WebhookChange>> {
+    return this.#exchange.call({ kind: 'write', method: 'DELETE', path: pathOf(name), options, repeatable: 'key' });
+  }
+
+  /** Creates a new signing secret. The old one signs too for a day. */
+  async rotate(name: string, options: WriteOptions = {}): Promise<Answer<WebhookChange>> {
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: `${pathOf(name)}/rotate`, options, repeatable: 'key' });
+  }
+
+  async test(name: string, options: WriteOptions = {}): Promise<Answer<WebhookDelivery>> {
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: `${pathOf(name)}/test`, options, repeatable: 'never' });
+  }
+}

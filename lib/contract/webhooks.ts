@@ -1,0 +1,19 @@
+/** The events that webhooks deliver. */
+
+export const WEBHOOK_TOPICS = ['entries', 'requests', 'rollouts', 'policies', 'rules'] as const;
+export type WebhookTopic = (typeof WEBHOOK_TOPICS)[number];
+export const WEBHOOK_FORMATS = ['json', 'slack'] as const;
+
+const TOPICS: Readonly<Record<string, WebhookTopic>> = {
+  config: 'entries',
+  namespace: 'entries',
+  request: 'requests',
+  rollout: 'rollouts',
+  policy: 'policies',
+  'access-rule': 'rules',
+};
+
+/** Topic of an audit action; null if webhooks do not deliver it. */
+export function topicOf(action: string): WebhookTopic | null {
+  return TOPICS[action.slice(0, action.indexOf('.'))] ?? null;
+}

@@ -1,0 +1,56 @@
+/** Keeps one sender per webhook while this node leads `default`. It never waits for a sender, so a slow receiver delays no other. */
+import { CLUSTER_GROUP } from '../access/place.ts';
+import { storedOf, WEBHOOK_DOCUMENTS } from './model.ts';
+import { type Revision, Sender, type SenderOptions } from './sender.ts';
+
+export class WebhookDispatcher {
+  readonly #options: SenderOptions;
+  readonly #stopping: AbortSignal;
+  /** Senders by the id of their webhook. */
+  readonly #senders = new Map<string, Sender>();
+  #read: { readonly commonIndex: number; readonly all: readonly Revision[] } | null = null;
+
+  constructor(options: SenderOptions, stopping: AbortSignal) {
+    this.#options = options;
+    this.#stopping = stopping;
+    stopping.addEventListener('abort', () => this.#keepOnly([]), { once: true });
+  }
+
+  leads(): boolean {
+    const { role, condition } = this.#options.services.engine.view(CLUSTER_GROUP);
+    return role === 'leader' && condition === 'ok' && !this.#stopping.aborted;
+  }
+
+  /** @returns whether there are webhooks, for which the groups have to be checked again soon */
+  async step(): Promise<boolean> {
+    const all = this.leads() ? this.#webhooks() : [];
+    this.#keepOnly(all);
+    for (const current of all) {
+      const sender = this.#senders.get(current.hook.id) ?? new Sender(this.#options, current);
+      this.#senders.set(current.hook.id, sender);
+      sender.step(current).catch((error: unknown) => this.#options.warn({ webhook: current.name, error: String(error) }, 'webhook-failed'));
+    }
+    return all.length > 0;
+  }
+
+  #webhooks(): readonly Revision[] {
+    const { engine, map } = this.#options.services;
+    const { commonIndex } = engine.view(CLUSTER_GROUP);
+    if (this.#read?.commonIndex === commonIndex) return this.#read.all;
+    map.refresh();
+    const all = engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.flatMap((row) => {
+      const hook = storedOf(row);
+      return hook === null ? [] : [{ name: row.name, revision: row.revision, hook }];
+    });
+    this.#read = { commonIndex, all };
+    return all;
+  }
+
+  #keepOnly(all: readonly Revision[]): void {
+    for (const [id, sender] of this.#senders) {
+      if (all.some(({ hook }) => hook.id === id)) continue;
+      sender.stop();
+      this.#senders.delete(id);
+    }
+  }
+}

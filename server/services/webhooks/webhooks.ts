@@ -1,0 +1,171 @@
+/** Manages webhooks, for cluster administrators. The URL is never returned, and a secret only by the change that creates it. */
+import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../../lib/contract/schemas/webhooks.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { WEBHOOK_TOPICS } from '../../../lib/contract/webhooks.ts';
+import { historyOf } from '../../consistency/judge.ts';
+import type { DocumentRow } from '../../state/types.ts';
+import { CLUSTER_GROUP } from '../access/place.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+import { requireCluster } from '../guards.ts';
+import { REVIEW_LEVEL } from '../levels.ts';
+import { EnginePorts } from '../moves/engine-ports.ts';
+import { urlFault } from '../outbound/rules.ts';
+import { timeOf } from '../rows.ts';
+import { changeDocument, readDocument, requireDocuments } from '../rules/documents.ts';
+import { deliver, SECRET_PREFIX } from './message.ts';
+import { type Cursors, DAY_MS, failureAt, progressOf, stateOf, storedOf, type StoredWebhook, WEBHOOK_DOCUMENTS } from './model.ts';
+
+const WEBHOOKS_MAX = 50;
+
+export interface WebhookTarget {
+  readonly name: string;
+  /** Revision that the webhook must have; 0 if it must not exist, null for no condition. */
+  readonly expected: number | null;
+}
+
+type Changed = Promise<WriteResult<WebhookChange>>;
+
+function existing<T>(name: string, found: T | null | undefined): T {
+  if (found === null || found === undefined) throw new ServiceError('document-not-found', `there is no webhook ${name}`);
+  return found;
+}
+
+const latest = (call: Call): Call => ({ ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } });
+const drawId = ({ sources }: Services): string => Buffer.from(sources.randomBytes(16)).toString('hex');
+const drawSecret = ({ sources }: Services): string => SECRET_PREFIX + Buffer.from(sources.randomBytes(32)).toString('base64');
+const invalidUrl = (detail: string): ServiceError => new ServiceError('invalid-body', detail, { errors: [{ pointer: '/url', detail }] });
+
+function viewOf({ engine }: Services, row: DocumentRow): Webhook {
+  const { name, revision } = row;
+  const hook = existing(name, storedOf(row));
+  const progress = progressOf(hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name }).data);
+  const state = stateOf(hook, historyOf(engine, CLUSTER_GROUP));
+  const failure = state === 'active' ? failureAt(progress, revision) : null;
+  return {
+    name,
+    revision,
+    host: new URL(hook.url).host,
+    namespaces: hook.namespaces,
+    events: hook.events,
+    format: hook.format,
+    paused: state !== 'active',
+    state: failure === null ? state : 'failing',
+    retryAt: failure === null ? null : timeOf(failure.retryAtMs),
+    deliveries: [...progress.deliveries],
+    updatedAt: timeOf(row.timeMs),
+    updatedBy: row.actor,
+  };
+}
+
+export async function listWebhooks(services: Services, call: Call): Promise<ReadResult<WebhookList>> {
+  requireCluster(call.principal);
+  const read = await services.reads.ofCluster(WEBHOOK_DOCUMENTS, call);
+  return { ...read, rendered: undefined, data: { items: read.data.rows.map((row) => viewOf(services, row)) } };
+}
+
+export async function getWebhook(services: Services, call: Call, name: string): Promise<ReadResult<Webhook>> {
+  const read = await listWebhooks(services, call);
+  return {
+    ...read,
+    data: existing(
+      name,
+      read.data.items.find((item) => item.name === name),
+    ),
+  };
+}
+
+/** @param note text for the audit event, after the host */
+async function change(
+  services: Services,
+  call: WriteCall,
+  { name, expected }: WebhookTarget,
+  note: string,
+  next: (current: StoredWebhook | null) => StoredWebhook | null,
+): Changed {
+  requireCluster(call.principal);
+  const written = await changeDocument(services, call, { kind: 'webhook', name }, (row) => {
+    if (expected !== null && expected !== (row?.revision ?? 0))
+      throw new ServiceError(
+        'version-conflict',
+        row === null ? `there is no webhook ${name}` : `the webhook ${name} exists at revision ${row.revision}`,
+      );
+    const hook = next(storedOf(row));
+    const { host } = new URL(existing(name, hook ?? storedOf(row)).url);
+    return { content: hook === null ? null : JSON.stringify(hook), message: note === '' ? host : `${host}, ${note}`, weakens: false };
+  });
+  // The secret is read back, so that a retry with an idempotency key gets the one that was stored.
+  const { revision } = written.data;
+  const query = { type: 'documentHistory', kind: 'webhook', name, beforeRevision: revision + 1, rowsMax: 2 } as const;
+  const [secret = null, before] = (await services.reads.ofCluster(query, latest(call))).data.rows.map((row) => storedOf(row)?.secret);
+  return {
+    ...written,
+    data: { name, revision, version: formatVersion(CLUSTER_GROUP, written.position), secret: secret === before ? null : secret },
+  };
+}
+
+/** The present end of every group's events, where a new webhook begins. */
+async function ends({ engine, remote, sources, map }: Services, call: Call): Promise<Cursors> {
+  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  map.refresh();
+  const all = map.registry.groups.map(async ({ id, state }) => {
+    const of = state === 'retired' ? id : null;
+    const read = await ports.readLatest(of === null ? id : CLUSTER_GROUP, { type: 'eventsAfter', after: 'end', of });
+    if (read === null)
+      throw new ServiceError('no-leader', `the group ${id} is unavailable; the webhook was not created`, { retryAfterMs: 1000 });
+    return [id, read.data.next] as const;
+  });
+  return Object.fromEntries(await Promise.all(all));
+}
+
+export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): Changed {
+  requireCluster(call.principal);
+  const { engine, settings } = services;
+  const fault = body.url === undefined ? null : urlFault(body.url, settings.webhookAllow);
+  if (fault !== null) throw invalidUrl(fault);
+  await requireDocuments(services, call, REVIEW_LEVEL);
+  const known = storedOf((await readDocument(services, latest(call), 'webhook', target.name)).data.document);
+  const start = known === null ? await ends(services, call) : null;
+  const history = historyOf(engine, CLUSTER_GROUP);
+  const create = (): StoredWebhook => {
+    if (body.url === undefined) throw invalidUrl(`there is no webhook ${target.name}, and a new one needs a URL`);
+    if (engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.length >= WEBHOOKS_MAX)
+      throw new ServiceError('invalid-body', `a cluster has at most ${WEBHOOKS_MAX} webhooks`);
+    const identity = { id: drawId(services), secret: drawSecret(services), previous: null, start: existing(target.name, start) };
+    return { ...identity, url: body.url, namespaces: [], events: [...WEBHOOK_TOPICS], format: 'json', state: 'active', history };
+  };
+  const state = body.paused === undefined ? null : body.paused ? 'paused' : 'active';
+  return change(services, call, target, state ?? '', (current) => {
+    const hook = current ?? create();
+    const { url = hook.url, namespaces = hook.namespaces, events = hook.events, format = hook.format } = body;
+    return { ...hook, url, namespaces, events, format, ...(state === null ? {} : { state, history }) };
+  });
+}
+
+export function deleteWebhook(services: Services, call: WriteCall, target: WebhookTarget): Changed {
+  return change(services, call, target, '', () => null);
+}
+
+export function rotateWebhookSecret(services: Services, call: WriteCall, name: string): Changed {
+  return change(services, call, { name, expected: null }, 'secret rotated', (current) => {
+    const hook = existing(name, current);
+    return { ...hook, secret: drawSecret(services), previous: { secret: hook.secret, untilMs: services.sources.nowMs() + DAY_MS } };
+  });
+}
+
+export function pauseAfterFailures(services: Services, call: WriteCall, target: WebhookTarget): Changed {
+  return change(services, call, target, 'paused after a day of failures', (hook) => ({
+    ...existing(target.name, hook),
+    state: 'paused-after-failures',
+  }));
+}
+
+/** Sends a test message from this node, even if the webhook is paused. */
+export async function testWebhook(services: Services, call: Call, name: string, origin: string): Promise<WebhookDelivery> {
+  requireCluster(call.principal);
+  const hook = existing(name, storedOf((await readDocument(services, latest(call), 'webhook', name)).data.document));
+  const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
+  const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.nowMs()), data };
+  return deliver(services, hook, message, call.gone());
+}

@@ -1,0 +1,61 @@
+import { and, asc, eq, gt, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { archiveRecordOf } from '../move-rows.ts';
+import { EVENT_FIELDS } from '../read/archive.ts';
+import { auditPlace } from '../read/audit.ts';
+import { prepareEventsAfter } from '../read/changes.ts';
+import type { Moment } from '../read/moment.ts';
+import { archivedEvents, archives, AUDIT_ORDINALS, lineages } from '../schema.ts';
+import type { AnswerOf, Query } from '../types.ts';
+import { webhookProgress } from './schema.ts';
+
+const p = sql.placeholder;
+const PAGE_ROWS = 200;
+
+const lastIdAt = (index: number): number => (index + 1) * AUDIT_ORDINALS - 1;
+
+export function prepareWebhookProgress(db: BetterSQLite3Database): (query: Query<'webhookProgress'>) => string | null {
+  const select = db
+    .select()
+    .from(webhookProgress)
+    .where(eq(webhookProgress.name, p('name')))
+    .prepare();
+  return ({ name }) => select.get({ name })?.progress ?? null;
+}
+
+export function prepareEventPages(db: BetterSQLite3Database): (query: Query<'eventsAfter'>, moment: Moment) => AnswerOf<'eventsAfter'> {
+  const own = prepareEventsAfter(db);
+  const ancestry = db.select().from(lineages).orderBy(asc(lineages.seq)).prepare();
+  const archive = db
+    .select()
+    .from(archives)
+    .where(eq(archives.groupId, p('of')))
+    .prepare();
+  const archived = db
+    .select(EVENT_FIELDS)
+    .from(archivedEvents)
+    .where(and(eq(archivedEvents.groupId, p('of')), gt(archivedEvents.id, p('id'))))
+    .orderBy(asc(archivedEvents.id))
+    .limit(PAGE_ROWS)
+    .prepare();
+  return ({ after, of }, moment) => {
+    const all = ancestry.all();
+    const lineage = all.at(-1)?.lineageId ?? '';
+    const retired = of === null ? undefined : archive.get({ of });
+    const endId = lastIdAt(retired === undefined ? moment.applied.index : archiveRecordOf(retired).final.index);
+    let id = after === 'end' ? endId : lastIdAt(0);
+    if (typeof after === 'object') {
+      // A restored group may be older than the cursor, and uses the indexes after its fork again.
+      const fork = of === null ? all.find(({ lineageId }) => lineageId === after.lineage)?.forkIndex : null;
+      id = Math.min(after.index * AUDIT_ORDINALS + after.ordinal, lastIdAt(fork ?? after.index));
+    }
+    const found = of === null ? own(id, PAGE_ROWS) : archived.all({ of, id });
+    const last = found[PAGE_ROWS - 1];
+    return {
+      rows: found.map((row) => ({ ...row, cursor: { lineage, ...auditPlace(row.id) } })),
+      next: { lineage, ...auditPlace(last?.id ?? Math.max(id, endId)) },
+      more: last !== undefined,
+      expired: auditPlace(id).index < (retired ?? moment).auditFloorIndex,
+    };
+  };
+}

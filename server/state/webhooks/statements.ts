@@ -1,0 +1,21 @@
+import { eq } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { p, value } from '../apply/placeholders.ts';
+import { webhookProgress } from './schema.ts';
+
+export function webhookStatements(db: BetterSQLite3Database) {
+  const set = { progress: value<string>('progress') };
+  return {
+    putWebhookProgress: () =>
+      db
+        .insert(webhookProgress)
+        .values({ name: p('name'), ...set })
+        .onConflictDoUpdate({ target: webhookProgress.name, set })
+        .prepare(),
+    dropWebhookProgress: () =>
+      db
+        .delete(webhookProgress)
+        .where(eq(webhookProgress.name, p('name')))
+        .prepare(),
+  };
+}
