@@ -30,7 +30,7 @@ const WRITER: Pragmas = [
   ['synchronous', 'NORMAL', 1],
   // Checkpoints happen when the owner asks for them, between turns of the loop.
   ['wal_autocheckpoint', '0', 0],
-  // A commit that has split a page walks the whole page cache, so a larger one slows writes down.
+  // A larger page cache costs memory in every group, and makes applying no faster.
   ['cache_size', '-8192', -8192],
   // Readers delay the writer for moments only, when they first open the file. Anything that takes longer is a second writer.
   ['busy_timeout', '1000', 1000],
