@@ -1,14 +1,15 @@
-/** Change requests and descriptions on any log. Approvals by users are tested in `../change-requests/`. */
+/** Change requests and descriptions on any log. The rules of review are tested in `../change-requests/`. */
 import { describe, expect, test } from 'vitest';
-import { type SuiteApi, expectProblem, fresh } from '../testing/suite-api.ts';
+import { FIRST_KEY_ID } from '../../../lib/contract/names.ts';
+import { type SuiteApi, type SuiteTarget, expectProblem, fresh } from '../testing/suite-api.ts';
 
 const LATEST = '?consistency=linearizable';
 
-export function changeRequestsSuite(api: SuiteApi): void {
+export function changeRequestsSuite(api: SuiteApi, target: SuiteTarget): void {
   async function proposed(): Promise<{ readonly base: string; readonly request: string }> {
     const base = `/api/v1/namespaces/${fresh('review')}`;
     await api.put(`${base}/config/old`, { value: '1', type: 'number' });
-    expect((await api.put(`${base}/policy?confirm=true`, { review: { approvals: 1 } })).status).toBe(200);
+    expect((await api.put(`${base}/policy?confirm=true`, { review: { approvals: 1, trustedProposers: [FIRST_KEY_ID] } })).status).toBe(200);
     const operations = [
       { op: 'put', key: 'new', value: 'ü', revision: 0 },
       { op: 'delete', key: 'old', revision: 1 },
@@ -16,6 +17,25 @@ export function changeRequestsSuite(api: SuiteApi): void {
     const created = await api.post(`${base}/change-requests`, { title: 'Swap', operations });
     expect([created.status, created.json]).toMatchObject([201, { number: 1, iteration: 1, state: 'open' }]);
     return { base, request: `${base}/change-requests/1` };
+  }
+
+  /** Invites a local user, and returns the headers of their session. */
+  async function signedInEditor(): Promise<Record<string, string>> {
+    const [username, origin] = [fresh('user'), target.baseUrl()];
+    const { url } = (await api.post('/api/v1/users', { username, role: 'editor' })).json;
+    const invitation = new URLSearchParams(new URL(String(url)).hash.slice(1)).get('token');
+    const { headers } = await api.post(
+      '/api/v1/session/password',
+      { username, invitation, password: fresh('password') },
+      { key: null, headers: { origin } },
+    );
+    return {
+      origin,
+      cookie: headers
+        .getSetCookie()
+        .map((one) => one.split(';')[0])
+        .join('; '),
+    };
   }
 
   describe('change requests', () => {
@@ -34,10 +54,15 @@ export function changeRequestsSuite(api: SuiteApi): void {
       expect((await api.get(`${base}/change-requests${LATEST}`)).json['items']).toMatchObject([{ reverts: 1 }, { number: 1 }]);
     });
 
-    test('with whenApproved are published by the cluster once nothing is missing', async () => {
-      const { base, request } = await proposed();
+    test('with whenApproved are published by the cluster once a user approves', async () => {
+      const { request } = await proposed();
       expect((await api.post(`${request}/publish`, { iteration: 1, whenApproved: true })).json['state']).toBe('open');
-      await api.delete(`${base}/policy`);
+      const review = await api.post(
+        `${request}/reviews`,
+        { iteration: 1, verdict: 'approve' },
+        { key: null, headers: await signedInEditor() },
+      );
+      expect(review.status, review.text).toBe(200);
       await expect.poll(async () => (await api.get(request)).json['state'], { timeout: 20_000 }).toBe('published');
     });
   });

@@ -1,5 +1,6 @@
 /** The rules of review, through the API. */
 import { expect, test } from 'vitest';
+import { AccessBed, bearer } from '../testing/access-bed.ts';
 import { put, reviewBed } from '../testing/review-bed.ts';
 import { EventReader } from '../testing/sse.ts';
 import { expectProblem } from '../testing/suite-api.ts';
@@ -183,4 +184,22 @@ test('a policy counts its approvers, reports what it weakens, and keeps its acce
   await n.setPolicy(policy);
   expect((await api.get('/api/v1/audit?limit=1')).json['items']).toMatchObject([{ action: 'policy.weakened' }]);
   expectProblem(await api.delete('/api/v1/access-rules/named'), 'in-use');
+});
+
+test("a workload's request is approved in SSO and local sessions, and a removed user no longer counts", async () => {
+  const bed = await AccessBed.start();
+  await bed.rule('editor', ['shop']);
+  const [workload, sso, local] = [bearer(await bed.token({ sub: 'ci' })), await bed.signIn(), await bed.localUser('lou')];
+  await bed.ok('PUT /namespaces/shop/policy', { review: { approvals: 1 } });
+  await bed.ok('POST /namespaces/shop/change-requests', { title: 'Deploy', operations: [put('k', 'v')] }, workload);
+  const request = '/namespaces/shop/change-requests/1';
+  const approvals = [workload, sso, local].map(async (who) =>
+    bed.send(who, `POST ${request}/reviews`, { iteration: 1, verdict: 'approve' }),
+  );
+  expect((await Promise.all(approvals)).map(({ status }) => status)).toEqual([403, 200, 200]);
+  expect(await bed.ok(`GET ${request}`)).toMatchObject({ approved: true });
+  await bed.ok('DELETE /users/lou');
+  expect(await bed.ok(`GET ${request}`)).toMatchObject({ requirements: [{ required: 2, given: 1 }] });
+  await bed.ok('PUT /namespaces/shop/policy?confirm=true', { review: { approvals: 1, trustedProposers: ['team'] } });
+  expect(await bed.ok(`POST ${request}/publish`, { iteration: 1 }, workload)).toMatchObject({ state: 'published' });
 });
