@@ -83,7 +83,11 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   },
   Webhooks: {
     'webhooks list': ['read', ''],
-    'webhooks put': ['write', "deploy --url https://ci.example.com/confman --namespaces '*/prod'", 'team --format slack --url-file slack-url --events requests'],
+    'webhooks put': [
+      'write',
+      "deploy --url https://ci.example.com/confman --namespaces '*/prod'",
+      'team --format slack --url-file slack-url --events requests',
+    ],
     'webhooks deliveries': ['read', 'deploy'],
     'webhooks test': ['write', 'deploy'],
     'webhooks pause': ['write', 'deploy'],
