@@ -11,7 +11,7 @@ test('manages a webhook from its creation to its deletion', async () => {
   onTestFinished(() => receiver.stop());
   cli.write({ url: `${receiver.url}\n` });
   const [secret = ''] = /whsec_\S+/.exec(await out('put ci --url-file url --events config.created --namespaces shop')) ?? [];
-  cli.api.put('shop', 'k', 'v');
+  await cli.confman('put shop k v');
   await until('it is listed', async () => /config.created.*delivered: HTTP 204/.test(await out('deliveries ci')));
   expect(receiver.messages(secret)).toHaveLength(1);
   await out('pause ci');

@@ -19,7 +19,7 @@ export interface Message {
 }
 
 function requestNumberOf({ action, message }: CursorEvent): number | undefined {
-  return action.startsWith('request.') ? Number.parseInt(message.slice(1), 10) : undefined;
+  return /^(?:request|rollout)\./.test(action) ? Number.parseInt(message.slice(1), 10) : undefined;
 }
 
 /** The page of the console that shows an event. */
