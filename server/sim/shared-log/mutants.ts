@@ -5,6 +5,8 @@ import type { LogWorld } from './log-simulation.ts';
 export type LogMutant = Omit<Mutant, 'state' | 'moves'> & {
   /** Where it is found. */
   readonly world: LogWorld;
+  /** Seed at which the search begins, for a mistake that few seeds reveal. */
+  readonly firstSeed?: number;
 };
 
 export const LOG_MUTANTS: readonly LogMutant[] = [
@@ -46,7 +48,8 @@ export const LOG_MUTANTS: readonly LogMutant[] = [
     put: 'if (term < 0) return',
     world: 'losses',
     alarm: /is not what the log leads to|has applied something else|has not come to the end|no write was acknowledged|cannot go on/,
-    seedsMax: 200,
+    firstSeed: 155,
+    seedsMax: 600,
   },
   {
     name: 'a record on its way that reading does not settle',

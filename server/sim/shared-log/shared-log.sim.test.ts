@@ -52,7 +52,7 @@ describe('the checkers of the shared log cry alarm at', () => {
     test(`${mutant.name} (${mutant.rule})`, async ({ annotate }) => {
       const { simulateLog } = await loadMutant<typeof Simulation>('server/sim/shared-log/log-simulation.ts', mutant);
       const others: string[] = [];
-      for (let seed = 1; seed <= mutant.seedsMax; seed += 1) {
+      for (let seed = mutant.firstSeed ?? 1; seed <= mutant.seedsMax; seed += 1) {
         const { alarm } = await simulateLog({ seed, world: mutant.world });
         if (alarm === null) continue;
         if (!mutant.alarm.test(alarm.message)) {
