@@ -1,5 +1,5 @@
 /** First segments of addresses in the configuration. The namespace follows after them. */
-const VIEWS = ['namespace', 'entry', 'history', 'new', 'deleted', 'service', 'text', 'clients'] as const;
+const VIEWS = ['namespace', 'entry', 'history', 'new', 'deleted', 'service', 'text', 'clients', 'requests'] as const;
 type View = (typeof VIEWS)[number];
 
 /**
@@ -39,6 +39,8 @@ export const paths = {
   },
   search: (query: string, where: 'both' | 'key' | 'value' = 'both') =>
     `/search?q=${encodeURIComponent(query)}${where === 'both' ? '' : `&in=${where}`}`,
+  requests: '/requests',
+  request: ({ namespace, number }: { readonly namespace: string; readonly number: number }) => about('requests', namespace, { number }),
   audit: '/audit',
   cluster: '/cluster',
   shards: (namespace?: string) => (namespace === undefined ? '/shards' : `/shards?namespace=${encodeURIComponent(namespace)}`),

@@ -5,6 +5,7 @@ import { usePathname } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { Suspense, useState } from 'react';
 import { ReviewHost } from '@/app/_client/change/review-host.tsx';
+import { InboxCount } from '@/app/_client/inbox-count.tsx';
 import { text } from '@/components/catalogue.ts';
 import { paths } from '@/components/paths.ts';
 import type { ThemeName } from '@/components/shell/account-menu.tsx';
@@ -55,7 +56,7 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactElem
       >
         {text.skipToContent}
       </a>
-      <TopBar clusterName={clusterName} clusterId={clusterId} path={path} role={session.role}>
+      <TopBar inbox={<InboxCount />} clusterName={clusterName} clusterId={clusterId} path={path} role={session.role}>
         <LiveStatus place="bar" />
         <PaletteButton onOpen={() => setCommanding(true)} />
         <ReadingMenu choice={choice} nodes={status?.nodes.map(({ id }) => id) ?? []} onChange={setChoice} />

@@ -97,7 +97,7 @@ export class LiveStream {
     this.#holdsStream = true;
     while (!signal.aborted) {
       try {
-        for await (const event of this.#client.events({ topics: ['cluster', 'changes', 'audit', 'moves', 'readers'], signal }))
+        for await (const event of this.#client.events({ topics: ['cluster', 'changes', 'audit', 'moves', 'readers', 'requests'], signal }))
           this.#take(event);
       } catch {
         if (signal.aborted) break;

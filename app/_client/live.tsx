@@ -62,6 +62,7 @@ export function LiveProvider({
         onGap: () => void queries.invalidateQueries(),
         onEvent: (event, data) => {
           if (event === 'change') invalidateChanged((data as WatchEvent).changes);
+          if (event === 'request') void queries.invalidateQueries({ queryKey: ['requests'] });
           if (event === 'moves') takeMoves(data as MovesEvent);
           if (event === 'audit') invalidateToldBy(data as AuditEvent);
         },
@@ -81,7 +82,8 @@ export function LiveProvider({
       invalidateMatrices(queries, namespace);
       void queries.invalidateQueries({ queryKey: ['entry', namespace] });
     }
-    if (action.startsWith('policy.')) for (const queryKey of [keys.policies(), ['matrix']]) void queries.invalidateQueries({ queryKey });
+    if (action.startsWith('policy.'))
+      for (const queryKey of [keys.policies(), ['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
     if (action.startsWith('key.')) void queries.invalidateQueries({ queryKey: keys.apiKeys() });
     if (!/^(?:group|routes|move|range)\./.test(action)) return;
     for (const queryKey of [keys.registry(), keys.moveTimes(), ['placement']]) void queries.invalidateQueries({ queryKey });
@@ -94,6 +96,7 @@ export function LiveProvider({
       const here = changes.filter((change) => change.namespace === namespace);
       const changed = here.some(({ key }) => key === null) ? null : here.flatMap(({ key }) => (key === null ? [] : [key]));
       lists.changed(namespace, changed);
+      void queries.invalidateQueries({ queryKey: ['requests', 'one', namespace] });
       invalidateMatrices(queries, namespace);
       void refreshWhole(queries, reader, namespace, changed);
       void queries.invalidateQueries({ queryKey: keys.namespace(namespace) });

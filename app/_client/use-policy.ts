@@ -1,39 +1,79 @@
 'use client';
 
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import type { PolicyContent } from '@/lib/contract/policy.ts';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useRef } from 'react';
+import { settingsText } from '@/components/catalogue/settings.ts';
+import type { PolicyWork } from '@/components/config/dialogs/policy-dialog.tsx';
+import { byStage } from '@/components/config/stages.ts';
+import { isWithin } from '@/lib/contract/names.ts';
+import type { Policy, PolicyChange, PolicyRevision } from '@/lib/contract/schemas/policies.ts';
+import { currentEntries } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
-import { policiesQuery } from '@/lib/queries/policies.ts';
 import { useConsole } from './console.tsx';
-import type { Working } from './use-entry-work.ts';
+import { useNamespaceNames } from './use-namespace-names.ts';
 
-export interface PolicyWork extends Working<PolicyContent> {
-  /** Policy of exactly this path, without inherited settings; null until it is loaded. */
-  readonly policy: PolicyContent | null;
+function findingsOf({ weaker, warnings = [], approvers, mismatches }: PolicyChange, reviewChanged: boolean): readonly string[] {
+  const findings = [...weaker.map(settingsText.weaker), ...warnings];
+  if (reviewChanged && approvers !== undefined) findings.push(settingsText.couldApprove(approvers));
+  if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
+  return [
+    ...findings,
+    settingsText.mismatches(mismatches.count, mismatches.complete),
+    ...mismatches.items.map(
+      ({ namespace, key, errors }) =>
+        `${namespace} ${key}: ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
+    ),
+  ];
 }
 
-/** Returns the policy of a path, and a function that changes it. */
-export function usePolicy(path: string, onDone: () => void): PolicyWork {
+/**
+ * Edits the policy of a path. A dry run comes first, and its findings have to be confirmed.
+ *
+ * @param stored the revision that the user edits. A concurrent change is never overwritten
+ */
+export function usePolicy(path: string, stored: PolicyRevision | null, onDone: () => void): PolicyWork {
   const { reader } = useConsole();
   const queries = useQueryClient();
-  const { data } = useQuery(policiesQuery(reader));
+  const names = useNamespaceNames() ?? [];
+  const previewed = useRef('');
   const mutation = useMutation({
-    mutationFn: ({ except, own, secret, ...policy }: PolicyContent) =>
-      reader.client.policies.put(path, {
-        ...policy,
-        ...(except === undefined ? {} : { except: [...except] }),
-        ...(own === undefined ? {} : { own: [...own] }),
-        ...(secret === undefined ? {} : { secret: [...secret] }),
-      }),
-    onSuccess: async () => {
+    mutationFn: async (policy: Policy): Promise<readonly string[]> => {
+      const { policies } = reader.client;
+      const condition = stored === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(stored.revision) };
+      const confirm = previewed.current === JSON.stringify(policy);
+      if (!confirm) {
+        const { data } = await policies.put(path, policy, { ...condition, dryRun: true });
+        const findings = findingsOf(data, JSON.stringify(policy.review) !== JSON.stringify(stored?.policy?.review));
+        previewed.current = JSON.stringify(policy);
+        if (findings.length > 0) return findings;
+      }
+      await policies.put(path, policy, { ...condition, confirm });
       await queries.invalidateQueries({ queryKey: keys.policies() });
       onDone();
+      return [];
     },
   });
+  const dataOf = async (key: string): Promise<unknown> => {
+    const candidates = names
+      .filter((name) => isWithin(name, path))
+      .toSorted(byStage)
+      .slice(-12)
+      .map((namespace) => ({ namespace, key }));
+    const entry = (await currentEntries(reader, candidates)).findLast((each) => each !== null);
+    if (entry === undefined) throw new Error(settingsText.noEntry(key));
+    const { type, value = '' } = entry;
+    if (type === 'text') return value;
+    return (type === 'yaml' ? (await import('yaml')).parse(value, { merge: true }) : JSON.parse(value)) as unknown;
+  };
   return {
-    policy: data === undefined ? null : (data.data.items.find((one) => one.path === path)?.policy ?? {}),
     pending: mutation.isPending,
     error: mutation.error?.message ?? null,
-    run: (policy) => mutation.mutate(policy),
+    findings: mutation.data ?? [],
+    dataOf,
+    onEdit: () => {
+      previewed.current = '';
+      mutation.reset();
+    },
+    onSubmit: (policy) => (mutation.isPending ? undefined : mutation.mutate(policy)),
   };
 }

@@ -2,10 +2,11 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { StoredContent } from '@/components/change/edit.ts';
+import type { SavedBatch, StoredContent } from '@/components/change/edit.ts';
 import type { SaveOutcome } from '@/components/entry/save-outcome.ts';
-import { ConfmanError } from '@/lib/client/errors.ts';
+import { ConfmanError, isConfmanError } from '@/lib/client/errors.ts';
 import type { EntryType } from '@/lib/contract/model.ts';
+import { currentEntries } from '@/lib/queries/change.ts';
 import { toastSaved } from './change/saved-toast.ts';
 import { refreshAfterWrite, useSubmit } from './change/submit.ts';
 import { useConsole } from './console.tsx';
@@ -17,15 +18,13 @@ export interface SaveRequest {
   readonly value: string;
   readonly type: EntryType;
   readonly message: string;
+  readonly draft?: boolean | undefined;
   /** The entry as the user saw it; null if it must not exist. */
   readonly base: StoredContent | null;
 }
 
 /** Result of a successful save. */
-export interface Saved {
-  readonly version: string;
-  readonly revision: number;
-}
+export type Saved = Pick<SavedBatch, 'version' | 'revision' | 'request'>;
 
 export interface Saving {
   readonly outcome: SaveOutcome;
@@ -43,21 +42,24 @@ export function useSave(namespace: string, key: string): Saving {
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
   const submit = useSubmit();
 
-  const save = async ({ value, type, message, base }: SaveRequest): Promise<Saved | null> => {
+  const save = async ({ value, type, message, base, draft = false }: SaveRequest): Promise<Saved | null> => {
     setOutcome({ kind: 'saving' });
     try {
       const saved = await submit({
         namespace,
         edits: [{ namespace, key, before: base, after: { value, type } }],
         message,
-        confirmed: false,
+        confirmed: [],
+        draft,
       });
-      setOutcome({ kind: 'saved', version: saved.version, replayed: saved.replayed });
+      setOutcome(saved.request === undefined ? { kind: 'saved', version: saved.version, replayed: saved.replayed } : { kind: 'idle' });
       refreshAfterWrite(queries, [namespace]);
       toastSaved([saved]);
       return saved;
     } catch (error) {
-      setOutcome(outcomeOf(error));
+      // Unlike a write, a refused change request does not return the current entry.
+      const [current] = isConfmanError(error, 'out-of-date') ? await currentEntries(reader, [{ namespace, key }]).catch(() => []) : [];
+      setOutcome(current === undefined ? outcomeOf(error) : { kind: 'conflict', current });
       return null;
     }
   };

@@ -117,6 +117,7 @@ export const entryText = {
     forbiddenTitle: 'Not saved: you do not have permission',
     forbidden: (role: string) => `You are signed in as ${role}. Your text is safe.`,
     invalidTitle: (type: string) => `Not saved: this is not valid ${type}`,
+    schemaTitle: 'Not saved: the value does not match its schema',
     tooLargeTitle: 'Not saved: the value is too large',
     fullTitle: 'Not saved: storage is nearly full',
     full: 'You can still read and delete entries. Your text is safe until there is space again.',

@@ -16,6 +16,7 @@ export const shellText = {
   none: 'None',
   copy: 'Copy',
   copied: 'Copied',
+  waitingForYou: 'waiting for you',
   openMenu: 'Open navigation',
   dismiss: 'Dismiss',
   notifications: 'Notifications',
@@ -29,6 +30,7 @@ export const shellText = {
   /** Names of the pages, as the navigation says them. */
   pages: {
     configuration: 'Configuration',
+    requests: 'Requests',
     audit: 'Audit',
     cluster: 'Cluster',
     shards: 'Shards',

@@ -1,7 +1,7 @@
 'use client';
 
 import { Eye } from 'lucide-react';
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { useState } from 'react';
 import { text } from '../catalogue.ts';
 import { changeText } from '../catalogue/change.ts';
@@ -28,12 +28,13 @@ const FEW = 3;
 const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad' } as const;
 
 export interface EditListProps extends EditBatch {
+  readonly renderActions?: ((edit: Edit) => ReactNode) | undefined;
   /** Removes an edit that has a warning from the change. */
   readonly onSkip?: ((edit: Edit) => void) | undefined;
 }
 
 /** Diff of the edits in one namespace, warnings first. Green is always the value that gets written. */
-export function EditList({ namespace, edits, onSkip }: EditListProps): ReactElement {
+export function EditList({ namespace, edits, onSkip, renderActions }: EditListProps): ReactElement {
   const [shown, setShown] = useState(PAGE);
   const sorted = edits.toSorted((a, b) => Number(a.warning === undefined) - Number(b.warning === undefined));
   return (
@@ -41,7 +42,7 @@ export function EditList({ namespace, edits, onSkip }: EditListProps): ReactElem
       <ChangesIn namespace={namespace} />
       <ul aria-label={changeText.list(namespace)} className="divide-y">
         {sorted.slice(0, shown).map((edit) => (
-          <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} />
+          <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} renderActions={renderActions} />
         ))}
       </ul>
       {edits.length > shown ? (
@@ -53,7 +54,12 @@ export function EditList({ namespace, edits, onSkip }: EditListProps): ReactElem
   );
 }
 
-function EditRow({ edit, few, onSkip }: Pick<EditListProps, 'onSkip'> & { readonly edit: Edit; readonly few: boolean }): ReactElement {
+function EditRow({
+  edit,
+  few,
+  onSkip,
+  renderActions,
+}: Pick<EditListProps, 'onSkip' | 'renderActions'> & { readonly edit: Edit; readonly few: boolean }): ReactElement {
   const { namespace, key, before, after, warning } = edit;
   const { masked, reveal } = useMasking(namespace, key, [before?.value, after?.value], edit.secret);
   const [open, setOpen] = useState(few);
@@ -84,6 +90,7 @@ function EditRow({ edit, few, onSkip }: Pick<EditListProps, 'onSkip'> & { readon
               {changeText.diff}
             </Button>
           ) : null}
+          {renderActions?.(edit)}
         </span>
       </div>
       {edit.description ? <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description}</p> : null}

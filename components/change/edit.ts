@@ -1,4 +1,5 @@
 /** The model behind every change in the console: a list of edits, each bound to the version that the user saw. */
+import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import type { Entry, EntryType } from '../../lib/contract/model.ts';
 import type { BatchOperation } from '../../lib/contract/schemas/entries.ts';
 import { inBatches } from '../../lib/values/import/batches.ts';
@@ -42,6 +43,8 @@ export interface SavedBatch extends EditBatch {
   readonly revision: number;
   /** Whether an earlier attempt had already saved it. */
   readonly replayed: boolean;
+  /** The change request that was opened instead of a write. */
+  readonly request?: RequestName | undefined;
 }
 
 /** Identifies a key across namespaces, whose names have no spaces. */

@@ -5,16 +5,26 @@ import { useMemo, useRef, useState } from 'react';
 import { text } from '../catalogue.ts';
 import { changeText } from '../catalogue/change.ts';
 import { entryText } from '../catalogue/entry.ts';
-import { usePolicyOf } from '../config/environment.tsx';
+import { useNeedsApproval, usePolicyOf } from '../config/environment.tsx';
 import { MessageField } from '../entry/message-field.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Dialog, DialogFooter } from '../ui/dialog.tsx';
+import { CheckField } from '../ui/form-fields.tsx';
 import { Kbd } from '../ui/kbd.tsx';
+import { Notice } from '../ui/notice.tsx';
 import { TypedName } from '../ui/typed-name.tsx';
 import { EditList } from './edit-list.tsx';
 import type { Edit, EditBatch } from './edit.ts';
 import { batchesOf, byNamespace } from './edit.ts';
+
+/** What the user has chosen in a review, besides the message. */
+export interface ReviewChoices {
+  /** Protected namespaces whose names the user has typed. */
+  readonly confirmed: readonly string[];
+  /** Whether change requests start as drafts. */
+  readonly draft: boolean;
+}
 
 export interface ReviewDialogProps {
   readonly title: string;
@@ -37,8 +47,7 @@ export interface ReviewDialogProps {
   readonly onMessage: (message: string) => void;
   readonly onSkip?: ((edit: Edit) => void) | undefined;
   readonly onStop?: (() => void) | undefined;
-  /** @param confirmed protected namespaces whose names the user has typed */
-  readonly onSubmit: (confirmed: readonly string[]) => void;
+  readonly onSubmit: (choices: ReviewChoices) => void;
   readonly onClose: () => void;
 }
 
@@ -53,10 +62,13 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const batches = useMemo(() => batchesOf(edits).length, [edits]);
   const deleting = new Set([props.deletes ?? [], edits.filter(({ after }) => after === null).map(({ namespace }) => namespace)].flat());
   const guarded = [...deleting].filter((namespace) => policyOf(namespace).protectedBy.length > 0);
+  const [draft, setDraft] = useState(false);
+  const proposed = groups.map(({ namespace }) => namespace).filter(useNeedsApproval());
+  const label = proposed.length === 0 ? props.submit : proposed.length === groups.length ? changeText.propose : changeText.saveAndPropose;
   const ready = props.ready && !saving && guarded.every((namespace) => typed[namespace] === namespace);
   const submit = (event: SyntheticEvent): void => {
     event.preventDefault();
-    if (ready) props.onSubmit(guarded);
+    if (ready) props.onSubmit({ confirmed: guarded, draft });
   };
   return (
     <Dialog
@@ -80,6 +92,13 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         </ReviewBody>
         {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
         <div className="flex flex-col gap-3 border-t px-4 py-3">
+          {proposed.length === 0 ? null : (
+            <Notice look="info" title={changeText.needsApproval(proposed)}>
+              <CheckField checked={draft} onChange={locked ? () => undefined : setDraft}>
+                {changeText.asDraft}
+              </CheckField>
+            </Notice>
+          )}
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
           {guarded.map((namespace) => (
             <TypedName
@@ -109,7 +128,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
             aria-disabled={!ready}
             aria-keyshortcuts="Control+Enter"
           >
-            {saving ? entryText.review.saving : props.submit}
+            {saving ? entryText.review.saving : label}
             <span aria-hidden className="contents">
               <Kbd>{entryText.review.saveShortcut}</Kbd>
             </span>

@@ -3,8 +3,9 @@
 import { ShieldCheck } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useCallback, useContext, useMemo } from 'react';
-import type { PolicyContent, PolicyInForce } from '../../lib/contract/policy.ts';
-import { policyInForce } from '../../lib/contract/policy.ts';
+import { matchesPattern } from '../../lib/contract/patterns.ts';
+import type { PolicyContent, PolicyInForce, SchemaRule } from '../../lib/contract/policy.ts';
+import { policyInForce, reviewInForce, schemasInForce } from '../../lib/contract/policy.ts';
 import { text } from '../catalogue.ts';
 import { cx } from '../ui/cx.ts';
 
@@ -32,6 +33,24 @@ export function useEnvironment(namespace: string): PolicyInForce {
 export function usePolicyOf(): (namespace: string) => PolicyInForce {
   const policies = useContext(Context);
   return useCallback((namespace) => policyInForce(namespace, (path) => policies.get(path)), [policies]);
+}
+
+/** Returns a function that tells whether a namespace changes only through change requests. */
+export function useNeedsApproval(): (namespace: string) => boolean {
+  const policies = useContext(Context);
+  return (namespace) => reviewInForce(namespace, (path) => policies.get(path)).review.length > 0;
+}
+
+/** Returns the schemas that the values of a key must match. */
+export function useSchemas(namespace: string, key: string): readonly SchemaRule['schema'][] {
+  const policies = useContext(Context);
+  return useMemo(
+    () =>
+      schemasInForce(namespace, (path) => policies.get(path))
+        .filter(({ value }) => matchesPattern(value.keys, key))
+        .map(({ value }) => value.schema),
+    [policies, namespace, key],
+  );
 }
 
 /** Label of a namespace in its colour, such as “production”; nothing if it has no label. */

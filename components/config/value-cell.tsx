@@ -9,6 +9,7 @@ import { previewOf } from '../../lib/contract/preview.ts';
 import { text } from '../catalogue.ts';
 import type { Edit, StoredContent } from '../change/edit.ts';
 import { editId } from '../change/edit.ts';
+import { AllowedSelect, useAllowedValues } from '../schema/allowed-values.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
 import { Switch } from '../ui/switch.tsx';
@@ -92,6 +93,7 @@ function ShownValue({
   onType,
 }: ValueCellProps & { readonly value: string | undefined; readonly onType: () => void }): ReactElement {
   const { type } = cell;
+  const allowed = useAllowedValues(cell.namespace, cell.key, type);
   const line =
     value === undefined ? (
       <Badge tone="warn" className="border-dashed">
@@ -113,8 +115,20 @@ function ShownValue({
         />
       </span>
     );
+  if (allowed !== null && value !== undefined && !cell.truncated)
+    return (
+      <AllowedSelect
+        allowed={allowed}
+        value={value}
+        aria-label={text.table.switch(name)}
+        tabIndex={tabIndex}
+        onChange={(event) => editing.onChange(cell, event.target.value)}
+        className="relative z-1 -ml-1.5 h-7 w-auto max-w-full border-transparent bg-transparent pl-0.5 font-mono text-xs text-ink-soft"
+      />
+    );
   const edit = (): void => {
-    if (type === 'boolean') editing.onChange(cell, 'false');
+    if (allowed !== null && value === undefined) editing.onChange(cell, allowed[0]);
+    else if (type === 'boolean') editing.onChange(cell, 'false');
     else if (cell.truncated || type === 'json' || type === 'yaml' || /[\r\n]/.test(value ?? '')) editing.onOpen(cell);
     else onType();
   };

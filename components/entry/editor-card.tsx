@@ -3,13 +3,14 @@
 import { Check, TriangleAlert, WandSparkles } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useEffect, useRef, useState } from 'react';
-import { entryText } from '../catalogue/entry.ts';
+import type { ValueFault } from '@/lib/values/fault.ts';
 import { text } from '../catalogue.ts';
+import { entryText } from '../catalogue/entry.ts';
+import { AllowedSelect } from '../schema/allowed-values.tsx';
 import { Button } from '../ui/button.tsx';
 import { TextInput } from '../ui/field.tsx';
 import { Kbd } from '../ui/kbd.tsx';
 import { Switch } from '../ui/switch.tsx';
-import type { ValueFault } from '@/lib/values/fault.ts';
 import { checkValue, formatValue } from './check-value.ts';
 import { CodeEditor } from './code-editor.tsx';
 import type { Editor } from './codemirror.ts';
@@ -17,6 +18,9 @@ import type { Draft } from './draft.ts';
 import { isDirty } from './draft.ts';
 
 export interface EditorCardProps {
+  /** Values that the key's schemas allow, if they list them. */
+  readonly allowed: readonly string[] | null;
+  readonly schemaFault: ValueFault | null;
   readonly draft: Draft;
   readonly readOnly: boolean;
   readonly nonce: string;
@@ -55,8 +59,9 @@ export function EditorCard(props: EditorCardProps): ReactElement {
 
   return (
     <div className="flex min-h-28 flex-1 flex-col overflow-hidden rounded-lg border bg-surface shadow-card focus-within:border-accent">
-      {draft.type === 'boolean' || draft.type === 'number' ? (
+      {draft.type === 'boolean' || draft.type === 'number' || props.allowed !== null ? (
         <PlainValue
+          allowed={props.allowed}
           draft={draft}
           readOnly={readOnly}
           takesFocus={takesFocus}
@@ -88,7 +93,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
       )}
       <div className="flex flex-wrap items-center gap-2 border-t bg-sunken px-3 py-2">
         <Validity
-          fault={draft.type === 'text' ? null : fault}
+          fault={(draft.type === 'text' ? null : fault) ?? props.schemaFault}
           type={text.types[draft.type]}
           plain={draft.type === 'text'}
           refused={refused}
@@ -127,7 +132,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
   );
 }
 
-interface PlainValueProps {
+interface PlainValueProps extends Pick<EditorCardProps, 'allowed'> {
   readonly draft: Draft;
   readonly readOnly: boolean;
   readonly takesFocus: boolean;
@@ -136,10 +141,10 @@ interface PlainValueProps {
 }
 
 /** Switch for a boolean value, or field for a number. Neither needs the code editor. */
-function PlainValue({ draft: { value, type }, readOnly, takesFocus, onChange, onSave }: PlainValueProps): ReactElement {
+function PlainValue({ draft: { value, type }, allowed, readOnly, takesFocus, onChange, onSave }: PlainValueProps): ReactElement {
   const place = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    if (takesFocus) place.current?.querySelector<HTMLElement>('input, button')?.focus();
+    if (takesFocus) place.current?.querySelector<HTMLElement>('input, select, button')?.focus();
   }, [takesFocus]);
   return (
     <div ref={place} className="flex flex-1 items-start p-4">
@@ -150,6 +155,15 @@ function PlainValue({ draft: { value, type }, readOnly, takesFocus, onChange, on
           disabled={readOnly}
           words={value}
           onChange={(on) => onChange(String(on))}
+        />
+      ) : allowed !== null ? (
+        <AllowedSelect
+          allowed={allowed}
+          value={value}
+          aria-label={entryText.entry.valueLabel}
+          disabled={readOnly}
+          onChange={(event) => onChange(event.target.value)}
+          className="max-w-xs font-mono"
         />
       ) : (
         <TextInput
@@ -184,7 +198,7 @@ function Validity({
   readonly refused: boolean;
   readonly onGo: (fault: ValueFault) => void;
 }): ReactElement | null {
-  if (plain) return <span className="text-xs text-ink-faint max-sm:hidden">{entryText.entry.editorHelp}</span>;
+  if (plain && fault === null) return <span className="text-xs text-ink-faint max-sm:hidden">{entryText.entry.editorHelp}</span>;
   if (fault === null) {
     return (
       <span className="inline-flex items-center gap-1 text-xs text-ok">

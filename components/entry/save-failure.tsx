@@ -56,6 +56,8 @@ function refusal(
             : faults.map(({ line, detail }) => (line === undefined ? detail : entryText.entry.firstProblem(line, detail))).join(' '),
       };
     }
+    case 'schema-mismatch':
+      return { title: entryText.failure.schemaTitle, body: message };
     case 'value-too-large':
     case 'body-too-large':
       return { title: entryText.failure.tooLargeTitle, body: message };

@@ -72,7 +72,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
       : undefined;
     if (cell === undefined) return;
     owesFocus.current = false;
-    (cell.querySelector<HTMLElement>('button, a') ?? cell).focus();
+    (cell.querySelector<HTMLElement>('button, select, a') ?? cell).focus();
   });
 
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -224,7 +224,9 @@ function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabInde
             className="min-w-0 flex-1 py-1 lg:py-0.5 hover:text-accent"
           >
             <span className="line-clamp-2 font-mono text-xs leading-4 break-words lg:block lg:truncate lg:text-[0.8125rem] lg:leading-5">
-              {key}
+              {key.slice(0, key.lastIndexOf('/') + 1)}
+              <wbr className="lg:hidden" />
+              {leafOf(key)}
             </span>
             {description === undefined ? null : <span className="block truncate text-2xs text-ink-faint max-lg:hidden">{description}</span>}
           </Link>

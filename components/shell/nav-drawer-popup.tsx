@@ -3,19 +3,20 @@
 import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
-import { Link } from '../ui/link.tsx';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { text } from '../catalogue.ts';
+import { paths } from '../paths.ts';
 import { buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
+import { Link } from '../ui/link.tsx';
 import { useNonce } from '../ui/nonce.tsx';
 import type { PopupProps } from '../ui/on-demand.tsx';
+import type { NavDrawerProps } from './nav-drawer.tsx';
 import { iconOf } from './nav-icons.ts';
 import { covers, pagesFor } from './nav.ts';
-import type { NavDrawerProps } from './nav-drawer.tsx';
 
-export function Popup({ trigger, path, role, clusterName, clusterId }: NavDrawerProps & PopupProps): ReactElement {
+export function Popup({ trigger, path, role, inbox, clusterName, clusterId }: NavDrawerProps & PopupProps): ReactElement {
   // The drawer is open from the start, because it is loaded only when the reader opens it. It closes on the next page.
   const [open, setOpen] = useState(true);
   return (
@@ -50,6 +51,7 @@ export function Popup({ trigger, path, role, clusterName, clusterId }: NavDrawer
                   >
                     <Icon className={cx('size-4 shrink-0', !current && 'text-ink-faint')} aria-hidden />
                     {page.label}
+                    {page.href === paths.requests ? inbox : null}
                   </Link>
                 );
               })}

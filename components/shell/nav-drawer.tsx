@@ -1,7 +1,7 @@
 'use client';
 
 import { Menu } from 'lucide-react';
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import { text } from '../catalogue.ts';
 import { Button } from '../ui/button.tsx';
@@ -10,6 +10,8 @@ import { OnDemand } from '../ui/on-demand.tsx';
 export interface NavDrawerProps {
   readonly path: string;
   readonly role: Role;
+  /** Number of change requests that wait for the user. */
+  readonly inbox: ReactNode;
   readonly clusterName: string;
   readonly clusterId: string;
 }

@@ -1,10 +1,11 @@
 import type { LucideIcon } from 'lucide-react';
-import { Blocks, Braces, FlaskConical, KeyRound, Network, ScrollText, SlidersHorizontal } from 'lucide-react';
+import { Blocks, Braces, FlaskConical, GitPullRequest, KeyRound, Network, ScrollText, SlidersHorizontal } from 'lucide-react';
 import { paths } from '../paths.ts';
 import type { NavPage } from './nav.ts';
 
 const icons: Readonly<Record<string, LucideIcon>> = {
   [paths.home]: SlidersHorizontal,
+  [paths.requests]: GitPullRequest,
   [paths.audit]: ScrollText,
   [paths.cluster]: Network,
   [paths.shards()]: Blocks,

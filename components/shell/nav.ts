@@ -13,7 +13,7 @@ export interface NavPage {
 }
 
 /**
- * Pages of the main navigation in their order: configuration, audit, cluster, shards, lab, access, API. The bar, the drawer and the command
+ * Pages of the main navigation in their order. The bar, the drawer and the command
  * palette show this list. It contains only pages whose routes exist.
  */
 const pages: readonly NavPage[] = [
@@ -22,6 +22,7 @@ const pages: readonly NavPage[] = [
     label: text.pages.configuration,
     below: ['/namespace', '/service', '/text', '/clients', '/entry', '/history', '/new', '/deleted', '/compare', '/search'],
   },
+  { href: paths.requests, label: text.pages.requests },
   { href: paths.audit, label: text.pages.audit },
   { href: paths.cluster, label: text.pages.cluster, roles: ['admin'] },
   { href: paths.shards(), label: text.pages.shards, roles: ['admin'] },

@@ -13,18 +13,20 @@ export interface TopBarProps {
   readonly clusterId: string;
   readonly path: string;
   readonly role: Role;
+  /** Number of change requests that wait for the user. */
+  readonly inbox: ReactNode;
   /** Menus at the right end of the bar. */
   readonly children: ReactNode;
 }
 
-export function TopBar({ clusterName, clusterId, path, role, children }: TopBarProps): ReactElement {
+export function TopBar({ clusterName, clusterId, path, role, inbox, children }: TopBarProps): ReactElement {
   return (
     <header className="flex h-12 shrink-0 items-center gap-3 border-b bg-surface px-3 sm:px-4">
-      <NavDrawer path={path} role={role} clusterName={clusterName} clusterId={clusterId} />
+      <NavDrawer inbox={inbox} path={path} role={role} clusterName={clusterName} clusterId={clusterId} />
       <Link href={paths.home} className="flex min-w-0 items-center gap-2 rounded-sm" aria-label={`${text.product}, ${clusterName}`}>
         <Mark className="size-6 shrink-0" />
         <span className="truncate font-semibold">{clusterName}</span>
-        <span className="hidden font-mono text-xs text-ink-faint lg:inline">{clusterId}</span>
+        <span className="hidden font-mono text-xs text-ink-faint xl:inline">{clusterId}</span>
       </Link>
       <nav aria-label={text.mainNavigation} className="ml-2 hidden h-full items-stretch gap-1 lg:flex">
         {pagesFor(role).map((page) => {
@@ -42,6 +44,7 @@ export function TopBar({ clusterName, clusterId, path, role, children }: TopBarP
               )}
             >
               {page.label}
+              {page.href === paths.requests ? inbox : null}
             </Link>
           );
         })}

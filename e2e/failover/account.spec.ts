@@ -1,7 +1,9 @@
 import type { Page } from '@playwright/test';
+import { createClient } from '../../lib/client/create-client.ts';
 import { ProviderProcess } from '../../server/auth/testing/provider-process.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../cluster/ports.ts';
+import { publishAndRevert, RequestPage } from '../pages/request-page.ts';
 import { SignInPage } from '../pages/sign-in-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
@@ -25,7 +27,12 @@ test.beforeAll(async () => {
   });
   provider = new ProviderProcess(cluster.nodes.map(({ url }) => `${url}/api/v1/session/callback`));
   provider.issuer = issuer;
-  provider.know({ ann: ANN, bob: { name: 'Bob', groups: Array.from({ length: 200 }, (_, at) => `a-group-with-a-long-name-${at}`) } });
+  provider.know({
+    cy: { name: 'Cy', groups: ['shop-team'] },
+    di: { name: 'Di', groups: ['shop-team'] },
+    ann: ANN,
+    bob: { name: 'Bob', groups: Array.from({ length: 200 }, (_, at) => `a-group-with-a-long-name-${at}`) },
+  });
   await provider.start();
 });
 test.afterAll(async () => {
@@ -62,6 +69,29 @@ test('an administrator sees why somebody has no access', async ({ page, browser 
   await page.getByLabel('Issuer and claims (JSON)').fill(shown);
   await page.getByRole('button', { name: 'Test', exact: true }).click();
   await expect(page.getByRole('status').getByText('No rule matches')).toBeVisible();
+});
+
+test('SSO users propose, approve, publish and revert a change request', async ({ browser }) => {
+  const url = cluster.nodes[0]!.url;
+  const client = createClient({ endpoints: [url], key: cluster.adminKey });
+  await client.config.put('shop/prod', 'pool', { value: '20' });
+  await client.accessRules.put('shop', {
+    issuer: provider.issuer,
+    when: [{ claim: 'groups', is: 'shop-team' }],
+    role: 'editor',
+    namespaces: ['shop'],
+  });
+  await client.policies.put('shop', { review: { approvals: 1, approvers: ['shop'] } }, { confirm: true });
+  const signIn = async (login: string): Promise<RequestPage> => {
+    const page = await browser.newPage();
+    await page.goto(`${url}/sign-in?next=/service/shop`);
+    await page.getByRole('link', { name: BUTTON }).click();
+    await passProvider(page, login);
+    return new RequestPage(page);
+  };
+  const [cy, di] = [await signIn('cy'), await signIn('di')];
+  await publishAndRevert(cy, di, async () => (await client.config.get('shop/prod', 'pool', { consistency: 'linearizable' })).data.value);
+  await Promise.all([cy.page.close(), di.page.close()]);
 });
 
 test('people sign in with their account, and stay while their provider is down', async ({ page, browser }) => {

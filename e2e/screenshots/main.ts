@@ -31,7 +31,7 @@ async function take(browser: Browser, cluster: Cluster, { name, path, loaded, pr
   await page.goto(`${url}${path}`);
   await page.getByText('live', { exact: true }).first().waitFor();
   await page.getByText(loaded).first().waitFor();
-  await prepare?.(page);
+  await prepare?.(page, new Api(cluster));
   await page.evaluate(() => document.fonts.ready);
   const { length } = await page.screenshot({ path: join(ROOT, 'docs', 'screenshots', `${name}.png`), animations: 'disabled' });
   if (length > FILE_BYTES_MAX) throw new Error(`${name} is larger than ${FILE_BYTES_MAX} bytes`);

@@ -1,6 +1,9 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/paths.ts';
+import { ConfigPages } from '../pages/config-pages.ts';
 import { ServicePage } from '../pages/service-page.ts';
+import type { Api } from '../support/api.ts';
+import { acceptInvitation } from '../support/invitation.ts';
 
 /** A screenshot of the demo that the documentation uses. */
 export interface Screenshot {
@@ -9,7 +12,7 @@ export interface Screenshot {
   readonly path: string;
   /** Text that appears when the page has loaded. */
   readonly loaded: string;
-  readonly prepare?: (page: Page) => Promise<void>;
+  readonly prepare?: (page: Page, api: Api) => Promise<void>;
 }
 
 const SERVICE = 'shop/checkout';
@@ -37,6 +40,9 @@ export const SCREENSHOTS: readonly Screenshot[] = [
     prepare: async (page) => page.getByRole('checkbox', { name: 'Select all' }).check(),
   },
   { name: 'cluster-dark', path: paths.cluster, loaded: 'Leader and followers' },
+  // These come last, because they change the policy of production.
+  { name: 'settings-light', path: paths.namespace(PROD), loaded: 'currency', prepare: settings },
+  { name: 'request-light', path: paths.service(SERVICE), loaded: 'currency', prepare: request },
 ];
 
 async function editor(page: Page): Promise<void> {
@@ -55,6 +61,38 @@ async function review(page: Page): Promise<void> {
   const service = new ServicePage(page);
   await service.review.click();
   await service.dialog.getByRole('textbox').fill('Launch express checkout');
+}
+
+async function guardProduction({ client }: Api): Promise<void> {
+  const schemas = [
+    { keys: 'db/pool-size', schema: { type: 'integer', minimum: 1, maximum: 100 } },
+    { keys: 'log-level', schema: { enum: ['debug', 'info', 'warn'] } },
+  ];
+  await client.policies.put(
+    PROD,
+    { label: 'production', colour: 'red', protected: true, review: { approvals: 1 }, schemas },
+    { confirm: true },
+  );
+}
+
+async function settings(page: Page, api: Api): Promise<void> {
+  await guardProduction(api);
+  await new ConfigPages(page).choose('Settings');
+  await page.getByRole('group', { name: 'Schema 2' }).scrollIntoViewIfNeeded();
+}
+
+async function request(page: Page, api: Api): Promise<void> {
+  await guardProduction(api);
+  await acceptInvitation(api, page.request, { username: 'ana', role: 'editor' });
+  await page.reload();
+  await review(page);
+  await page.getByRole('button', { name: 'Save and propose' }).click();
+  await page.getByRole('textbox', { name: 'Comment' }).fill('This has run on staging for a week without errors.');
+  await page.getByRole('button', { name: 'Comment' }).click();
+  await page.getByText('commented').waitFor();
+  await acceptInvitation(api, page.request, { username: 'ben', role: 'editor' });
+  await page.reload();
+  await page.getByText('up to date').waitFor();
 }
 
 async function newKey(page: Page): Promise<void> {

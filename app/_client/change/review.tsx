@@ -1,14 +1,16 @@
 'use client';
 
+import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useMemo, useState } from 'react';
 import { text } from '@/components/catalogue.ts';
 import { changeText } from '@/components/catalogue/change.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { byNamespace, editId } from '@/components/change/edit.ts';
-import type { ReviewDialogProps } from '@/components/change/review-dialog.tsx';
+import type { ReviewChoices, ReviewDialogProps } from '@/components/change/review-dialog.tsx';
 import { ReviewDialog } from '@/components/change/review-dialog.tsx';
 import { SaveFailure } from '@/components/entry/save-failure.tsx';
+import { paths } from '@/components/paths.ts';
 import { Button } from '@/components/ui/button.tsx';
 import { Notice } from '@/components/ui/notice.tsx';
 import { useConsole } from '../console.tsx';
@@ -28,7 +30,8 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const run = useChangeRun(proposal);
   const { remaining, saved, outcome } = run;
   const [typed, setTyped] = useState<string | null>(null);
-  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
+  const [choices, setChoices] = useState<ReviewChoices>({ confirmed: [], draft: false });
+  const router = useRouter();
   const message = typed ?? proposal.message ?? '';
   const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
   const refusals = useValidation(proposal.edits, !inFlight);
@@ -37,13 +40,16 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
     [remaining, refusals],
   );
   const invalid = remaining.filter((edit) => refusals.has(editId(edit))).length;
-  const save = async (names: readonly string[]): Promise<void> => {
-    setConfirmed(names);
-    const all = await run.save(message.trim(), names);
+  const save = async (chosen: ReviewChoices): Promise<void> => {
+    setChoices(chosen);
+    const all = await run.save(message.trim(), chosen);
     if (all === null) return;
     onClose();
     toastSaved(all, proposal.done, proposal.undoable);
     proposal.onDone?.();
+    const [first, second] = all.flatMap(({ request }) => request ?? []);
+    if (first !== undefined)
+      router.push(second === undefined ? paths.request(first) : `${paths.requests}?show=${chosen.draft ? 'draft' : 'open'}`);
   };
   const close = (): void => {
     onClose();
@@ -58,7 +64,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       deletes={proposal.deletes}
       notices={
         <>
-          <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(confirmed)} />
+          <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(choices)} />
           {invalid === 0 ? null : <Notice look="bad" live="polite" title={changeText.invalid(invalid)} />}
           <RunProgress run={run} />
         </>
@@ -71,7 +77,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       onMessage={setTyped}
       onSkip={inFlight || proposal.indivisible === true ? undefined : run.skip}
       onStop={run.stop}
-      onSubmit={(names) => void save(names)}
+      onSubmit={(chosen) => void save(chosen)}
       onClose={close}
     >
       {children}
@@ -133,9 +139,19 @@ function RunProgress({ run: { saved, remaining, outcome } }: { readonly run: Cha
       .map(({ namespace, edits }) => `${namespace} (${changeText.changes(edits.length)})`)
       .join(', ');
   const rest = outcome.kind === 'unknown' ? changeText.unconfirmedIn : changeText.unsavedIn;
+  const parts = [
+    [changeText.savedIn, saved.flatMap(({ edits, request }) => (request ? [] : edits))],
+    [changeText.proposedIn, saved.flatMap(({ edits, request }) => (request ? edits : []))],
+    [rest, remaining],
+  ] as const;
   return (
     <Notice look="info" live="polite" title={changeText.progress(done.length, done.length + remaining.length)}>
-      {outcome.kind === 'saving' ? null : `${changeText.savedIn(list(done))} ${remaining.length === 0 ? '' : rest(list(remaining))}`}
+      {outcome.kind === 'saving'
+        ? null
+        : parts
+            .filter(([, edits]) => edits.length > 0)
+            .map(([say, edits]) => say(list(edits)))
+            .join(' ')}
     </Notice>
   );
 }

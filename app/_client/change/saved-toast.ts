@@ -5,7 +5,13 @@ import { toast } from '@/components/ui/toast.ts';
 import { openReview } from './proposal.ts';
 
 /** Announces a save, and offers to undo it. */
-export function toastSaved(saved: readonly SavedBatch[], title?: string, undoable = true): void {
+export function toastSaved(all: readonly SavedBatch[], title?: string, undoable = true): void {
+  const saved = all.filter(({ request }) => request === undefined);
+  if (saved.length < all.length) {
+    toast({ title: changeText.proposed(all.length - saved.length) });
+    if (saved.length > 0) toastSaved(saved, undefined, undoable);
+    return;
+  }
   const edits = undoEdits(saved);
   const versions = saved.map(({ version }) => version).join(', ');
   const run = (): void => openReview({ edits, title: changeText.undoTitle(edits.length), message: changeText.revertMessage(versions) });

@@ -3,11 +3,16 @@
 import type { QueryClient } from '@tanstack/react-query';
 import { useQueryClient } from '@tanstack/react-query';
 import { useRef } from 'react';
+import { changeText } from '@/components/catalogue/change.ts';
 import type { EditBatch, SavedBatch } from '@/components/change/edit.ts';
 import { operationOf } from '@/components/change/edit.ts';
+import type { ReviewChoices } from '@/components/change/review-dialog.tsx';
+import { useNeedsApproval } from '@/components/config/environment.tsx';
 import type { ConfmanClient } from '@/lib/client/create-client.ts';
 import { systemEnvironment } from '@/lib/client/environment.ts';
 import type { Answer, WriteOptions } from '@/lib/client/types.ts';
+import { TITLE_CHARS_MAX } from '@/lib/contract/change-requests.ts';
+import type { NewChangeRequest } from '@/lib/contract/schemas/change-requests.ts';
 import type { BatchAnswer, WriteAnswer } from '@/lib/contract/schemas/entries.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { invalidateMatrices } from '@/lib/queries/matrix.ts';
@@ -17,15 +22,13 @@ import { rememberSave } from './last-saves.ts';
 /** Time limit for one batch. It is longer than an election. */
 const TIMEOUT_MS = 15_000;
 
-export interface Submission extends EditBatch {
+export interface Submission extends EditBatch, ReviewChoices {
   readonly message: string;
-  /** Whether the user has typed the name of the protected namespace. */
-  readonly confirmed: boolean;
 }
 
 /**
- * Returns the function through which the console saves every reviewed change. Repeating a failed submission reuses its idempotency key, so
- * it is applied at most once.
+ * Returns the function through which the console saves every reviewed change, or proposes it where approval is required. Repeating a
+ * failed submission reuses its idempotency key, so it is applied at most once.
  */
 export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const {
@@ -33,12 +36,19 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
     clusterId,
   } = useConsole();
   const queries = useQueryClient();
+  const needsApproval = useNeedsApproval();
   const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
   return async (submission) => {
     const { namespace, edits, message } = submission;
-    const body = JSON.stringify([namespace, edits.map(operationOf), message]);
+    const body = JSON.stringify([namespace, edits.map(operationOf), message, needsApproval(namespace), submission.draft]);
     if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
-    const { data, meta } = await write(client, submission, { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS });
+    const options = { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS };
+    if (needsApproval(namespace)) {
+      const { data: request, meta } = await client.changeRequests.create(namespace, requestOf(submission), options);
+      sent.current = null;
+      return { namespace, edits, request, version: request.version, revision: 0, replayed: meta.replayed };
+    }
+    const { data, meta } = await write(client, submission, options);
     sent.current = null;
     rememberSave(clusterId, namespace, meta.token);
     // The page shows the saved entry at once, even if its node has not applied it yet.
@@ -53,6 +63,12 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   };
 }
 
+function requestOf({ edits, message, draft }: Submission): NewChangeRequest {
+  const whole = message || changeText.requestTitle(edits.map(({ key }) => key));
+  const title = Array.from(whole).slice(0, TITLE_CHARS_MAX).join('');
+  return { title, description: title === whole ? '' : whole, draft, operations: edits.map(operationOf) };
+}
+
 async function write(
   { config }: ConfmanClient,
   { namespace, edits, message, confirmed }: Submission,
@@ -62,7 +78,11 @@ async function write(
   const operations = edits.map(operationOf);
   const [first] = operations;
   if (operations.length > 1 || first?.op !== 'put')
-    return config.batch(namespace, { operations, ...reason }, { ...options, confirm: confirmed ? namespace : undefined });
+    return config.batch(
+      namespace,
+      { operations, ...reason },
+      { ...options, confirm: confirmed.includes(namespace) ? namespace : undefined },
+    );
   const { op: _op, key, ifMatch, ifNoneMatch, ...content } = first;
   const conditional = { ...options, ifMatch, ifNoneMatch };
   const revision = edits[0]?.restores;
@@ -81,4 +101,5 @@ export function refreshAfterWrite(queries: QueryClient, namespaces: readonly str
     invalidateMatrices(queries, namespace);
   }
   void queries.invalidateQueries({ queryKey: keys.namespaces() });
+  void queries.invalidateQueries({ queryKey: ['requests'] });
 }

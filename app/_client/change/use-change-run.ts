@@ -5,6 +5,7 @@ import { useMemo, useRef, useState } from 'react';
 import { changeText } from '@/components/catalogue/change.ts';
 import type { Edit, SavedBatch } from '@/components/change/edit.ts';
 import { batchesOf, editId, operationOf, storedOf } from '@/components/change/edit.ts';
+import type { ReviewChoices } from '@/components/change/review-dialog.tsx';
 import type { SaveOutcome } from '@/components/entry/save-outcome.ts';
 import { isConfmanError } from '@/lib/client/errors.ts';
 import { culpritOf } from '@/lib/client/validate-batches.ts';
@@ -22,7 +23,7 @@ export interface ChangeRun {
   /** Edit because of which the last batch was refused, if the response names one. */
   readonly culprit: Edit | null;
   /** Saves the remaining edits batch by batch, and stops at the first failure. Returns all saved batches; null if it has stopped. */
-  readonly save: (message: string, confirmed: readonly string[]) => Promise<readonly SavedBatch[] | null>;
+  readonly save: (message: string, choices: ReviewChoices) => Promise<readonly SavedBatch[] | null>;
   readonly skip: (edit: Edit) => void;
   readonly stop: () => void;
 }
@@ -63,8 +64,13 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
   };
 
   const fail = async (error: unknown, edits: readonly Edit[]): Promise<void> => {
-    const named = isConfmanError(error) ? culpritOf(error, edits.map(operationOf)) : undefined;
-    const failed: SaveOutcome = isConfmanError(error, 'entry-not-found') ? { kind: 'conflict', current: null } : outcomeOf(error);
+    const named = isConfmanError(error)
+      ? (culpritOf(error, edits.map(operationOf)) ?? edits.find(({ key }) => key === error.problem?.errors?.[0]?.key))
+      : undefined;
+    const failed: SaveOutcome =
+      isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'out-of-date')
+        ? { kind: 'conflict', current: null }
+        : outcomeOf(error);
     setCulprit(edits.find(({ key }) => (named === undefined ? failed.kind === 'conflict' : key === named.key)) ?? null);
     try {
       if (failed.kind === 'conflict' && proposal.indivisible !== true) await rebase(edits);
@@ -74,7 +80,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     }
   };
 
-  const save: ChangeRun['save'] = async (message, confirmed) => {
+  const save: ChangeRun['save'] = async (message, choices) => {
     stopped.current = false;
     setOutcome({ kind: 'saving' });
     let done = saved;
@@ -87,7 +93,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
           return null;
         }
         sending = batch.edits;
-        done = [...done, await submit({ ...batch, message, confirmed: confirmed.includes(batch.namespace) })];
+        done = [...done, await submit({ ...batch, message, ...choices })];
         setSaved(done);
         proposal.onSettled?.(batch.edits);
       }

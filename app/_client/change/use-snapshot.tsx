@@ -15,17 +15,15 @@ export interface Snapshot<T> {
 }
 
 /** Reads the data of a dialog once. It is never refetched, because edits must not change while the user reviews them. */
-export function useSnapshot<T>(read: (reader: Reader) => Promise<T>): Snapshot<T> {
+export function useSnapshot<T>(
+  read: (reader: Reader) => Promise<T>,
+  placeholder: ReactElement | null = <SkeletonLines lines={3} />,
+): Snapshot<T> {
   const { reader } = useConsole();
   const queryKey = ['snapshot', useId()];
   const { data, error } = useQuery({ queryKey, queryFn: async () => read(reader), staleTime: 'static', gcTime: 0 });
   return {
     data,
-    notice:
-      data !== undefined ? null : error === null ? (
-        <SkeletonLines lines={3} />
-      ) : (
-        <Notice look="bad" live="assertive" title={error.message} />
-      ),
+    notice: data !== undefined ? null : error === null ? placeholder : <Notice look="bad" live="assertive" title={error.message} />,
   };
 }

@@ -1,115 +1,119 @@
 'use client';
 
-import type { ReactElement, SubmitEvent } from 'react';
+import type { ReactElement, RefObject, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
-import type { PolicyColour, PolicyContent } from '../../../lib/contract/policy.ts';
 import { POLICY_COLOURS } from '../../../lib/contract/policy.ts';
+import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { text } from '../../catalogue.ts';
 import { workText } from '../../catalogue/config-work.ts';
+import { settingsText } from '../../catalogue/settings.ts';
+import type { RuleForm } from '../../schema/rule-form.ts';
+import { deriveSchema, formOf, schemaOf } from '../../schema/rule-form.ts';
+import { SchemaFields } from '../../schema/schema-fields.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { ChangesIn } from '../environment.tsx';
+import { ApprovalFields, approvalOf } from './approval-fields.tsx';
 
 const words = workText.policy;
 
-export interface PolicyDialogProps {
+export interface PolicyDialogProps extends PolicyWork {
   readonly path: string;
   /** Current policy of exactly this path, without inherited settings. */
-  readonly policy: PolicyContent;
-  readonly pending: boolean;
-  readonly error: string | null;
-  readonly onSubmit: (policy: PolicyContent) => void;
+  readonly policy: Policy;
   readonly onClose: () => void;
 }
 
-/**
- * Dialog for the policy of a path: its label and colour, whether deletions have to be confirmed, and which values are special. All paths
- * below inherit it.
- */
-export function PolicyDialog({ path, policy, pending, error, onSubmit, onClose }: PolicyDialogProps): ReactElement {
+export interface PolicyWork {
+  readonly pending: boolean;
+  readonly error: string | null;
+  /** What the dry run has found. Submitting the same policy again saves it. */
+  readonly findings: readonly string[];
+  /** Returns the parsed value of a key. */
+  readonly dataOf: (key: string) => Promise<unknown>;
+  readonly onEdit: () => void;
+  readonly onSubmit: (policy: Policy) => void;
+}
+
+/** Dialog for the policy of a path, which all paths below inherit. Fields that it does not show are kept. */
+export function PolicyDialog({
+  path,
+  policy,
+  pending,
+  error,
+  findings,
+  dataOf,
+  onEdit,
+  onSubmit,
+  onClose,
+}: PolicyDialogProps): ReactElement {
   const first = useRef<HTMLInputElement>(null);
-  const [colour, setColour] = useState<PolicyColour | null>(policy.colour ?? null);
+  const [rules, setRules] = useState<readonly RuleForm[]>(() => policy.schemas?.map(formOf) ?? []);
+  const [fault, setFault] = useState<string | null>(null);
+  const edited = (): void => {
+    setFault(null);
+    onEdit();
+  };
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
-    const label = fieldText(form, 'label');
-    const [own, secret] = [linesOf(fieldText(form, 'own')), linesOf(fieldText(form, 'secret'))];
-    onSubmit({
-      ...policy,
-      label: label === '' ? undefined : label,
-      colour: colour ?? undefined,
-      protected: form.has('protected') ? true : undefined,
-      own: own.length === 0 ? undefined : own,
-      secret: secret.length === 0 ? undefined : secret,
-    });
+    try {
+      const schemas = rules.length === 0 ? undefined : rules.map((rule) => ({ keys: rule.keys.trim(), schema: schemaOf(rule) }));
+      onSubmit({ ...policy, ...generalOf(form), ...approvalOf(form, policy), schemas });
+    } catch (cause) {
+      setFault(settingsText.notJson((cause as Error).message));
+    }
+  };
+  const derive = async (rule: RuleForm): Promise<void> => {
+    edited();
+    try {
+      const derived = formOf({ keys: rule.keys, schema: deriveSchema(await dataOf(rule.keys.trim())) });
+      setRules((now) => now.map((each) => (each === rule ? derived : each)));
+    } catch (cause) {
+      setFault((cause as Error).message);
+    }
   };
   return (
     <Dialog
       open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
+      onOpenChange={onClose}
       where={<ChangesIn namespace={path} />}
       initialFocus={first}
+      size="medium"
       title={words.title}
       description={words.lead}
     >
-      <form onSubmit={submit} className="flex min-h-0 flex-col">
-        <DialogBody className="flex flex-col gap-4">
-          {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
-          <Field label={words.label} hint={words.labelHint}>
-            {(control) => <TextInput {...control} ref={first} name="label" maxLength={40} defaultValue={policy.label ?? ''} />}
-          </Field>
-          <fieldset className="flex flex-col gap-1.5">
-            <legend className="mb-1 text-sm font-medium">{words.colour}</legend>
-            <div className="flex flex-wrap gap-2">
-              {[null, ...POLICY_COLOURS].map((each) => (
-                <label
-                  key={each ?? ''}
-                  data-colour={each ?? undefined}
-                  className={cx(
-                    'flex cursor-pointer items-center gap-1.5 rounded-md border px-2 py-1 text-xs has-checked:border-accent has-checked:font-medium',
-                    each !== null && 'bg-(--env-wash) text-(--env)',
-                  )}
-                >
-                  <input type="radio" name="colour" className="accent-accent" checked={colour === each} onChange={() => setColour(each)} />
-                  {each === null ? words.inherit : words.colours[each]}
-                </label>
-              ))}
-            </div>
-          </fieldset>
-          <div className="text-sm">
-            <label className="flex cursor-pointer items-center gap-2 font-medium">
-              <input type="checkbox" name="protected" className="accent-accent" defaultChecked={policy.protected === true} />
-              {words.protected}
-            </label>
-            <p className="text-xs text-ink-faint">{words.protectedHint}</p>
-          </div>
-          <Field label={words.own} hint={words.ownHint}>
-            {(control) => (
-              <TextArea {...control} name="own" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.own?.join('\n')} />
-            )}
-          </Field>
-          <Field label={words.secret} hint={words.secretHint}>
-            {(control) => (
-              <TextArea
-                {...control}
-                name="secret"
-                rows={2}
-                spellCheck={false}
-                className="font-mono"
-                defaultValue={policy.secret?.join('\n')}
-              />
-            )}
-          </Field>
+      <form onSubmit={submit} onChange={edited} className="flex min-h-0 flex-col">
+        <DialogBody className="grid grid-cols-1 gap-x-8 gap-y-4 sm:grid-cols-2">
+          <GeneralFields policy={policy} first={first} />
+          <ApprovalFields policy={policy} />
+          <SchemaFields
+            rules={rules}
+            onChange={(next) => {
+              setRules(next);
+              edited();
+            }}
+            onDerive={(rule) => void derive(rule)}
+          />
         </DialogBody>
+        {(fault ?? error) === null ? null : <Notice look="bad" live="assertive" className="m-3" title={fault ?? error} />}
+        {findings.length === 0 ? null : (
+          <Notice look="warn" live="assertive" className="m-3" title={settingsText.findings}>
+            {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too */}
+            <ul tabIndex={0} className="scroll-thin max-h-32 list-inside list-disc overflow-auto">
+              {findings.map((finding, at) => (
+                <li key={at}>{finding}</li>
+              ))}
+            </ul>
+          </Notice>
+        )}
         <DialogFooter>
           <Button onClick={onClose}>{text.cancel}</Button>
-          <Button type="submit" look="primary" disabled={pending}>
-            {workText.editNamespace.submit}
+          <Button type="submit" look="primary" aria-disabled={pending}>
+            {findings.length === 0 ? workText.editNamespace.submit : settingsText.confirm}
           </Button>
         </DialogFooter>
       </form>
@@ -117,9 +121,70 @@ export function PolicyDialog({ path, policy, pending, error, onSubmit, onClose }
   );
 }
 
-function linesOf(typed: string): string[] {
-  return typed
-    .split('\n')
-    .map((line) => line.trim())
-    .filter((line) => line !== '');
+function generalOf(form: FormData): Policy {
+  const lines = (name: string): string[] | undefined => {
+    const all = fieldText(form, name)
+      .split('\n')
+      .map((line) => line.trim())
+      .filter(Boolean);
+    return all.length === 0 ? undefined : all;
+  };
+  return {
+    label: fieldText(form, 'label') || undefined,
+    colour: POLICY_COLOURS.find((each) => each === form.get('colour')),
+    protected: form.has('protected') || undefined,
+    own: lines('own'),
+    secret: lines('secret'),
+  };
+}
+
+function GeneralFields({ policy, first }: { readonly policy: Policy; readonly first: RefObject<HTMLInputElement | null> }): ReactElement {
+  return (
+    <div className="flex flex-col gap-3">
+      <Field label={words.label} hint={words.labelHint}>
+        {(control) => <TextInput {...control} ref={first} name="label" maxLength={40} defaultValue={policy.label ?? ''} />}
+      </Field>
+      <fieldset className="flex flex-col gap-1.5">
+        <legend className="mb-1 text-sm font-medium">{words.colour}</legend>
+        <div className="flex flex-wrap gap-2">
+          {[null, ...POLICY_COLOURS].map((each) => (
+            <label
+              key={each ?? ''}
+              data-colour={each ?? undefined}
+              className={cx(
+                'flex cursor-pointer items-center gap-1.5 rounded-md border px-2 py-1 text-xs has-checked:border-accent has-checked:font-medium',
+                each !== null && 'bg-(--env-wash) text-(--env)',
+              )}
+            >
+              <input
+                type="radio"
+                name="colour"
+                className="accent-accent"
+                value={each ?? ''}
+                defaultChecked={(policy.colour ?? null) === each}
+              />
+              {each === null ? words.inherit : words.colours[each]}
+            </label>
+          ))}
+        </div>
+      </fieldset>
+      <div className="text-sm">
+        <label className="flex cursor-pointer items-center gap-2 font-medium">
+          <input type="checkbox" name="protected" className="accent-accent" defaultChecked={policy.protected === true} />
+          {words.protected}
+        </label>
+        <p className="text-xs text-ink-faint">{words.protectedHint}</p>
+      </div>
+      <Field label={words.own} hint={words.ownHint}>
+        {(control) => (
+          <TextArea {...control} name="own" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.own?.join('\n')} />
+        )}
+      </Field>
+      <Field label={words.secret} hint={words.secretHint}>
+        {(control) => (
+          <TextArea {...control} name="secret" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.secret?.join('\n')} />
+        )}
+      </Field>
+    </div>
+  );
 }

@@ -12,7 +12,7 @@ import { useMayIn } from '@/app/_client/use-may.ts';
 import { workText } from '@/components/catalogue/config-work.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { storedOf } from '@/components/change/edit.ts';
-import { usePolicyOf } from '@/components/config/environment.tsx';
+import { useNeedsApproval, usePolicyOf } from '@/components/config/environment.tsx';
 import { paths } from '@/components/paths.ts';
 import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
 import { toast } from '@/components/ui/toast.ts';
@@ -47,7 +47,8 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     taken: (await namespaces.list({ limit: 1000 }).all()).map((each) => each.namespace),
     entries: await client.config.list(namespace, { limit: 1000 }).all(),
   }));
-  const underReview = rename && (data?.policy.inForce.review?.length ?? 0) > 0;
+  // The source must not be deleted while its copy is only proposed.
+  const underReview = [namespace, target].some(useNeedsApproval()) && rename;
   const fault =
     (underReview ? words.underReview : namespaceFault(target)) ??
     (data?.taken.includes(target) === true

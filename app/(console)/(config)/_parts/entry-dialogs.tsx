@@ -2,7 +2,7 @@
 
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { Suspense, useEffect, useState } from 'react';
+import { Suspense, useEffect, useRef, useState } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
 import type { Saved, Saving } from '@/app/_client/use-save.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
@@ -37,11 +37,8 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   const { nonce, session } = useConsole();
   const router = useRouter();
   const { outcome, save, reset } = saving;
-  // The dialogs are loaded in advance, because the node may be unavailable when they are needed.
-  useEffect(() => {
-    if (session.role === 'viewer') return;
-    for (const part of [ReviewDialog, ConflictDialog]) part.preload();
-  }, [session.role]);
+  usePreloadedDialogs(session.role !== 'viewer');
+  const asDraft = useRef(false);
   const [message, setMessage] = useState('');
   // If somebody else has saved first, the merge opens instead of any other dialog.
   const merging =
@@ -53,14 +50,19 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   };
 
   const saveOnto = async (onto: Base | null, value: string, type: EntryType): Promise<void> => {
-    const saved = await save({ value, type, message: message.trim(), base: onto });
+    const saved = await save({ value, type, message: message.trim(), base: onto, draft: asDraft.current });
     if (saved === null) return;
-    act({ type: 'saved', version: saved.version, value, entryType: type });
     onOpen(null);
+    if (saved.request !== undefined) {
+      act({ type: 'discarded' });
+      return router.push(paths.request(saved.request));
+    }
+    act({ type: 'saved', version: saved.version, value, entryType: type });
     setMessage('');
     onSaved(saved, value, type);
   };
 
+  const failed = outcome.kind === 'refused' || outcome.kind === 'unknown';
   const saveDraft = (): void => void saveOnto(draft.base, draft.value, draft.type);
 
   // The entry may have changed again during a merge. After a conflict, the page may not have read yet what the server has reported.
@@ -98,18 +100,17 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
         <ReviewDialog
           title={draft.base === null ? entryText.review.titleCreate : entryText.review.title}
           edits={[{ namespace, key: entryKey, before: draft.base, after: draft }]}
-          notices={
-            outcome.kind === 'refused' || outcome.kind === 'unknown' ? (
-              <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} />
-            ) : null
-          }
+          notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} /> : null}
           submit={entryText.review.save}
           ready
           saving={outcome.kind === 'saving'}
           locked={outcome.kind === 'unknown'}
           message={message}
           onMessage={setMessage}
-          onSubmit={saveDraft}
+          onSubmit={(choices) => {
+            asDraft.current = choices.draft;
+            saveDraft();
+          }}
           onClose={close}
         />
       ) : null}
@@ -133,6 +134,13 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
       )}
     </Suspense>
   );
+}
+
+/** Loads the dialogs in advance, because the node may be unavailable when they are needed. */
+function usePreloadedDialogs(wanted: boolean): void {
+  useEffect(() => {
+    if (wanted) for (const part of [ReviewDialog, ConflictDialog]) part.preload();
+  }, [wanted]);
 }
 
 export function baseOf(entry: Entry | null): Base | null {

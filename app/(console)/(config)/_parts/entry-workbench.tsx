@@ -2,6 +2,7 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { useMemo, useState } from 'react';
+import { useSchemaFault } from '@/app/_client/change/schema-hint.tsx';
 import { useConsole } from '@/app/_client/console.tsx';
 import { useValueFocus } from '@/app/_client/focus-value.ts';
 import { useDraft } from '@/app/_client/use-draft.ts';
@@ -17,6 +18,7 @@ import { EditorCard } from '@/components/entry/editor-card.tsx';
 import type { Seen } from '@/components/entry/since-seen.ts';
 import { changedSince, seenOf } from '@/components/entry/since-seen.ts';
 import { paths } from '@/components/paths.ts';
+import { useAllowedValues } from '@/components/schema/allowed-values.tsx';
 import { cx } from '@/components/ui/cx.ts';
 import { NativeSelect } from '@/components/ui/field.tsx';
 import type { Entry, EntryType } from '@/lib/contract/model.ts';
@@ -49,10 +51,8 @@ export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
   const { namespace, entryKey, entry, gone = false, about, notices, blocked = null, onSaved } = props;
   const { clusterId, nonce } = useConsole();
   const base = useMemo(() => baseOf(entry), [entry]);
-  const { draft, act, restored, hasOthers, showOther } = useDraft(
-    `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`,
-    base,
-  );
+  const name = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
+  const { draft, act, restored, hasOthers, showOther } = useDraft(name, base);
   const saving = useSave(namespace, entryKey);
   const [open, setOpen] = useState<OpenDialog>(null);
   const readOnly = !useMay('editor', namespace);
@@ -72,16 +72,17 @@ export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
   const review = (): void => {
     if (readOnly || blocked !== null || (draft.base !== null && !isDirty(draft) && !gone)) return;
     saving.reset();
-    if (draft.newer !== null) {
-      setOpen({ mergeWith: entry });
-      return;
-    }
+    if (draft.newer !== null) return setOpen({ mergeWith: entry });
     setOpen('review');
     void saving.check({ value: draft.value, type: draft.type, message: '', base: draft.base });
   };
 
+  const allowed = useAllowedValues(namespace, entryKey, draft.type);
+  const schemaFault = useSchemaFault(namespace, entryKey, isDirty(draft) ? draft : null);
   const editor = (
     <EditorCard
+      allowed={allowed}
+      schemaFault={schemaFault}
       draft={draft}
       readOnly={readOnly}
       nonce={nonce}

@@ -5,8 +5,10 @@ import { Suspense, useEffect, useMemo, useState } from 'react';
 import { usePendingEdits } from '@/app/_client/change/pending-edits.ts';
 import { openReview } from '@/app/_client/change/proposal.ts';
 import { HostedReview } from '@/app/_client/change/review-host.tsx';
+import { SchemaHint } from '@/app/_client/change/schema-hint.tsx';
 import { text } from '@/components/catalogue.ts';
 import type { Edit } from '@/components/change/edit.ts';
+import { editId } from '@/components/change/edit.ts';
 import type { CellEditing, CellValue } from '@/components/config/value-cell.tsx';
 import { Button } from '@/components/ui/button.tsx';
 import { Kbd } from '@/components/ui/kbd.tsx';
@@ -56,7 +58,10 @@ function PendingBar({ edits }: { readonly edits: readonly Edit[] }): ReactElemen
     review();
   });
   return (
-    <section aria-label={words.label} className="flex shrink-0 items-center gap-2 border-t border-accent/30 bg-accent-wash px-4 py-2">
+    <section
+      aria-label={words.label}
+      className="flex shrink-0 flex-wrap items-center gap-2 border-t border-accent/30 bg-accent-wash px-4 py-2"
+    >
       <output className="tnum mr-2 text-sm font-medium">{words.count(edits.length)}</output>
       <Button look="primary" onClick={review} aria-keyshortcuts="Control+S">
         {words.review}
@@ -65,6 +70,9 @@ function PendingBar({ edits }: { readonly edits: readonly Edit[] }): ReactElemen
       <Button look="quiet" onClick={discard}>
         {words.discard}
       </Button>
+      {edits.map((edit) => (
+        <SchemaHint key={editId(edit)} namespace={edit.namespace} entryKey={edit.key} content={edit.after} />
+      ))}
     </section>
   );
 }

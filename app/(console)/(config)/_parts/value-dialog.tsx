@@ -2,6 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
+import { SchemaHint } from '@/app/_client/change/schema-hint.tsx';
 import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
 import { text } from '@/components/catalogue.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
@@ -73,6 +74,11 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
         )}
       </div>
       <DialogFooter>
+        <SchemaHint
+          namespace={cell.namespace}
+          entryKey={cell.key}
+          content={typed === undefined ? null : { value: typed, type: cell.type }}
+        />
         <output className="mr-auto text-xs text-bad">
           {fault === null ? null : entryText.entry.firstProblem(fault.line, fault.detail)}
         </output>

@@ -21,7 +21,7 @@ import { paths } from '@/components/paths.ts';
 import { CheckField } from '@/components/ui/form-fields.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import type { Entry, Namespace } from '@/lib/contract/model.ts';
-import { currentEntries } from '@/lib/queries/change.ts';
+import { currentEntries, LATEST } from '@/lib/queries/change.ts';
 import type { ListedEntry } from '@/lib/queries/entries.ts';
 import { ConnectDialog } from './connect-dialog.tsx';
 import { CopyEntry } from './copy-entry.tsx';
@@ -147,12 +147,12 @@ function EditNamespace({ namespace, onClose, about }: Props & { readonly about: 
 }
 
 function Policy({ namespace, onClose }: Props): ReactElement | null {
-  const { policy, pending, error, run } = usePolicy(namespace, () => {
+  const { data, notice } = useSnapshot(async ({ client }) => (await client.policies.get(namespace, LATEST)).data, null);
+  const work = usePolicy(namespace, data?.own ?? null, () => {
     onClose();
     toast({ title: workText.policy.saved });
   });
-  if (policy === null) return null;
-  return <PolicyDialog path={namespace} policy={policy} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
+  return data === undefined ? notice : <PolicyDialog {...work} path={namespace} policy={data.own?.policy ?? {}} onClose={onClose} />;
 }
 
 function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {

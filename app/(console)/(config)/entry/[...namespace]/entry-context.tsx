@@ -3,15 +3,18 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
+import { openReview } from '@/app/_client/change/proposal.ts';
 import { refreshAfterWrite } from '@/app/_client/change/submit.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import { useMay } from '@/app/_client/use-may.ts';
 import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
 import { text } from '@/components/catalogue.ts';
+import { changeText } from '@/components/catalogue/change.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
 import { readersText } from '@/components/catalogue/readers.ts';
 import { serviceText } from '@/components/catalogue/service.ts';
-import { EnvironmentBadge } from '@/components/config/environment.tsx';
+import { storedOf } from '@/components/change/edit.ts';
+import { EnvironmentBadge, useNeedsApproval } from '@/components/config/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '@/components/config/stages.ts';
 import { ReadersCount } from '@/components/entry/readers-count.tsx';
 import { RevisionValue } from '@/components/history/revision-value.tsx';
@@ -61,7 +64,11 @@ function ViewAll({ href, of }: { readonly href: string; readonly of: string }): 
   );
 }
 
-function DescriptionPanel({ entry: { namespace, key, description = '' } }: Props): ReactElement {
+function DescriptionPanel({ entry }: Props): ReactElement {
+  const { namespace, key, description = '' } = entry;
+  const needsApproval = useNeedsApproval()(namespace);
+  const propose = (next: string): void =>
+    openReview({ edits: [{ namespace, key, before: storedOf(entry), after: storedOf(entry), description: next.trim() }] });
   const { reader } = useConsole();
   const queries = useQueryClient();
   const writes = useMay('editor', namespace);
@@ -112,8 +119,8 @@ function DescriptionPanel({ entry: { namespace, key, description = '' } }: Props
           <Button size="sm" onClick={() => setTyped(null)}>
             {text.cancel}
           </Button>
-          <Button size="sm" look="primary" disabled={save.isPending} onClick={() => save.mutate(typed)}>
-            {entryText.review.save}
+          <Button size="sm" look="primary" disabled={save.isPending} onClick={() => (needsApproval ? propose(typed) : save.mutate(typed))}>
+            {needsApproval ? changeText.propose : entryText.review.save}
           </Button>
         </div>
       )}

@@ -1,0 +1,15 @@
+import type { Metadata } from 'next';
+import { redirect } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { requestsText } from '@/components/catalogue/requests.ts';
+import { namespaceOfSegments, paths } from '@/components/paths.ts';
+import type { EntryAddress } from '../../(config)/_parts/entry-address.ts';
+import { RequestPage } from './client.tsx';
+
+export const metadata: Metadata = { title: requestsText.title };
+
+export default async function Page({ params, searchParams }: EntryAddress): Promise<ReactElement> {
+  const name = { namespace: namespaceOfSegments((await params).namespace), number: Number((await searchParams)['number']) };
+  if (!Number.isSafeInteger(name.number) || name.number < 1) redirect(paths.requests);
+  return <RequestPage key={paths.request(name)} {...name} />;
+}

@@ -1,0 +1,103 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { changeText } from '@/components/catalogue/change.ts';
+import { requestsText } from '@/components/catalogue/requests.ts';
+import { useEnvironment } from '@/components/config/environment.tsx';
+import { paths } from '@/components/paths.ts';
+import type { ButtonProps } from '@/components/ui/button.tsx';
+import { Button, buttonStyle } from '@/components/ui/button.tsx';
+import { fieldText } from '@/components/ui/field.tsx';
+import { Link } from '@/components/ui/link.tsx';
+import type { NoticeProps } from '@/components/ui/notice.tsx';
+import { Notice } from '@/components/ui/notice.tsx';
+import type { ChangeRequest } from '@/lib/contract/schemas/change-requests.ts';
+import type { StepDialogProps } from './step-dialog.tsx';
+import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
+import type { RequestProps } from './use-request-step.ts';
+import { useRequestStep } from './use-request-step.ts';
+
+const words = requestsText;
+
+type Publication = 'publish' | 'whenApproved' | 'publishEmergency';
+
+/** One sentence on what a change request still needs, and the steps that change its state. */
+export function RequestActions(props: RequestProps): ReactElement {
+  const { request, iteration } = props;
+  const { namespace, state, allowed, approved, whenApproved, publishedVersion } = request;
+  const { pending, error, run } = useRequestStep(props);
+  const [asking, setAsking] = useState<Publication | null>(null);
+  const guarded = useEnvironment(namespace).protectedBy.length > 0 && request.changes.some(({ op }) => op === 'delete');
+  const blocked = state === 'open' && request.outOfDate.length + request.schemaErrors.length > 0;
+  const publishes = allowed.includes('publish') && !blocked;
+  const publish = (how: Publication) => (): void =>
+    guarded || how === 'publishEmergency'
+      ? setAsking(how)
+      : run(async (api) => api.publish(request, { iteration, whenApproved: how === 'whenApproved' }));
+  const step = (method: 'close' | 'reopen' | 'revert' | 'acknowledge' | 'cancelAutoPublish') => (): void =>
+    run(async (api) => api[method](request, { iteration }));
+  const buttons: readonly (readonly [shown: boolean, label: string, onClick: () => void, look?: ButtonProps['look']])[] = [
+    [publishes && approved, words.publish, publish('publish'), 'primary'],
+    [state === 'draft', words.ready, () => run(async (api) => api.edit(request, { iteration, draft: false })), 'primary'],
+    [allowed.includes('acknowledge'), words.acknowledge, step('acknowledge'), 'primary'],
+    [publishes && !approved && whenApproved === null, words.whenApproved, publish('whenApproved')],
+    [allowed.includes('publish') && whenApproved !== null, words.cancelAuto, step('cancelAutoPublish')],
+    [publishes && !approved && allowed.includes('emergency'), words.publishEmergency, publish('publishEmergency'), 'danger'],
+    [allowed.includes('revert'), changeText.revert, step('revert')],
+    [allowed.includes('reopen'), words.reopen, step('reopen')],
+    [allowed.includes('close'), words.close, step('close'), 'quiet'],
+  ];
+  return (
+    <>
+      <Notice look={blocked ? 'warn' : lookOf(request)} title={<output>{request.status}</output>}>
+        {state === 'open' && whenApproved !== null ? words.autoBy(whenApproved.name) : null}
+        <div className="mt-2 flex flex-wrap gap-2 empty:hidden">
+          {buttons
+            .filter(([shown]) => shown)
+            .map(([, label, onClick, look]) => (
+              <Button key={label} look={look} aria-disabled={pending} onClick={onClick}>
+                {label}
+              </Button>
+            ))}
+          {publishedVersion === null ? null : (
+            <Link href={paths.change(namespace, publishedVersion)} className={buttonStyle({ look: 'quiet' })}>
+              {words.viewChange(publishedVersion)}
+            </Link>
+          )}
+        </div>
+      </Notice>
+      <StepError error={error} />
+      {asking === null ? null : <PublishDialog {...props} how={asking} guarded={guarded} onClose={() => setAsking(null)} />}
+    </>
+  );
+}
+
+function lookOf({ state, approved, emergency }: ChangeRequest): NoticeProps['look'] {
+  if (emergency?.acknowledgedBy === null) return 'warn';
+  return approved || state === 'published' ? 'ok' : 'info';
+}
+
+/** Asks for the reason of an emergency, and for the name of a protected namespace in which keys are deleted. */
+function PublishDialog({
+  how,
+  guarded,
+  ...props
+}: RequestProps & { readonly how: Publication; readonly guarded: boolean; readonly onClose: () => void }): ReactElement {
+  const { request, iteration } = props;
+  const urgent = how === 'publishEmergency';
+  const call: StepDialogProps['call'] = async (api, form) =>
+    api.publish(
+      request,
+      { iteration, whenApproved: how === 'whenApproved', emergency: urgent ? fieldText(form, 'reason') : undefined },
+      { confirm: guarded ? fieldText(form, 'name') : undefined },
+    );
+  return (
+    <StepDialog {...props} title={words[how]} lead={urgent ? words.emergencyLead : undefined} submit={words[how]} call={call}>
+      {urgent ? <RequiredField label={words.reason} name="reason" /> : null}
+      {guarded ? (
+        <RequiredField label={changeText.confirm(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
+      ) : null}
+    </StepDialog>
+  );
+}

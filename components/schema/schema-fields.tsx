@@ -1,0 +1,126 @@
+'use client';
+
+import { Plus, X } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { settingsText } from '../catalogue/settings.ts';
+import { Button } from '../ui/button.tsx';
+import { NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { CheckField } from '../ui/form-fields.tsx';
+import type { RuleForm } from './rule-form.ts';
+import { EMPTY_RULE, RULE_KINDS, schemaOf } from './rule-form.ts';
+
+const words = settingsText;
+
+export interface SchemaFieldsProps {
+  readonly rules: readonly RuleForm[];
+  readonly onChange: (rules: readonly RuleForm[]) => void;
+  /** Replaces a rule by one that is derived from the value of its key. */
+  readonly onDerive: (rule: RuleForm) => void;
+}
+
+/** The schemas of a policy, as forms for the common rules or as JSON. */
+export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): ReactElement {
+  return (
+    <div className="flex flex-col gap-2 border-t pt-3 sm:col-span-2">
+      <div className="flex items-center justify-between">
+        <h3 className="text-sm font-semibold">{words.schemas}</h3>
+        <Button size="sm" onClick={() => onChange([...rules, EMPTY_RULE])}>
+          <Plus aria-hidden />
+          {words.add}
+        </Button>
+      </div>
+      {rules.map((rule, at) => {
+        const set = (part: Partial<RuleForm>): void => onChange(rules.with(at, { ...rule, ...part }));
+        return (
+          <fieldset key={at} aria-label={words.schema(at + 1)} className="flex min-w-0 flex-wrap items-center gap-2">
+            <TextInput
+              required
+              aria-label={words.keys}
+              placeholder={words.keys}
+              value={rule.keys}
+              onChange={(event) => set({ keys: event.target.value })}
+              className="w-44 font-mono"
+            />
+            <NativeSelect
+              aria-label={words.kind}
+              value={rule.kind}
+              className="w-auto"
+              onChange={(event) =>
+                set({
+                  kind: event.target.value as RuleForm['kind'],
+                  json: rule.kind === 'json' ? rule.json : JSON.stringify(schemaOf(rule), null, 2),
+                })
+              }
+            >
+              {RULE_KINDS.map((kind) => (
+                <option key={kind} value={kind}>
+                  {words.kinds[kind]}
+                </option>
+              ))}
+            </NativeSelect>
+            <RuleFields rule={rule} set={set} />
+            <Button
+              size="sm"
+              look="quiet"
+              className="ml-auto"
+              disabled={rule.keys === '' || rule.keys.includes('*')}
+              onClick={() => onDerive(rule)}
+            >
+              {words.derive}
+            </Button>
+            <Button size="icon-sm" look="quiet" aria-label={words.remove} onClick={() => onChange(rules.toSpliced(at, 1))}>
+              <X aria-hidden />
+            </Button>
+          </fieldset>
+        );
+      })}
+    </div>
+  );
+}
+
+function RuleFields({ rule, set }: { readonly rule: RuleForm; readonly set: (part: Partial<RuleForm>) => void }): ReactElement | null {
+  const { kind } = rule;
+  if (kind === 'url') return null;
+  if (kind === 'json')
+    return (
+      <TextArea
+        required
+        aria-label={words.kinds.json}
+        rows={6}
+        spellCheck={false}
+        value={rule.json}
+        onChange={(event) => set({ json: event.target.value })}
+        className="order-last font-mono"
+      />
+    );
+  if (kind !== 'range')
+    return (
+      <TextInput
+        required
+        aria-label={words.kinds[kind]}
+        placeholder={kind === 'values' ? 'debug, info, warn' : '^[a-z]+$'}
+        value={rule[kind]}
+        onChange={(event) => set({ [kind]: event.target.value })}
+        className="min-w-40 flex-1 font-mono"
+      />
+    );
+  return (
+    <>
+      {(['minimum', 'maximum'] as const).map((bound) => (
+        <TextInput
+          key={bound}
+          type="number"
+          step="any"
+          aria-label={words[bound]}
+          placeholder={words[bound]}
+          value={rule[bound]}
+          onChange={(event) => set({ [bound]: event.target.value })}
+          className="w-28"
+        />
+      ))}
+      <CheckField checked={rule.integer} onChange={(integer) => set({ integer })}>
+        {words.integer}
+      </CheckField>
+    </>
+  );
+}
