@@ -49,8 +49,8 @@ test('browses, filters and sorts many entries', async ({ as, api, namespace }) =
   await expect(page.getByText('No key matches')).toBeVisible();
   await page.getByRole('button', { name: 'Clear the filter' }).click();
 
-  await config.table.getByRole('button', { name: 'Key' }).click();
-  await config.table.getByRole('button', { name: 'Key' }).click();
+  await config.table.getByRole('button', { name: 'Key', exact: true }).click();
+  await config.table.getByRole('button', { name: 'Key', exact: true }).click();
   await expect(config.table.getByRole('row').nth(1)).toContainText('service-4/key-249');
   await expect(config.newEntry).toHaveCount(0);
 });
