@@ -131,6 +131,18 @@ export default defineConfig({
       {
         extends: true,
         test: {
+          // Rollouts to real programs, through outages of minutes: `npm run test:rollouts`.
+          name: 'rollouts',
+          include: ['e2e/rollouts/*.test.ts'],
+          exclude: sourceOnly,
+          globalSetup: ['scripts/build-server-for-tests.ts'],
+          testTimeout: 2 * HANGS_MS,
+          hookTimeout: HANGS_MS,
+        },
+      },
+      {
+        extends: true,
+        test: {
           name: 'packages',
           include: ['e2e/packages/*.test.ts'],
           exclude: sourceOnly,

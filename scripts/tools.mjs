@@ -22,7 +22,8 @@ import { withLock } from './lock.mjs';
  * @property {string} name package of conda-forge
  * @property {string} version version that is installed
  * @property {string} title what it is called in messages
- * @property {string} program one of its programs, which every installation has and which knows `--help`
+ * @property {string} program one of its programs, which every installation has
+ * @property {string} [probe] option with which that program exits successfully; `--help` by default
  * @property {string} variable environment variable that names the folder of its programs; nothing else is used then
  * @property {() => readonly string[]} folders folders where the system may have its programs
  * @property {() => readonly Way[]} ways ways to install it that this machine offers, best first
@@ -132,7 +133,8 @@ async function install(tool, home) {
   for (const way of ways) {
     rmSync(home, { recursive: true, force: true });
     const programs = await way(tool, home);
-    if (programs === null || !(await succeeds(join(programs, tool.program), ['--help'], { cwd: home, isQuiet: true }))) continue;
+    if (programs === null || !(await succeeds(join(programs, tool.program), [tool.probe ?? '--help'], { cwd: home, isQuiet: true })))
+      continue;
     symlinkSync(programs, join(home, PROGRAMS));
     return;
   }

@@ -25,6 +25,8 @@ import { OWN, SHARED, Workload } from './workload.ts';
 export interface RunOptions extends ProfileOptions {
   /** Path of another build of the program. */
   readonly program?: string | undefined;
+  /** Additional work during the faults. It has to end when `healed` aborts. */
+  readonly alongside?: ((cluster: RealCluster, healed: AbortSignal) => Promise<void>) | undefined;
 }
 
 export interface RunResult {
@@ -73,7 +75,7 @@ class Run {
     return [...unexpectedEnds(this.#cluster, this.#nemesis.struck)];
   }
 
-  async carryOut(): Promise<readonly Finding[]> {
+  async carryOut({ alongside }: RunOptions): Promise<readonly Finding[]> {
     const [first] = this.#cluster.nodes as [NodeProcess];
     const since = await written(this.#cluster, first, this.recorder, OWN, 'begin');
     await written(this.#cluster, first, this.recorder, SHARED, 'begin');
@@ -81,10 +83,12 @@ class Run {
     const healed = new AbortController();
     const acknowledged = (): number => this.recorder.operations.filter(({ op, answer }) => op !== 'read' && answer !== null).length;
     const status = watchStatus(this.#cluster, acknowledged, healed.signal);
+    const additional = alongside?.(this.#cluster, healed.signal);
     try {
       await this.#nemesis.run();
       await this.#nemesis.heal();
       healed.abort();
+      await additional;
       return [...(await status), ...(await this.#afterwards(workload))];
     } finally {
       healed.abort();
@@ -155,13 +159,13 @@ function keepEvidence(run: Run, cluster: RealCluster, findings: readonly Finding
 }
 
 /** Carries out a run on a cluster that is ready, and then ends the cluster's processes. */
-async function carryOut(run: Run, cluster: RealCluster): Promise<readonly Finding[]> {
+async function carryOut(run: Run, cluster: RealCluster, options: RunOptions): Promise<readonly Finding[]> {
   let stage = 'before any fault';
   try {
     for (const node of cluster.nodes) node.start();
     await cluster.ready();
     stage = 'after healing';
-    return await run.carryOut();
+    return await run.carryOut(options);
   } catch (error) {
     // If a run does not continue, the reason is often a process that has ended.
     return [...run.ends(), { rule: 'answers', text: `${stage}: ${error instanceof Error ? error.message : String(error)}` }];
@@ -184,7 +188,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const cluster = await RealCluster.prepare({ proxied: true, compares: true, flags: profile.flags, program, log: store?.url });
   try {
     const run = new Run(profile, cluster, store);
-    const findings = await carryOut(run, cluster);
+    const findings = await carryOut(run, cluster, options);
     const evidence = findings.length === 0 ? null : keepEvidence(run, cluster, findings);
     return { profile, faults: run.faults, counts: run.recorder.counts(), findings, evidence };
   } finally {

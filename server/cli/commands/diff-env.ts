@@ -29,7 +29,7 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
     await warnOfOptions(run, ['all', 'exitCode'], 'with --bring');
     return promote(run, args);
   }
-  await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency'], 'without --bring');
+  await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency', 'rollout'], 'without --bring');
   return withComparison(run, args, async ({ output }, from, to, rows) => {
     const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
     await print(run.io, output, shown.map(told), () =>

@@ -13,6 +13,7 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
       'shop/prod limits.json --file limits.json --type json',
       "shop/prod db/pool --description 'Connections per instance'",
       'shop/prod db/pool 40 --propose',
+      'shop/prod db/pool 40 --rollout',
     ],
     edit: ['read', 'shop/prod db/pool'],
     rm: ['write', 'shop/prod db/pool', 'shop/prod --recursive --confirm shop/prod'],
@@ -54,6 +55,14 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     'requests reopen': ['write', 'shop/prod 1'],
     'requests revert': ['write', 'shop/prod 1'],
     'requests acknowledge': ['write', 'shop/prod 1'],
+  },
+  Rollouts: {
+    'rollout start': ['write', 'shop/prod 1', 'shop/prod 1 --stages 10,100 --bake 5m'],
+    'rollout status': ['read', 'shop/prod', 'shop/prod --watch'],
+    'rollout pause': ['write', 'shop/prod'],
+    'rollout resume': ['write', 'shop/prod'],
+    'rollout advance': ['write', 'shop/prod'],
+    'rollout rollback': ['write', 'shop/prod'],
   },
   'Files and git': {
     import: ['read', 'config --dry-run', '--from env .env -n shop/dev --infer-types'],

@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import { REQUEST_STATES } from '../../../lib/contract/change-requests.ts';
 import type { Register } from '../program.ts';
 import { confirmOption, limitOption } from '../shared-options.ts';
+import { addRolloutCommands, rolloutOptions } from '../rollouts/options.ts';
 
 function emergencyOption(): Option {
   return new Option('--emergency <reason>', 'publish without approvals; for administrators').conflicts('whenApproved');
@@ -13,6 +14,7 @@ export function proposeOptions(): readonly Option[] {
     new Option('--propose', 'open a change request instead of writing; --message is its title').conflicts('emergency'),
     new Option('--when-approved', 'like --propose, and publish the request as soon as it is approved'),
     emergencyOption(),
+    ...rolloutOptions(),
   ];
 }
 
@@ -64,4 +66,5 @@ export function addRequestCommands(command: Register, program: Command): void {
     ['acknowledge', 'acknowledge an emergency publication'],
   ] as const)
     command(`${action} <namespace> <number>`, description, async () => (await load()).act(action), [], requests);
+  addRolloutCommands(command, program);
 }

@@ -1,4 +1,4 @@
-/** Sends the changes of a writing command as change requests: `--propose`, `--when-approved` and `--emergency`. */
+/** Sends the changes of a writing command as change requests: `--propose`, `--when-approved`, `--rollout` and `--emergency`. */
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
 import type { RequestReceipt } from '../../../lib/contract/schemas/change-requests.ts';
@@ -13,7 +13,12 @@ import type { Run } from '../program.ts';
 const VERBS = { put: 'Set', delete: 'Delete', describe: 'Describe' } as const;
 
 export function isProposing(run: Run): boolean {
-  return flagOption(run, 'propose') || flagOption(run, 'whenApproved') || textOption(run, 'emergency') !== undefined;
+  return (
+    flagOption(run, 'propose') ||
+    flagOption(run, 'rollout') ||
+    flagOption(run, 'whenApproved') ||
+    textOption(run, 'emergency') !== undefined
+  );
 }
 
 /** The first line of a message is the title. A message that does not fit in it becomes the description. */
@@ -40,14 +45,15 @@ async function open(
   operations: readonly BatchOperation[],
   title = defaultTitle(operations),
 ): Promise<RequestReceipt> {
-  const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved')];
+  const rollout = flagOption(run, 'rollout') ? (await import('../rollouts/wait.ts')).planOf(run) : undefined;
+  const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
   if (emergency?.trim() === '') throw new UsageError('--emergency needs a reason');
   const texts = textsOf(textOption(run, 'message')?.trim() || title);
   const { data } = await client.changeRequests.create(namespace, { ...texts, operations: [...operations] }, write);
   if (emergency === undefined && !whenApproved) return data;
   try {
     const options = { ...write, confirm: confirmOption(run, namespace) };
-    return (await client.changeRequests.publish(data, { iteration: data.iteration, emergency, whenApproved }, options)).data;
+    return (await client.changeRequests.publish(data, { iteration: data.iteration, emergency, whenApproved, rollout }, options)).data;
   } catch (cause) {
     const next = `change request ${data.number} was opened: see confman requests show ${namespace} ${data.number}`;
     throw new CommandError(`${explain(cause)}\n${next}`, exitCodeOf(cause), { cause });
@@ -65,6 +71,7 @@ export async function propose(
   const { client, write, output } = connection;
   if (!flagOption(run, 'dryRun')) {
     const receipt = await open(run, connection, namespace, operations, title);
+    if (flagOption(run, 'rollout')) return (await import('../rollouts/wait.ts')).afterStart(run, connection, receipt);
     return print(run.io, output, receipt, () => receiptText(run, receipt));
   }
   await allowingReview(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
@@ -74,7 +81,7 @@ export async function propose(
 /** Awaits a dry run. It reports `review-required` only for valid values, which is no error for a command that proposes them. */
 export async function allowingReview(run: Run, dryRun: Promise<unknown>): Promise<void> {
   await dryRun.catch((error: unknown) => {
-    if (!isProposing(run) || !isConfmanError(error, 'review-required')) throw error;
+    if (!isProposing(run) || !(isConfmanError(error, 'review-required') || isConfmanError(error, 'rollout-required'))) throw error;
   });
 }
 
@@ -84,11 +91,19 @@ export async function proposeAll(
   connection: Connection,
   changes: readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[],
 ): Promise<void> {
+  const batches = changes.flatMap(([namespace, operations]) => [...inBatches(operations)].map((batch) => [namespace, batch] as const));
+  if (flagOption(run, 'rollout') && batches[0] !== undefined) {
+    if (batches.length > 1)
+      throw new UsageError(
+        `a rollout takes one batch in one namespace, but these changes need ${batches.length}: roll them out one at a time`,
+      );
+    await propose(run, connection, ...batches[0]);
+    return;
+  }
   const requests: RequestReceipt[] = [];
   const text = (): string => requests.map((one) => receiptText(run, one)).join('') || 'No change request was opened.\n';
   try {
-    for (const [namespace, operations] of changes)
-      for (const batch of inBatches(operations)) requests.push(await open(run, connection, namespace, batch));
+    for (const [namespace, batch] of batches) requests.push(await open(run, connection, namespace, batch));
   } finally {
     await print(run.io, connection.output, { requests }, text);
   }

@@ -48,8 +48,11 @@ export async function validatePlan(run: Run, connection: Connection, plan: Plan,
   const outdated = new Set<string>();
   await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
     const found = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
-    const errors = found.filter(([, { code }]) => !mayPropose || code !== 'review-required');
-    if (errors.length < found.length) notes.push({ path: namespace, text: 'changes need review: apply them with --propose' });
+    const errors = found.filter(([, { code }]) => !mayPropose || (code !== 'review-required' && code !== 'rollout-required'));
+    const need = found.some(([, { code }]) => code === 'rollout-required')
+      ? 'a rollout: apply them with --rollout'
+      : 'review: apply them with --propose';
+    if (errors.length < found.length) notes.push({ path: namespace, text: `changes need ${need}` });
     if (errors.some(([, error]) => isOutdated(error))) outdated.add(namespace);
     else refusals.set(namespace, new Map(errors));
   });

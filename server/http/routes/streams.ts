@@ -12,6 +12,8 @@ import { header } from '../request-context.ts';
 import { route } from '../route.ts';
 import { readerName } from './readers.ts';
 import type { RouteContext } from '../route.ts';
+import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
+import { instanceOf } from '../../services/rollouts/instances.ts';
 
 const EVENT_STREAM = 'text/event-stream';
 
@@ -51,13 +53,24 @@ export const streamRoutes = [
     summary: 'Watch changes',
     description: 'Server-sent events, one per command. `namespace` includes those below it unless `subtree=false`.',
     query: queries.WatchQuery,
-    headers: { 'Last-Event-ID': 'Continue after this event', 'X-Confman-Client': 'Name of the reader; by default that of its API key' },
-    answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`', media: [EVENT_STREAM] } },
+    headers: {
+      'Last-Event-ID': 'Continue after this event',
+      'X-Confman-Client': 'Name of the reader; by default that of its API key',
+      'X-Confman-Instance': 'Random id with which the reader takes part in rollouts',
+    },
+    answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
     handle: async (context) => {
       const { api, call, query } = context;
       const fault = query.namespace === null ? null : namespaceFault(query.namespace);
       if (fault !== null) throw new ServiceError('invalid-name', fault, { errors: [{ parameter: 'namespace', detail: fault }] });
-      const input: WatchInput = { ...query, since: sinceOf(context as never, query.since) };
+      const id = header(context.request.raw, INSTANCE_HEADER);
+      if (id !== undefined && (query.namespace === null || query.subtree || query.prefix !== '' || !query.values))
+        throw new ServiceError(
+          'invalid-parameter',
+          'an instance watches one whole namespace: send namespace, subtree=false, values=true and no prefix',
+        );
+      const instance = id === undefined ? undefined : instanceOf(call.principal, id, readerName(context.request, call));
+      const input: WatchInput = { ...query, instance, since: sinceOf(context as never, query.since) };
       return streaming(context as never, async (signal) => {
         const read = await startWatch(api.services, call, input, { authenticator: api.authenticator, signal });
         const events = api.readers.follow(readerName(context.request, call), input, read.data);

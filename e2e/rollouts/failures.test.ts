@@ -1,0 +1,93 @@
+/** Rollouts while the cluster fails. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { test } from 'vitest';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
+import type { Snapshot } from '../../lib/client/view/state.ts';
+import { PostgresPair } from '../../server/shared-log/testing/postgres-pair.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import { SHARED } from '../nemesis/workload.ts';
+import { runSeed } from '../nemesis/run.ts';
+import { Fleet } from './fleet.ts';
+
+/** Longer than an instance may be silent, so that lost reports would roll back. */
+const BAKE_S = 35;
+
+/** Each fault resolves with the earliest time from which the bake may count, if that is not its original start. */
+const FAULTS: Readonly<Record<string, (cluster: RealCluster, store: PostgresPair | null) => Promise<number | null>>> = {
+  'the death of the leader': async (cluster) => {
+    await (await cluster.leader()).kill();
+    return performance.now();
+  },
+  'the partition of the node with the streams': (cluster) => {
+    for (const other of ['n2', 'n3']) {
+      cluster.network.cut('n1', other);
+      cluster.network.cut(other, 'n1');
+    }
+    return Promise.resolve(null);
+  },
+  'two minutes without a quorum': async (cluster) => {
+    const followers = cluster.others(await cluster.leader());
+    await Promise.all(followers.map(async (node) => node.kill()));
+    await delay(120_000);
+    for (const node of followers) node.start();
+    return performance.now();
+  },
+  'a PostgreSQL failover': async (_, store) => {
+    const backMs = performance.now() + BAKE_S * 1000;
+    await store?.failOver(async () => delay(BAKE_S * 1000));
+    await store?.restore();
+    return backMs;
+  },
+};
+
+test.concurrent.for(Object.entries(FAULTS))(
+  '%s causes no rollback, and shortens no bake',
+  async ([name, fault], { expect, onTestFinished }) => {
+    const store = name.includes('PostgreSQL') ? await PostgresPair.start('synchronous', 'confman') : null;
+    onTestFinished(async () => store?.remove());
+    const cluster = await RealCluster.start({ proxied: name.includes('partition'), log: store?.url });
+    onTestFinished(async () => cluster.stop());
+    const fleet = await Fleet.open(cluster, onTestFinished);
+    fleet.run(2);
+    await fleet.connected();
+    const startedMs = performance.now();
+    await fleet.start('better', { stages: [100], bake: `${BAKE_S}s` });
+    await fleet.until(({ bakeRemainingMs }) => bakeRemainingMs !== null);
+    const fromMs = (await fault(cluster, store)) ?? startedMs;
+    expect([(await fleet.until()).status, fleet.starts]).toEqual(['published', ['good better', 'good better']]);
+    expect(performance.now() - fromMs).toBeGreaterThan(BAKE_S * 1000);
+  },
+);
+
+test.concurrent('the history checker passes while candidates for a contended key come and go', async ({ expect }) => {
+  const seen: Snapshot[] = [];
+  const alongside = async ({ nodes, adminKey }: RealCluster, signal: AbortSignal): Promise<void> => {
+    const { client, close } = createNodeClient({ endpoints: nodes.map(({ url }) => url), key: adminKey });
+    await client.subscribe(SHARED, { apply: (snapshot) => seen.push(snapshot) });
+    for (let round = 0; !signal.aborted; round++) {
+      try {
+        // Writes end most rollouts of `s0` before an instance is selected, so every other one changes a key that nobody writes.
+        const operations = [{ op: 'put' as const, key: round % 2 === 0 ? 's0' : 'begin', value: 'candidate' }];
+        const { data } = await client.changeRequests.create(SHARED, { title: 'Change', operations }, { signal });
+        await client.changeRequests
+          .publish(data, { iteration: 1, rollout: { bake: 'manual' } }, { signal })
+          .then(async () => delay(1000))
+          .finally(async () => client.changeRequests.close(data, {}, { signal }));
+      } catch (error) {
+        if (!isConfmanError(error)) throw error;
+      }
+    }
+    await close();
+  };
+  expect((await runSeed({ seed: 1, seconds: 40, alongside })).findings).toEqual([]);
+  const offers = seen.flatMap(({ rollout }, at) => (rollout === undefined || rollout.id === seen[at - 1]?.rollout?.id ? [] : rollout.id));
+  expect(offers.length).toBeGreaterThan(0);
+  expect(offers).toEqual([...new Set(offers)]);
+  const bases = seen.flatMap(({ rollout, entries }) =>
+    [...entries.values()]
+      .filter(({ value }) => value === 'candidate')
+      .map(({ key }) => `${rollout?.id} ${rollout?.published.entries.get(key)?.revision}`),
+  );
+  expect(new Set(bases).size).toBe(offers.length);
+});

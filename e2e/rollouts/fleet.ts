@@ -1,0 +1,103 @@
+/** A namespace of a real cluster with the entry `v=good`, and processes of the CLI that follow it. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { type NodeClient, createNodeClient } from '../../lib/client/node/create-node-client.ts';
+import type { Rollout, RolloutPlan } from '../../lib/contract/schemas/rollouts.ts';
+import { type CliEnding, confman } from '../cluster/cli.ts';
+import type { RealCluster } from '../cluster/cluster.ts';
+import { until } from '../cluster/until.ts';
+
+const CLI = join(import.meta.dirname, '..', '..', 'dist', 'cli.mjs');
+/** Prints its value and crashes with `bad`. Otherwise it runs until its input ends, so it cannot outlive the test. */
+const PROGRAM = 'echo "$V"; [ "$V" != bad ] && exec cat';
+
+export class Fleet {
+  readonly folder: string;
+  readonly namespace: string;
+  readonly client: NodeClient['client'];
+  /** Processes in the order of their names: web-0, web-1 and so on. */
+  readonly members: { readonly child: ChildProcess; output: string }[] = [];
+  readonly #close: NodeClient['close'];
+  readonly #env: Record<string, string>;
+
+  constructor({ folder, nodes, adminKey }: RealCluster) {
+    const endpoints = nodes.map(({ url }) => url);
+    this.folder = mkdtempSync(join(folder, 'fleet-'));
+    this.namespace = basename(this.folder);
+    const node = createNodeClient({ endpoints, key: adminKey });
+    this.client = node.client;
+    this.#close = async () => node.close();
+    this.#env = { PATH: process.env['PATH'] ?? '', HOME: this.folder, CONFMAN_ENDPOINT: endpoints.join(), CONFMAN_KEY: adminKey };
+  }
+
+  /** @param onEnd registers the cleanup */
+  static async open(cluster: RealCluster, onEnd: (stop: () => Promise<void>) => void): Promise<Fleet> {
+    const fleet = new Fleet(cluster);
+    onEnd(async () => {
+      await Promise.all(fleet.members.map(async (_, at) => fleet.stop(at)));
+      await fleet.#close();
+    });
+    await fleet.client.config.put(fleet.namespace, 'v', { value: 'good' });
+    return fleet;
+  }
+
+  spawn(command: 'run' | 'render', args: readonly string[], cli = CLI): void {
+    const all = [cli, command, '-n', this.namespace, '--name', `web-${this.members.length}`, ...args];
+    const child = spawn(process.execPath, all, {
+      cwd: this.folder,
+      env: this.#env as NodeJS.ProcessEnv,
+      stdio: ['pipe', 'pipe', 'ignore'],
+    });
+    const member = { child, output: '' };
+    child.stdout.on('data', (chunk: Buffer) => (member.output += chunk.toString()));
+    this.members.push(member);
+  }
+
+  run(count: number, flags: readonly string[] = [], cli = CLI): void {
+    for (let at = 0; at < count; at++)
+      this.spawn('run', [...(cli === CLI ? ['--min-uptime', '1s'] : []), ...flags, '--', 'sh', '-c', PROGRAM], cli);
+  }
+
+  /** For each process, the values with which its program was started. */
+  get starts(): readonly string[] {
+    return this.members.map(({ output }) => output.trim().replaceAll('\n', ' '));
+  }
+
+  async connected(count = this.members.length): Promise<void> {
+    await until(
+      `${count} instances are connected`,
+      async () => (await this.client.changeRequests.previewRollout(this.namespace)).data.instances === count,
+    );
+  }
+
+  async put(value: string, ...flags: readonly string[]): Promise<CliEnding> {
+    return confman(['put', this.namespace, 'v', value, '--rollout', ...flags], this.#env);
+  }
+
+  async start(value: string, rollout: RolloutPlan): Promise<void> {
+    const { data } = await this.client.changeRequests.create(this.namespace, {
+      title: 'Change',
+      operations: [{ op: 'put', key: 'v', value }],
+    });
+    await this.client.changeRequests.publish(data, { iteration: 1, rollout });
+  }
+
+  /** Waits until the rollout of the first request fits, or is no longer running. */
+  async until(fits: (rollout: Rollout) => boolean = () => false): Promise<Rollout> {
+    return until('the rollout gets there', async () => {
+      const { data } = await this.client.changeRequests.rollout({ namespace: this.namespace, number: 1 }, { consistency: 'linearizable' });
+      return (data.state !== 'running' || fits(data)) && data;
+    });
+  }
+
+  async revision(): Promise<number> {
+    return (await this.client.config.get(this.namespace, 'v', { consistency: 'linearizable' })).data.revision;
+  }
+
+  async stop(at: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    const child = this.members[at]?.child;
+    if (child?.kill(signal) === true) await once(child, 'exit');
+  }
+}
