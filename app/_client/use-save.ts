@@ -19,6 +19,7 @@ export interface SaveRequest {
   readonly type: EntryType;
   readonly message: string;
   readonly draft?: boolean | undefined;
+  readonly rollout?: boolean | undefined;
   /** The entry as the user saw it; null if it must not exist. */
   readonly base: StoredContent | null;
 }
@@ -42,7 +43,7 @@ export function useSave(namespace: string, key: string): Saving {
   const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
   const submit = useSubmit();
 
-  const save = async ({ value, type, message, base, draft = false }: SaveRequest): Promise<Saved | null> => {
+  const save = async ({ value, type, message, base, draft = false, rollout }: SaveRequest): Promise<Saved | null> => {
     setOutcome({ kind: 'saving' });
     try {
       const saved = await submit({
@@ -51,6 +52,7 @@ export function useSave(namespace: string, key: string): Saving {
         message,
         confirmed: [],
         draft,
+        rollout,
       });
       setOutcome(saved.request === undefined ? { kind: 'saved', version: saved.version, replayed: saved.replayed } : { kind: 'idle' });
       refreshAfterWrite(queries, [namespace]);

@@ -17,6 +17,8 @@ import { TypedName } from '../ui/typed-name.tsx';
 import { EditList } from './edit-list.tsx';
 import type { Edit, EditBatch } from './edit.ts';
 import { batchesOf, byNamespace } from './edit.ts';
+import { rolloutsText } from '../catalogue/rollouts.ts';
+import { RolloutNotices, type RolloutPreviews } from '../requests/rollout-notice.tsx';
 
 /** What the user has chosen in a review, besides the message. */
 export interface ReviewChoices {
@@ -24,6 +26,8 @@ export interface ReviewChoices {
   readonly confirmed: readonly string[];
   /** Whether change requests start as drafts. */
   readonly draft: boolean;
+  /** Whether the change goes through a staged rollout. */
+  readonly rollout?: boolean | undefined;
 }
 
 export interface ReviewDialogProps {
@@ -36,6 +40,7 @@ export interface ReviewDialogProps {
   /** Whether the fields are tall, so that a wide screen shows the diff beside them. */
   readonly split?: boolean | undefined;
   readonly notices: ReactNode;
+  readonly rollouts: RolloutPreviews;
   readonly message: string;
   readonly submit: string;
   readonly ready: boolean;
@@ -64,11 +69,16 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const guarded = [...deleting].filter((namespace) => policyOf(namespace).protectedBy.length > 0);
   const [draft, setDraft] = useState(false);
   const proposed = groups.map(({ namespace }) => namespace).filter(useNeedsApproval());
-  const label = proposed.length === 0 ? props.submit : proposed.length === groups.length ? changeText.propose : changeText.saveAndPropose;
+  const { audience, isOptional, isRequired } = rolloutOffer(props, batches);
+  const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? changeText.propose : changeText.saveAndPropose;
+  const label = isRequired ? rolloutsText.start : direct;
+  const chosen = useRef(false);
   const ready = props.ready && !saving && guarded.every((namespace) => typed[namespace] === namespace);
-  const submit = (event: SyntheticEvent): void => {
+  const submit = (event: SyntheticEvent, gradually = false): void => {
     event.preventDefault();
-    if (ready) props.onSubmit({ confirmed: guarded, draft });
+    // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
+    if (!locked) chosen.current = gradually || isRequired;
+    if (ready) props.onSubmit({ confirmed: guarded, draft, rollout: chosen.current });
   };
   return (
     <Dialog
@@ -86,7 +96,10 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         onSubmit={submit}
         onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
       >
-        <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">{props.notices}</div>
+        <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">
+          {props.notices}
+          <RolloutNotices previews={props.rollouts} entries={edits} />
+        </div>
         <ReviewBody groups={groups} split={split} locked={locked} onSkip={props.onSkip}>
           {children}
         </ReviewBody>
@@ -99,6 +112,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
               </CheckField>
             </Notice>
           )}
+          <p className="text-xs text-ink-soft empty:hidden">{audience}</p>
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
           {guarded.map((namespace) => (
             <TypedName
@@ -122,6 +136,11 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
               {text.cancel}
             </Button>
           )}
+          {isOptional ? (
+            <Button aria-disabled={!ready} onClick={(event) => submit(event, true)}>
+              {rolloutsText.start}
+            </Button>
+          ) : null}
           <Button
             type="submit"
             look={edits.length > 0 && edits.every(({ after }) => after === null) ? 'danger' : 'primary'}
@@ -137,6 +156,22 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
       </form>
     </Dialog>
   );
+}
+
+/** A rollout takes one batch. It is offered where instances are connected, or a policy requires it. */
+function rolloutOffer(
+  { rollouts, deletes, locked }: ReviewDialogProps,
+  batches: number,
+): { readonly audience: string | null; readonly isOptional: boolean; readonly isRequired: boolean } {
+  const [preview] = rollouts.values();
+  if (preview === undefined || batches !== 1 || deletes !== undefined || (preview.instances === 0 && !preview.required))
+    return { audience: null, isOptional: false, isRequired: false };
+  const { required, instances, otherReaders } = preview;
+  return {
+    audience: `${required ? rolloutsText.required : ''} ${rolloutsText.audience(instances, otherReaders)}`,
+    isOptional: !required && !locked,
+    isRequired: required,
+  };
 }
 
 function ReviewBody({

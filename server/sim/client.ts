@@ -24,7 +24,17 @@ export class Ledger {
   readonly acks = new Map<string, LogPosition>();
   /** Every attempt of these was certainly refused. */
   readonly never = new Set<string>();
-  readonly counts = { writes: 0, unknown: 0, tokenReads: 0, linearizableReads: 0, conflicts: 0, replays: 0, publications: 0 };
+  readonly counts = {
+    writes: 0,
+    unknown: 0,
+    tokenReads: 0,
+    linearizableReads: 0,
+    conflicts: 0,
+    replays: 0,
+    publications: 0,
+    rollouts: 0,
+    rejections: 0,
+  };
 }
 
 /** What a client does, how often, and how long it waits for an answer. */

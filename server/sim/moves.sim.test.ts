@@ -9,6 +9,8 @@ test(`moves lose nothing, double nothing and hide nothing under the seeds ${FROM
   const { counts, runs } = await tallyOf(FROM, COUNT, { moves: true, groups: 2 }, annotate);
   expect(counts.moves / runs).toBeGreaterThan(3);
   expect(counts.publications / runs).toBeGreaterThan(1);
+  expect(counts.rollouts).toBeGreaterThan(0);
+  expect(counts.rejections).toBeGreaterThan(0);
   expect(counts.undone).toBeGreaterThan(0);
   expect(counts.crashes / runs).toBeGreaterThan(2);
   expect(counts.writes / runs).toBeGreaterThan(40);

@@ -177,6 +177,16 @@ export const MUTANTS: readonly Mutant[] = [
     moves: true,
   },
   {
+    name: 'a publication that ignores the end of its rollout',
+    rule: 'I18',
+    file: 'server/state/change-requests/publish.ts',
+    find: "if ('kind' in rolling) return rolling;",
+    put: '',
+    alarm: /went: .* publish/,
+    seedsMax: 15,
+    moves: true,
+  },
+  {
     name: 'a copy that is not finished behind the fence',
     rule: 'S2',
     file: 'server/services/moves/drive.ts',

@@ -25,6 +25,8 @@ const ZERO: SimulationResult['counts'] = {
   conflicts: 0,
   replays: 0,
   publications: 0,
+  rollouts: 0,
+  rejections: 0,
   committed: 0,
   leaders: 0,
   installs: 0,

@@ -20,6 +20,7 @@ import { toastSaved } from './saved-toast.ts';
 import type { ChangeRun } from './use-change-run.ts';
 import { useChangeRun } from './use-change-run.ts';
 import { useValidation } from './use-validation.ts';
+import { useRolloutPreviews } from '../use-rollout-previews.ts';
 
 export interface ReviewProps extends Proposal, Pick<ReviewDialogProps, 'children' | 'split'> {
   readonly onClose: () => void;
@@ -32,6 +33,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   const [typed, setTyped] = useState<string | null>(null);
   const [choices, setChoices] = useState<ReviewChoices>({ confirmed: [], draft: false });
   const router = useRouter();
+  const rollouts = useRolloutPreviews(remaining.map(({ namespace }) => namespace));
   const message = typed ?? proposal.message ?? '';
   const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
   const refusals = useValidation(proposal.edits, !inFlight);
@@ -60,6 +62,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       title={proposal.title ?? changeText.title(remaining.length)}
       lead={proposal.lead}
       edits={shown}
+      rollouts={rollouts}
       split={split}
       deletes={proposal.deletes}
       notices={

@@ -12,12 +12,14 @@ import type { ConfmanClient } from '@/lib/client/create-client.ts';
 import { systemEnvironment } from '@/lib/client/environment.ts';
 import type { Answer, WriteOptions } from '@/lib/client/types.ts';
 import { TITLE_CHARS_MAX } from '@/lib/contract/change-requests.ts';
-import type { NewChangeRequest } from '@/lib/contract/schemas/change-requests.ts';
+import type { NewChangeRequest, RequestReceipt } from '@/lib/contract/schemas/change-requests.ts';
 import type { BatchAnswer, WriteAnswer } from '@/lib/contract/schemas/entries.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { invalidateMatrices } from '@/lib/queries/matrix.ts';
 import { useConsole } from '../console.tsx';
 import { rememberSave } from './last-saves.ts';
+import { rolloutsText } from '@/components/catalogue/rollouts.ts';
+import { toast } from '@/components/ui/toast.ts';
 
 /** Time limit for one batch. It is longer than an election. */
 const TIMEOUT_MS = 15_000;
@@ -43,8 +45,9 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
     const body = JSON.stringify([namespace, edits.map(operationOf), message, needsApproval(namespace), submission.draft]);
     if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
     const options = { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS };
-    if (needsApproval(namespace)) {
+    if (needsApproval(namespace) || submission.rollout === true) {
       const { data: request, meta } = await client.changeRequests.create(namespace, requestOf(submission), options);
+      if (submission.rollout === true && !submission.draft) await startRollout(client, request, submission);
       sent.current = null;
       return { namespace, edits, request, version: request.version, revision: 0, replayed: meta.replayed };
     }
@@ -61,6 +64,16 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
       replayed: meta.replayed,
     };
   };
+}
+
+/** The request exists by now, so a failure only needs a message: its page offers the rollout again. */
+async function startRollout({ changeRequests }: ConfmanClient, request: RequestReceipt, { confirmed }: Submission): Promise<void> {
+  const options = { timeoutMs: TIMEOUT_MS, confirm: confirmed.find((name) => name === request.namespace) };
+  try {
+    await changeRequests.publish(request, { iteration: request.iteration, whenApproved: true, rollout: {} }, options);
+  } catch (error) {
+    toast({ title: rolloutsText.notStarted, detail: error instanceof Error ? error.message : String(error) });
+  }
 }
 
 function requestOf({ edits, message, draft }: Submission): NewChangeRequest {

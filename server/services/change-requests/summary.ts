@@ -27,6 +27,7 @@ function statusOf(row: RequestRow, { missing }: Standing): string {
   if (row.rollout?.state === 'paused') return 'The rollout is paused.';
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
+  if (missing.length === 0 && row.rollout?.state === 'rolled-back') return 'The last rollout was rolled back, and nothing was published.';
   return missing.length > 0 ? `Not approved yet: ${missing.join('; ')}.` : 'Ready to publish.';
 }
 

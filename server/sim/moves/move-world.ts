@@ -19,6 +19,7 @@ import { Gateway } from './gateway.ts';
 import { KEYS, MoverClient, NAMESPACES } from './mover-client.ts';
 import { REQUEST_NAMESPACE, RequestClients } from './request-clients.ts';
 import { Truth } from './truth.ts';
+import { ROLLOUT_NAMESPACE, RolloutClients } from './rollout-clients.ts';
 
 const PREFIXES = ['x', 'x/1', 'y'];
 /** Between two things that the operator does. */
@@ -46,6 +47,7 @@ export class MoveWorld {
   readonly counts = new Ledger().counts;
   readonly #context: MoveWorldContext;
   readonly #requests: RequestClients;
+  readonly #rollouts: RolloutClients;
   readonly #gateways = new Map<SimNode, Gateway>();
   /** The last that was heard of each move. */
   readonly #steps = new Map<string, MoveProgress['step']>();
@@ -53,6 +55,12 @@ export class MoveWorld {
   constructor(context: MoveWorldContext) {
     this.#context = context;
     const random = context.random.fork('requests');
+    this.#rollouts = new RolloutClients({
+      ...context,
+      random: context.random.fork('rollouts'),
+      counts: this.counts,
+      gateway: () => this.#anyGateway(),
+    });
     this.#requests = new RequestClients({ ...context, random, counts: this.counts, gateway: () => this.#anyGateway() });
   }
 
@@ -84,6 +92,7 @@ export class MoveWorld {
     };
     scheduler.after(OPERATE_MS, null, operate);
     this.#requests.start();
+    this.#rollouts.start();
     for (let number = 1; number <= clients; number += 1) {
       const name = `m${number}`;
       const context = { name, scheduler, random: random.fork(name), truth: this.truth, counts: this.counts, active, failed, trace };
@@ -171,6 +180,7 @@ export class MoveWorld {
       assert(moved !== true, () => `${ownerOf(namespace)} has ${namespace} by the registry, and does not keep it`);
       return data.rows;
     });
+    this.#rollouts.checkEnd(readerOf(ownerOf(ROLLOUT_NAMESPACE)));
     this.#requests.checkEnd(readerOf(ownerOf(REQUEST_NAMESPACE)));
     for (const namespace of NAMESPACES) {
       const keeping = ['default', ...this.#context.groups].filter(

@@ -12,6 +12,7 @@ import { paths } from '@/components/paths.ts';
 import { lazyPart } from '@/components/ui/lazy-part.ts';
 import { toast } from '@/components/ui/toast.ts';
 import type { Entry, EntryType } from '@/lib/contract/model.ts';
+import { useRolloutPreviews } from '@/app/_client/use-rollout-previews.ts';
 
 const ReviewDialog = lazyPart(async () => (await import('@/components/change/review-dialog.tsx')).ReviewDialog);
 const ConflictDialog = lazyPart(async () => (await import('@/components/entry/conflict-dialog.tsx')).ConflictDialog);
@@ -38,6 +39,8 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   const router = useRouter();
   const { outcome, save, reset } = saving;
   usePreloadedDialogs(session.role !== 'viewer');
+  const asRollout = useRef(false);
+  const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : []);
   const asDraft = useRef(false);
   const [message, setMessage] = useState('');
   // If somebody else has saved first, the merge opens instead of any other dialog.
@@ -50,7 +53,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   };
 
   const saveOnto = async (onto: Base | null, value: string, type: EntryType): Promise<void> => {
-    const saved = await save({ value, type, message: message.trim(), base: onto, draft: asDraft.current });
+    const saved = await save({ value, type, message: message.trim(), base: onto, draft: asDraft.current, rollout: asRollout.current });
     if (saved === null) return;
     onOpen(null);
     if (saved.request !== undefined) {
@@ -103,12 +106,14 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
           notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} /> : null}
           submit={entryText.review.save}
           ready
+          rollouts={rollouts}
           saving={outcome.kind === 'saving'}
           locked={outcome.kind === 'unknown'}
           message={message}
           onMessage={setMessage}
           onSubmit={(choices) => {
             asDraft.current = choices.draft;
+            asRollout.current = choices.rollout === true;
             saveDraft();
           }}
           onClose={close}

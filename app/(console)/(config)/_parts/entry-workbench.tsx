@@ -26,6 +26,8 @@ import { ENTRY_TYPES } from '@/lib/contract/model.ts';
 import { DraftNotices } from './draft-notices.tsx';
 import type { OpenDialog } from './entry-dialogs.tsx';
 import { baseOf, EntryDialogs } from './entry-dialogs.tsx';
+import { useRolloutPreviews } from '@/app/_client/use-rollout-previews.ts';
+import { RolloutNotices } from '@/components/requests/rollout-notice.tsx';
 
 export interface EntryWorkbenchProps {
   readonly namespace: string;
@@ -94,6 +96,7 @@ export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
     />
   );
 
+  const rollouts = useRolloutPreviews(readOnly ? [] : [namespace]);
   return (
     <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground px-4 py-3 sm:py-4">
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
@@ -101,6 +104,7 @@ export function EntryWorkbench(props: EntryWorkbenchProps): ReactElement {
         {about}
       </div>
       {notices}
+      <RolloutNotices previews={rollouts} entries={[{ namespace, key: entryKey }]} />
       <DraftNotices
         readOnly={readOnly}
         isNew={entry === null}

@@ -30,6 +30,7 @@ import { RequestFacts } from './request-facts.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import { RequestRollout } from './request-rollout.tsx';
 
 const words = requestsText;
 
@@ -101,6 +102,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
             />
           ) : null}
           <RequestActions {...props} />
+          {request.rollout === undefined ? null : <RequestRollout {...props} />}
           {description === '' ? null : (
             <Panel>
               <p className="text-sm break-words whitespace-pre-wrap">{description}</p>

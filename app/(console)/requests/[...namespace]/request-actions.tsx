@@ -17,6 +17,10 @@ import type { StepDialogProps } from './step-dialog.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import { useRolloutPreviews } from '@/app/_client/use-rollout-previews.ts';
+import { rolloutsText } from '@/components/catalogue/rollouts.ts';
+import type { RolloutPreview } from '@/lib/contract/schemas/rollouts.ts';
+import { StartRolloutDialog } from './request-rollout.tsx';
 
 const words = requestsText;
 
@@ -25,12 +29,14 @@ type Publication = 'publish' | 'whenApproved' | 'publishEmergency';
 /** One sentence on what a change request still needs, and the steps that change its state. */
 export function RequestActions(props: RequestProps): ReactElement {
   const { request, iteration } = props;
-  const { namespace, state, allowed, approved, whenApproved, publishedVersion } = request;
+  const { namespace, state, allowed, whenApproved, publishedVersion } = request;
   const { pending, error, run } = useRequestStep(props);
   const [asking, setAsking] = useState<Publication | null>(null);
   const guarded = useEnvironment(namespace).protectedBy.length > 0 && request.changes.some(({ op }) => op === 'delete');
   const blocked = state === 'open' && request.outOfDate.length + request.schemaErrors.length > 0;
-  const publishes = allowed.includes('publish') && !blocked;
+  const preview = useRolloutPreviews([namespace]).get(namespace);
+  const [starting, setStarting] = useState<RolloutPreview | undefined>();
+  const ways = waysToPublish(request, blocked, preview);
   const publish = (how: Publication) => (): void =>
     guarded || how === 'publishEmergency'
       ? setAsking(how)
@@ -38,12 +44,13 @@ export function RequestActions(props: RequestProps): ReactElement {
   const step = (method: 'close' | 'reopen' | 'revert' | 'acknowledge' | 'cancelAutoPublish') => (): void =>
     run(async (api) => api[method](request, { iteration }));
   const buttons: readonly (readonly [shown: boolean, label: string, onClick: () => void, look?: ButtonProps['look']])[] = [
-    [publishes && approved, words.publish, publish('publish'), 'primary'],
+    [ways.now, words.publish, publish('publish'), 'primary'],
+    [ways.gradually, rolloutsText.start, () => setStarting(preview)],
     [state === 'draft', words.ready, () => run(async (api) => api.edit(request, { iteration, draft: false })), 'primary'],
     [allowed.includes('acknowledge'), words.acknowledge, step('acknowledge'), 'primary'],
-    [publishes && !approved && whenApproved === null, words.whenApproved, publish('whenApproved')],
+    [ways.later, words.whenApproved, publish('whenApproved')],
     [allowed.includes('publish') && whenApproved !== null, words.cancelAuto, step('cancelAutoPublish')],
-    [publishes && !approved && allowed.includes('emergency'), words.publishEmergency, publish('publishEmergency'), 'danger'],
+    [ways.emergency, words.publishEmergency, publish('publishEmergency'), 'danger'],
     [allowed.includes('revert'), changeText.revert, step('revert')],
     [allowed.includes('reopen'), words.reopen, step('reopen')],
     [allowed.includes('close'), words.close, step('close'), 'quiet'],
@@ -68,13 +75,32 @@ export function RequestActions(props: RequestProps): ReactElement {
         </div>
       </Notice>
       <StepError error={error} />
+      {starting === undefined ? null : (
+        <StartRolloutDialog {...props} preview={starting} guarded={guarded} onClose={() => setStarting(undefined)} />
+      )}
       {asking === null ? null : <PublishDialog {...props} how={asking} guarded={guarded} onClose={() => setAsking(null)} />}
     </>
   );
 }
 
-function lookOf({ state, approved, emergency }: ChangeRequest): NoticeProps['look'] {
+function waysToPublish(
+  { allowed, approved, whenApproved }: ChangeRequest,
+  blocked: boolean,
+  preview: RolloutPreview | undefined,
+): Readonly<Record<'now' | 'later' | 'gradually' | 'emergency', boolean>> {
+  const { required = false, instances = 0 } = preview ?? {};
+  const publishes = allowed.includes('publish') && !blocked;
+  return {
+    now: publishes && !required && approved,
+    later: publishes && !required && !approved && whenApproved === null,
+    gradually: publishes && whenApproved === null && (required || instances > 0),
+    emergency: publishes && (required || !approved) && allowed.includes('emergency'),
+  };
+}
+
+function lookOf({ state, approved, emergency, rollout }: ChangeRequest): NoticeProps['look'] {
   if (emergency?.acknowledgedBy === null) return 'warn';
+  if (state === 'open' && rollout !== undefined) return rollout.state === 'running' ? 'info' : 'warn';
   return approved || state === 'published' ? 'ok' : 'info';
 }
 
