@@ -33,7 +33,7 @@ export function useRequestStep({ request }: RequestProps): Stepping {
     mutationFn: async (call: StepCall) => call(reader.client.changeRequests),
     onSuccess: ({ data, meta }) => {
       if (data.number !== request.number) router.push(paths.request(data));
-      if (data.state === 'published') rememberSave(clusterId, data.namespace, meta.token);
+      if (data.state === 'published' && request.state === 'open') rememberSave(clusterId, data.namespace, meta.token);
     },
     onSettled: () => refreshAfterWrite(queries, [request.namespace]),
   });
