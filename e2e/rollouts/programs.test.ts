@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(async () => cluster.stop());
 
-test.concurrent('of twenty programs, a bad value reaches one, and a good one restarts each once', async ({ expect, onTestFinished }) => {
+test('of twenty programs, a bad value reaches one, and a good one restarts each once', async ({ expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(20);
   await fleet.connected();

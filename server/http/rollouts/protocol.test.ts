@@ -6,6 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { type Reviewed, put } from '../testing/review-bed.ts';
 import { type RolloutBed, rolloutBed } from '../testing/rollout-bed.ts';
 import { EventReader } from '../testing/sse.ts';
+import { stepBody } from '../../services/change-requests/submit.ts';
 
 const webhookAllow: string[] = [];
 const prepared = rolloutBed({ settings: { webhookAllow } });
@@ -117,6 +118,27 @@ test('pauses when instances leave, and repeats the stage on resume', async () =>
   await r.connect();
   expect([await r.control('advance'), await r.control('resume')]).toEqual(['request-state', 'open']);
   await r.until({ stage: 1, counts: { accepted: 1, left: 1 } }, 'accepted');
+});
+
+test('an advance right after a resume is not lost', async () => {
+  const [r] = await offered();
+  const { id } = await r.show();
+  const { cluster } = r.n.bed.apis;
+  // Appended together, so that the driver cannot come between them.
+  for (const action of ['pause', 'resume', 'advance'] as const) {
+    const body = stepBody({ namespace: r.n.name, number: 1 }, 1, {
+      kind: 'rollout-control',
+      id,
+      sequence: null,
+      action,
+      cause: 'manual',
+      text: '',
+      blamed: [],
+    });
+    cluster.append({ level: 4, epoch: cluster.commitIndex, actor: { keyId: '', name: 'ann' }, requestId: '', idempotency: null, body });
+  }
+  await r.until({ state: 'published' }, 'accepted');
+  expect(await r.n.entries()).toEqual(['a=1@2']);
 });
 
 test('starts once approved, and pauses when the approval is withdrawn', async () => {

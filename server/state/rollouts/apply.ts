@@ -60,7 +60,8 @@ function select(context: ApplyContext, head: Rolling, { stage, quota, total, ins
   const sequence = rollout.sequence + 1;
   for (const one of instances) context.store(rolloutInstances, { namespace, number, ...one, sequence, stage, status: null, reason: null });
   if (rollout.quota !== null && stage === rollout.stage) return storeHead(context, changed(context, head, { selected, total }));
-  const advanced = stage === rollout.stage && rollout.advanced && rollout.selected === 0;
+  // An advance may overtake the start of its stage. It does not cover instances that have appeared during a pause.
+  const advanced = stage === rollout.stage && rollout.advanced && (rollout.selected === 0 || instances.length === 0);
   const next = changed(context, head, { ...NEW_STAGE, advanced, stage, quota, total, selected, stageSequence: sequence });
   return recordRollout(context, next, 'rollout-stage', `stage ${stage} of ${rollout.plan.stages.length}: ${quota} of ${total} instances`);
 }
