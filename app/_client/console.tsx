@@ -126,9 +126,10 @@ export function ConsoleProvider({
         client,
         options: (failures) => {
           // The waiting time must not be 0, because a linearizable read would be refused then.
-          if (fromLeader.current) return { ...chosen(), maxWaitMs: 1, onTimeout: 'forward' };
+          if (fromLeader.current) return { ...chosen(), maxWaitMs: 1, restricted: 'omit', onTimeout: 'forward' };
           return {
             ...chosen(),
+            restricted: 'omit',
             maxWaitMs: choiceNow.current.mode === 'linearizable' ? QUORUM_WAIT_MS : failures === 0 ? FIRST_WAIT_MS : WAIT_MS,
           };
         },

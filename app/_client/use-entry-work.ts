@@ -53,7 +53,15 @@ export function useExport(namespace: string, only: ReadonlySet<string> | null, o
   const mutation = useMutation({
     mutationFn: async (format: TransferFormat) => {
       const all = await reader.client.config.list(namespace, { ...reader.options(1), values: true, limit: 1000 }).all();
-      const chosen = only === null ? all : all.filter(({ key }) => only.has(key));
+      const chosen = await Promise.all(
+        all
+          .filter(({ key }) => only?.has(key) ?? true)
+          .map(async (entry) =>
+            entry.restricted === true
+              ? { ...entry, value: (await reader.client.config.getRevision(namespace, entry.key, entry.revision)).data.value }
+              : entry,
+          ),
+      );
       const content = writeExport(
         format,
         namespace,

@@ -59,7 +59,7 @@ export function usePolicy(path: string, stored: PolicyRevision | null, onDone: (
       .toSorted(byStage)
       .slice(-12)
       .map((namespace) => ({ namespace, key }));
-    const entry = (await currentEntries(reader, candidates)).findLast((each) => each !== null);
+    const entry = (await currentEntries(reader, candidates)).filter((each) => each !== null).findLast((each) => each.restricted !== true);
     if (entry === undefined) throw new Error(settingsText.noEntry(key));
     const { type, value = '' } = entry;
     if (type === 'text') return value;

@@ -34,6 +34,8 @@ export const serverReader = cache(async (): Promise<ServerReader> => {
   const client: ConfmanClient = createClient({
     endpoints: [''],
     session: new Session(held),
+    // No rendered page contains a restricted value.
+    headers: { 'x-confman-restricted': 'omit' },
     fetch: apiFetch(head.get('cookie')),
     timeouts: { totalMs: READ_MS, attemptMs: READ_MS },
     retry: { attemptsMax: 1 },

@@ -10,6 +10,7 @@ import { cx } from '../ui/cx.ts';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import type { KeyState } from './key-state.ts';
 import { isInForce, keyState } from './key-state.ts';
+import { restrictedText } from '../catalogue/restricted.ts';
 
 const { columns } = accessText;
 
@@ -88,7 +89,10 @@ function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement 
         </div>
         {owner === undefined ? null : <p className="truncate text-xs text-ink-faint">{accessText.tokenOf(owner.name)}</p>}
       </Td>
-      <Td>{backupOnly === true ? accessText.backupOnly : effective === null ? text.account.roles[role] : '–'}</Td>
+      <Td>
+        {backupOnly === true ? accessText.backupOnly : effective === null ? text.account.roles[role] : '–'}
+        {apiKey.reveal === true ? `, ${restrictedText.mayReveal}` : null}
+      </Td>
       <Td className="truncate text-ink-soft max-md:hidden" title={effective ?? scope?.join('\n')}>
         {effective ??
           (scope === null || backupOnly === true ? (

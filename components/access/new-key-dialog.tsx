@@ -15,6 +15,7 @@ import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field
 import { Notice } from '../ui/notice.tsx';
 import type { Lifetime } from './key-state.ts';
 import { expiryOf, scopeOf } from './key-state.ts';
+import { RevealField } from '../restricted/reveal-field.tsx';
 
 type Choice = Role | 'backup';
 
@@ -55,6 +56,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       name,
       ...(role === 'backup' ? { role: 'viewer', backupOnly: true } : { role }),
       ...(scope.length === 0 ? {} : { scope: [...scope] }),
+      ...(form.has('reveal') ? { reveal: true } : {}),
       ...(expiresAt === null ? {} : { expiresAt }),
     });
   };
@@ -93,6 +95,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
               />
             )}
           </Field>
+          {role === 'backup' ? null : <RevealField />}
           <div className="flex flex-wrap gap-4">
             <Field label={said.expires} className="min-w-36 flex-1">
               {(control) => (

@@ -15,6 +15,7 @@ import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
 import { scopeOf } from './key-state.ts';
 import { ruleNameFault } from '../../lib/contract/users.ts';
+import { RevealField } from '../restricted/reveal-field.tsx';
 
 const said = accessText.rules;
 
@@ -57,7 +58,12 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
     };
     setFaults(found);
     if (Object.keys(found).length > 0 || 'fault' in read || pending) return;
-    const rule = { issuer: fieldText(form, 'issuer'), when: [...read.conditions], role: fieldText(form, 'role') as Role };
+    const rule = {
+      issuer: fieldText(form, 'issuer'),
+      when: [...read.conditions],
+      role: fieldText(form, 'role') as Role,
+      reveal: form.has('reveal') || undefined,
+    };
     onSubmit(name, { ...rule, ...(scope.length === 0 ? {} : { namespaces: [...scope] }) }, toConfirm);
   };
   return (
@@ -164,6 +170,7 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
           />
         )}
       </Field>
+      <RevealField granted={rule?.reveal} />
     </>
   );
 }

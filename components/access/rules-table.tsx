@@ -6,6 +6,7 @@ import { Button } from '../ui/button.tsx';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import { conditionText } from '../../lib/contract/conditions.ts';
 import { CARDS_ON_PHONES } from './cards.ts';
+import { restrictedText } from '../catalogue/restricted.ts';
 
 const { columns, change, edit } = accessText.rules;
 
@@ -43,7 +44,10 @@ export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
               </ul>
               <p className="text-xs break-words text-ink-faint">{kept.rule.issuer}</p>
             </Td>
-            <Td>{accessText.grants([{ role: kept.rule.role, scope: kept.rule.namespaces ?? null }])}</Td>
+            <Td>
+              {accessText.grants([{ role: kept.rule.role, scope: kept.rule.namespaces ?? null }])}
+              {kept.rule.reveal === true ? `, ${restrictedText.mayReveal}` : null}
+            </Td>
             <Td className="text-ink-soft max-lg:hidden">
               <Ago time={kept.updatedAt} />, {accessText.createdBy(kept.updatedBy)}
             </Td>

@@ -11,6 +11,7 @@ import { Moment } from '../time.tsx';
 import { buttonStyle } from '../ui/button.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { actorText } from './describe.ts';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 
 const said = auditText.detail;
 
@@ -119,6 +120,12 @@ function Difference({ change, nonce }: { readonly change: Change; readonly nonce
       );
     case 'change': {
       const { before, after } = change;
+      if (before?.restricted === true || after.restricted === true)
+        return (
+          <p>
+            <RestrictedTag />
+          </p>
+        );
       return (
         <div className="flex min-h-36 flex-col bg-surface">
           <Secret namespace={after.namespace} entryKey={after.key} values={[before?.value, after.value]}>

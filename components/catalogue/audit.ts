@@ -105,6 +105,8 @@ export const auditText = {
     'user.password-set': 'Password set',
     'user.removed': 'Access removed',
     'key.signed-in': 'Signed in with API key',
+    'secret.revealed': 'Restricted value revealed',
+    'backup.created': 'Backup created',
     'sign-in.refused': 'Sign-ins refused',
     'member.added': 'Member added',
     'member.removed': 'Member removed',

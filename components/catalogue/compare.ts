@@ -29,6 +29,7 @@ export const compareText = {
   states: {
     same: 'Same',
     value: 'Different',
+    unknown: 'Not compared',
     type: 'Different type',
     'only-left': (to: string) => `Missing in ${to}`,
     'only-right': (to: string) => `Only in ${to}`,
@@ -42,6 +43,7 @@ export const compareText = {
     states: {
       same: 'Same',
       value: 'Changed since',
+      unknown: 'Written since',
       type: 'Type changed since',
       'only-left': 'Deleted since',
       'only-right': 'Added since',

@@ -18,6 +18,7 @@ import { Notice } from '../ui/notice.tsx';
 import type { Content, Edit, EditBatch } from './edit.ts';
 import type { Excerpt } from './excerpt.ts';
 import { excerptsOf } from './excerpt.ts';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 
 /** Rows that are rendered at a time. */
 const PAGE = 100;
@@ -64,7 +65,10 @@ function EditRow({
   const { masked, reveal } = useMasking(namespace, key, [before?.value, after?.value], edit.secret);
   const [open, setOpen] = useState(few);
   const long =
-    !masked && [before, after].some((side) => side !== null && (side.value.length > LINE_CHARS || side.value.trim().includes('\n')));
+    !masked &&
+    before?.restricted !== true &&
+    after?.restricted !== true &&
+    [before, after].some((side) => side !== null && (side.value.length > LINE_CHARS || side.value.trim().includes('\n')));
   const kind = before === null ? 'added' : after === null ? 'deleted' : 'changed';
   return (
     <li className="flex flex-col gap-2 px-4 py-2">
@@ -76,7 +80,7 @@ function EditRow({
           <span className="min-w-0 font-mono text-[0.8125rem] font-medium break-words">{key}</span>
         </span>
         <span className="flex flex-wrap items-baseline gap-x-3 gap-y-1 text-xs">
-          {masked ? (
+          {masked && [before, after].some((side) => side !== null && side.restricted !== true) ? (
             <Button size="sm" look="quiet" className="-my-1 -ml-2" aria-label={text.table.reveal(key)} onClick={reveal}>
               {MASK}
               <Eye aria-hidden />
@@ -147,9 +151,9 @@ export function InlineDiff({ before, after }: SidesProps): ReactElement {
   const [old, young] = excerptsOf(before?.value ?? '', after?.value ?? '');
   return (
     <span className="min-w-0 font-mono text-xs leading-5 break-words text-ink-soft">
-      {before === null ? null : <Part excerpt={old} Tag="del" />}
+      {before === null ? null : before.restricted === true ? <RestrictedTag /> : <Part excerpt={old} Tag="del" />}
       {before === null || after === null ? null : ' → '}
-      {after === null ? null : <Part excerpt={young} Tag="ins" />}
+      {after === null ? null : after.restricted === true ? <RestrictedTag /> : <Part excerpt={young} Tag="ins" />}
     </span>
   );
 }

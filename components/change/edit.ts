@@ -1,11 +1,12 @@
 /** The model behind every change in the console: a list of edits, each bound to the version that the user saw. */
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
-import type { Entry, EntryType } from '../../lib/contract/model.ts';
+import type { Entry, EntryType, Revision } from '../../lib/contract/model.ts';
 import type { BatchOperation } from '../../lib/contract/schemas/entries.ts';
 import { inBatches } from '../../lib/values/import/batches.ts';
 import { byStage } from '../config/stages.ts';
+import { type Withheld, haveSameSource, withheldOf } from '../../lib/contract/restricted.ts';
 
-export interface Content {
+export interface Content extends Withheld {
   readonly value: string;
   readonly type: EntryType;
 }
@@ -52,11 +53,12 @@ export function editId({ namespace, key }: Pick<Edit, 'namespace' | 'key'>): str
   return `${namespace} ${key}`;
 }
 
-export function storedOf({ value = '', type, version }: Pick<Entry, 'value' | 'type' | 'version'>): StoredContent {
-  return { value, type, version };
+export function storedOf(entry: Entry | Revision): StoredContent {
+  return { value: entry.value ?? '', type: entry.type, version: entry.version, ...withheldOf(entry) };
 }
 
 export function changesNothing({ before, after }: Pick<Edit, 'before' | 'after'>): boolean {
+  if (before?.restricted === true || after?.restricted === true) return haveSameSource(before ?? {}, after ?? {});
   return before?.value === after?.value && before?.type === after?.type;
 }
 

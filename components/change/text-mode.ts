@@ -16,9 +16,12 @@ const words = serviceText.text;
 export function toText(entries: readonly Entry[], isSecret: (entry: Entry) => boolean): string {
   if (entries.length === 0) return '';
   const sorted = entries.toSorted((a, b) => (a.key < b.key ? -1 : 1));
-  return new Document(new Map(sorted.map((entry) => [entry.key, isSecret(entry) ? MASK : (entry.value ?? '')])), {
-    schema: 'failsafe',
-  }).toString({ lineWidth: 0, blockQuote: 'literal', doubleQuotedAsJSON: true });
+  return new Document(
+    new Map(sorted.map((entry) => [entry.key, entry.restricted === true || isSecret(entry) ? MASK : (entry.value ?? '')])),
+    {
+      schema: 'failsafe',
+    },
+  ).toString({ lineWidth: 0, blockQuote: 'literal', doubleQuotedAsJSON: true });
 }
 
 interface Line {

@@ -14,6 +14,7 @@ import type { ComparedRow } from './plan.ts';
 import type { Sides } from './sides.ts';
 import { isMeantByAll, stateText } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 
 const ROW_PX = 36;
 const HEAD_PX = 41;
@@ -217,5 +218,6 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
 
 function Value({ side, secret }: { readonly side: Compared | null; readonly secret: boolean }): ReactElement {
   if (side === null) return <span className="text-xs text-ink-faint">{compareText.missing}</span>;
+  if (side.restricted === true) return <RestrictedTag />;
   return secret ? <span className="text-xs text-ink-faint">{MASK}</span> : <PlainValue value={side.value} type={side.type} />;
 }

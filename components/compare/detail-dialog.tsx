@@ -17,6 +17,7 @@ import { Link } from '../ui/link.tsx';
 import type { ComparedRow } from './plan.ts';
 import type { Sides } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 
 const words = compareText.detail;
 
@@ -59,7 +60,9 @@ export function DetailDialog({ sides, row, nonce, renderMissing, onBring, onClos
         {left !== null && right !== null && left.type !== right.type ? (
           <p className="text-sm">{entryText.review.typeChange(text.types[right.type], text.types[left.type])}</p>
         ) : null}
-        {shown ? (
+        {left?.restricted === true || right?.restricted === true ? (
+          <RestrictedTag />
+        ) : shown ? (
           <>
             <InlineDiff before={right} after={left} />
             <DiffView

@@ -26,7 +26,7 @@ export function rowsOf(
 
 /** Whether a row is a difference that somebody may have overlooked. */
 export function isDifference({ state, own }: ComparedRow): boolean {
-  return state !== 'same' && !own;
+  return state !== 'same' && state !== 'unknown' && !own;
 }
 
 /** Whether "select all" includes a row. Deletions, secrets and environment-specific keys have to be selected one by one. */
@@ -35,8 +35,8 @@ export function isChosenWithAll(row: ComparedRow): boolean {
 }
 
 /** Counts the differences of each kind. Environment-specific keys are counted separately. */
-export function countStates(rows: readonly ComparedRow[]): Readonly<Record<Exclude<ComparedState, 'same'> | 'own', number>> {
+export function countStates(rows: readonly ComparedRow[]): Readonly<Record<Exclude<ComparedState, 'same' | 'unknown'> | 'own', number>> {
   const counts = { value: 0, type: 0, 'only-left': 0, 'only-right': 0, own: 0 };
-  for (const { state, own } of rows) if (state !== 'same') counts[own ? 'own' : state] += 1;
+  for (const { state, own } of rows) if (state !== 'same' && state !== 'unknown') counts[own ? 'own' : state] += 1;
   return counts;
 }

@@ -1,4 +1,4 @@
-import { CircleMinus, CirclePlus, Equal, EqualNot, Pin, Type } from 'lucide-react';
+import { CircleMinus, CirclePlus, Equal, EqualNot, Pin, Type, Lock } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { cx } from '../ui/cx.ts';
 import type { ComparedRow } from './plan.ts';
@@ -11,6 +11,7 @@ const looks = {
   type: { Icon: Type, colour: 'text-warn' },
   'only-left': { Icon: CirclePlus, colour: 'text-ok' },
   'only-right': { Icon: CircleMinus, colour: 'text-bad' },
+  unknown: { Icon: Lock, colour: 'text-ink-faint' },
   own: { Icon: Pin, colour: 'text-ink-faint' },
 } as const;
 

@@ -9,6 +9,7 @@ import { EnvironmentBadge, useEnvironment } from './environment.tsx';
 import { SecretLine } from './secret.tsx';
 import { snippetOf } from './snippet.ts';
 import { TypeTag } from './type-tag.tsx';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 
 export interface SearchResultsProps {
   readonly entries: readonly Entry[];
@@ -49,9 +50,21 @@ function inKey(key: string, query: string): { readonly before: string; readonly 
   return { before: key.slice(0, at), found: key.slice(at, at + query.length), after: key.slice(at + query.length) };
 }
 
-function Place({ entry: { namespace, key, value = '' }, query }: { readonly entry: Entry; readonly query: string }): ReactElement {
+function Place({
+  entry: { namespace, key, value = '', restricted },
+  query,
+}: {
+  readonly entry: Entry;
+  readonly query: string;
+}): ReactElement {
   const isSecret = isSecretKey(useEnvironment(namespace), key, value);
   const snippet = snippetOf(value, query);
+  if (restricted === true)
+    return (
+      <div className="pl-11">
+        <RestrictedTag />
+      </div>
+    );
   if (isSecret) {
     return (
       <div className="flex gap-3 pl-11 font-mono text-xs leading-5 text-ink-soft">

@@ -16,6 +16,9 @@ import { Switch } from '../ui/switch.tsx';
 import { useEnvironment } from './environment.tsx';
 import { PlainValue } from './plain-value.tsx';
 import { SecretLine } from './secret.tsx';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
+import { paths } from '../paths.ts';
+import { Link } from '../ui/link.tsx';
 
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
 
@@ -62,6 +65,12 @@ export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): Re
     flushSync(() => setTyping(false));
     place.current?.querySelector('button')?.focus();
   };
+  if (cell.stored?.restricted === true && unsaved === undefined)
+    return (
+      <Link href={paths.entry(cell.namespace, cell.key)} tabIndex={tabIndex} className="relative z-1 flex h-7 flex-1 items-center">
+        <RestrictedTag />
+      </Link>
+    );
   const shown = <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />;
   return (
     <span

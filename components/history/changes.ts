@@ -13,6 +13,7 @@ export interface NamespaceChange {
 export function changesOf(events: readonly AuditEvent[]): readonly NamespaceChange[] {
   const changes: (Omit<NamespaceChange, 'keys'> & { readonly keys: string[] })[] = [];
   for (const event of events) {
+    if (event.action === 'secret.revealed') continue;
     const last = changes.at(-1);
     const keys = event.key === null ? [] : [event.key];
     if (last?.version === event.version) last.keys.push(...keys);

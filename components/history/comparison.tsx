@@ -28,6 +28,8 @@ export interface ComparisonProps {
   /** Revisions that can be selected, the newest first. */
   readonly choices: readonly number[];
   readonly nonce: string;
+  /** Shows a revision with a restricted value, in place of the diff. */
+  readonly renderRestricted: (revision: Revision) => ReactElement;
   /** Called when the reader selects the revision of one side. The other side does not change. */
   readonly onPair: (change: Partial<Pair>) => void;
   /** Restores the revision on the right; null if it cannot be restored, or the reader may not do this. */
@@ -35,7 +37,10 @@ export interface ComparisonProps {
 }
 
 /** Compares any two revisions. */
-export function Comparison({ pair, before, after, choices, nonce, onPair, onRestore }: ComparisonProps): ReactElement {
+export function Comparison({ pair, before, after, choices, nonce, renderRestricted, onPair, onRestore }: ComparisonProps): ReactElement {
+  const restricted = (pair.from === pair.to ? [after] : [before, after]).flatMap((side) =>
+    side.kind === 'revision' && side.revision.restricted === true ? [side.revision] : [],
+  );
   const offered = [...new Set([...choices, pair.from, pair.to])].filter((revision) => revision > 0).toSorted((a, b) => b - a);
   return (
     <section aria-label={historyText.comparison} className="flex min-h-0 min-w-0 flex-1 flex-col gap-3">
@@ -50,7 +55,7 @@ export function Comparison({ pair, before, after, choices, nonce, onPair, onRest
           </Button>
         )}
       </div>
-      <Difference pair={pair} before={before} after={after} nonce={nonce} />
+      {restricted.length > 0 ? restricted.map(renderRestricted) : <Difference pair={pair} before={before} after={after} nonce={nonce} />}
     </section>
   );
 }

@@ -23,7 +23,7 @@ export interface RestorePlan {
  * @returns null if the chosen revision has no value
  */
 export function planRestore(newest: Revision, chosen: Revision): RestorePlan | null {
-  if (chosen.deleted || chosen.value === null) return null;
+  if (chosen.deleted) return null;
   const typeChanges = !newest.deleted && newest.type !== chosen.type;
   return {
     revision: chosen.revision,
@@ -31,7 +31,8 @@ export function planRestore(newest: Revision, chosen: Revision): RestorePlan | n
     type: chosen.type,
     typeBefore: typeChanges ? newest.type : null,
     bringsBack: newest.deleted,
-    same: !newest.deleted && !typeChanges && newest.value === chosen.value,
+    same:
+      !newest.deleted && !typeChanges && (chosen.restricted === true ? newest.revision === chosen.revision : newest.value === chosen.value),
   };
 }
 

@@ -202,11 +202,11 @@ function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabInde
   const { key, state, own } = row;
   const usualType = row.cells.find(({ type }) => type !== null)?.type ?? 'text';
   const description = row.cells.findLast((cell) => cell.description !== undefined)?.description;
-  const cells = row.cells.map(({ type, version, preview = '', truncated = true }, at): CellValue => ({
+  const cells = row.cells.map(({ type, version, preview = '', truncated = true, restricted }, at): CellValue => ({
     namespace: matrix.data.namespaces[at] ?? '',
     key,
     type: type ?? usualType,
-    stored: type === null || version === null ? null : { value: preview, type, version },
+    stored: type === null || version === null ? null : { value: preview, type, version, restricted },
     truncated: type !== null && truncated,
   }));
   return (

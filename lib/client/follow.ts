@@ -28,9 +28,9 @@ export type FollowItem =
 
 /** @throws ConfmanError when reading is refused or the caller aborts */
 export async function* follow(exchange: Exchange, namespace: string, options: FollowOptions): AsyncGenerator<FollowItem, void, undefined> {
-  const { prefix, signal } = options;
+  const { prefix, restricted, signal } = options;
   const { environment, subscriptions } = exchange;
-  const source = new SnapshotSource(exchange, namespace, { prefix });
+  const source = new SnapshotSource(exchange, namespace, { prefix, restricted });
   const saving = new Throttle(environment);
   const close = (): void => {
     saving.flush();
@@ -45,7 +45,7 @@ export async function* follow(exchange: Exchange, namespace: string, options: Fo
       saving.flush();
       if (state !== null) source.save(state.snapshot());
       yield { type: 'snapshot', entries: [...snapshot.entries.values()], token, fromCache };
-      for await (const item of watchLive(exchange, { namespace, prefix, since: token ?? undefined, signal })) {
+      for await (const item of watchLive(exchange, { namespace, prefix, restricted, since: token ?? undefined, signal })) {
         if (item.type === 'heartbeat' && !item.stale) {
           state?.confirm(item.token, environment.now());
           source.refresh();

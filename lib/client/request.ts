@@ -73,10 +73,11 @@ export function demandedToken(options: ReadOptions, session: Session): string | 
 export function headersOf(request: Request, session: Session, idempotencyKey: string | null): Record<string, string> {
   const headers: Record<string, string> = { accept: 'application/json', ...request.headers, ...commonHeaders(request.options) };
   if (request.kind === 'read') {
-    const { consistency, onTimeout } = request.options;
+    const { consistency, onTimeout, restricted } = request.options;
     const token = demandedToken(request.options, session);
     if (token !== null) headers['x-confman-min-version'] = token;
     if (consistency !== undefined) headers['x-confman-consistency'] = consistency;
+    if (restricted !== undefined) headers['x-confman-restricted'] = restricted;
     if (onTimeout !== undefined) headers['x-confman-on-timeout'] = onTimeout;
     return headers;
   }

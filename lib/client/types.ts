@@ -26,6 +26,8 @@ export interface ReadOptions extends CallOptions {
   /** Token that the read must not be older than. The session's token applies as well. */
   readonly minVersion?: string | undefined;
   readonly onTimeout?: OnTimeout | undefined;
+  /** `omit` returns restricted entries without their values, instead of `reveal-required`. Views leave those entries out. */
+  readonly restricted?: 'omit' | undefined;
   /** Whether to send the session's token; by default it is sent. The token of the answer is kept in any case. */
   readonly session?: boolean | undefined;
 }

@@ -17,7 +17,7 @@ import type { ReadOptions } from './types.ts';
 import { INSTANCE_HEADER } from '../contract/rollouts.ts';
 import type { RolloutEvent } from '../contract/schemas/rollouts.ts';
 
-export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consistency' | 'minVersion' | 'maxWaitMs'> {
+export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consistency' | 'minVersion' | 'maxWaitMs' | 'restricted'> {
   /** Only keys that start with this text. */
   readonly prefix?: string | undefined;
   /** Token after which the watch resumes. By default it begins with the present state. */
@@ -40,9 +40,9 @@ export type WatchItem =
   /**
    * The last item: the changes after the resume point are not available. List the entries again, and watch from there. `retention`: the
    * changes are too old and no longer kept. `history-changed`: the cluster was restored or replaced, and the resume point belongs to
-   * another history.
+   * another history. `restricted`: a change has a value that the caller may not reveal.
    */
-  | { readonly type: 'compacted'; readonly reason: 'retention' | 'history-changed'; readonly message: string };
+  | { readonly type: 'compacted'; readonly reason: 'retention' | 'history-changed' | 'restricted'; readonly message: string };
 
 /** Items for a consumer that has to know how current it is. */
 export type LiveItem =
@@ -131,7 +131,7 @@ async function* watchOnce(
   const instance = options.instance === undefined ? {} : { [INSTANCE_HEADER]: options.instance };
   const headers = { accept: 'text/event-stream', ...instance, ...(resume === null ? {} : { 'last-event-id': resume }) };
   const { namespace, prefix, values, consistency, minVersion, maxWaitMs } = options;
-  const read = { session: false, consistency, minVersion, maxWaitMs };
+  const read = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
   const { answer, close, endpoint } = await askingFor(options, async (subtree) => {
     const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since })}`;
     return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: read, cacheable: false }, lifetime);
@@ -197,7 +197,9 @@ function toItem(event: ServerEvent, position: Position, exchange: Exchange): Wat
       return position.advance(token) ? { type: 'bookmark', token: position.text() } : null;
     }
     case 'compacted': {
-      const { oldest } = parseData(event) as WatchCompacted;
+      const { oldest, restricted } = parseData(event) as WatchCompacted;
+      if (restricted === true)
+        return { type: 'compacted', reason: 'restricted', message: 'a changed value is restricted, and needs the reveal permission' };
       return { type: 'compacted', reason: 'retention', message: `the changes before ${oldest} are no longer kept` };
     }
     default:

@@ -1,9 +1,10 @@
 /** Compares the entries of two namespaces. */
 import type { Entry, EntryType } from './model.ts';
 import type { BatchOperation } from './schemas/entries.ts';
+import { type Withheld, haveSameSource, withheldOf } from './restricted.ts';
 
 /** The entry of a key in one of the two namespaces. */
-export interface Compared {
+export interface Compared extends Withheld {
   readonly value: string;
   readonly type: EntryType;
   readonly version: string;
@@ -15,9 +16,9 @@ export interface Compared {
 
 /**
  * Result of comparing a key. `only-left`, `only-right`: the other side has no such key. `type`: the values are equal and their types
- * differ.
+ * differ. `unknown`: a value is restricted.
  */
-export type ComparedState = 'same' | 'value' | 'type' | 'only-left' | 'only-right';
+export type ComparedState = 'same' | 'unknown' | 'value' | 'type' | 'only-left' | 'only-right';
 
 export interface ComparedKey {
   readonly key: string;
@@ -31,13 +32,16 @@ export interface ComparedKey {
 /** Length from which equal values are unlikely to be a coincidence. */
 const TELLING_CHARS = 12;
 
-function comparedOf({ value = '', type, version, revision, updatedAt, updatedBy, description }: Entry): Compared {
-  return { value, type, version, revision, updatedAt, updatedBy, description };
+function comparedOf(entry: Entry): Compared {
+  const { value = '', type, version, revision, updatedAt, updatedBy, description } = entry;
+  return { value, type, version, revision, updatedAt, updatedBy, description, ...withheldOf(entry) };
 }
 
 function stateOf(left: Compared | null, right: Compared | null): ComparedState {
   if (left === null) return 'only-right';
   if (right === null) return 'only-left';
+  if ((left.restricted === true || right.restricted === true) && !haveSameSource(left, right))
+    return left.type === right.type ? 'unknown' : 'value';
   if (left.value !== right.value) return 'value';
   return left.type === right.type ? 'same' : 'type';
 }
@@ -90,6 +94,7 @@ export function bringOperations(compared: readonly ComparedKey[]): readonly Batc
   return compared.flatMap(({ key, state, left, right }): readonly BatchOperation[] => {
     if (state === 'same') return [];
     if (left === null) return right === null ? [] : [{ op: 'delete', key, ifMatch: right.version }];
+    if (left.restricted === true) throw new TypeError(`the restricted value of ${key} was not read`);
     const { value, type } = left;
     return [{ op: 'put', key, value, type, ...(right === null ? { ifNoneMatch: '*' as const } : { ifMatch: right.version }) }];
   });

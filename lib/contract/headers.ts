@@ -6,6 +6,7 @@ export const HEADERS = {
   maxWait: 'X-Confman-Max-Wait',
   onTimeout: 'X-Confman-On-Timeout',
   node: 'X-Confman-Node',
+  restricted: 'X-Confman-Restricted',
   forward: 'X-Confman-Forward',
   version: 'X-Confman-Version',
   token: 'X-Confman-Token',

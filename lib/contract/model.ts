@@ -39,8 +39,10 @@ export interface Namespace {
 export interface Entry {
   readonly namespace: string;
   readonly key: string;
-  /** Value of the entry. It is absent only in lists that were requested with `values=false`. */
+  /** Value of the entry. Absent in lists that were requested with `values=false`, and if `restricted` is set. */
   readonly value?: string | undefined;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
   /** What the key is for. Absent if it has no description. */
   readonly description?: string | undefined;
   readonly type: EntryType;
@@ -59,6 +61,8 @@ export interface Revision {
   readonly key: string;
   readonly revision: number;
   readonly value: string | null;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
   readonly type: EntryType;
   readonly version: string;
   readonly author: string;
@@ -133,6 +137,8 @@ export const AUDIT_ACTIONS = [
   'user.removed',
   'key.signed-in',
   'sign-in.refused',
+  'secret.revealed',
+  'backup.created',
 ] as const;
 export type AuditAction = (typeof AUDIT_ACTIONS)[number];
 
@@ -172,8 +178,12 @@ export interface ApiKey {
   readonly revokedAt: string | null;
   /** Whether the key may only download backups. */
   readonly backupOnly?: boolean | undefined;
+  /** Whether restricted values may be read. */
+  readonly reveal?: boolean | undefined;
   /** Owner of a personal access token. */
   readonly owner?: { readonly id: string; readonly name: string } | undefined;
   /** Effective permissions of a personal access token, which `role` and `scope` summarise. */
-  readonly grants?: readonly { readonly role: Role; readonly scope: readonly string[] | null }[] | undefined;
+  readonly grants?:
+    | readonly { readonly role: Role; readonly scope: readonly string[] | null; readonly reveal?: boolean | undefined }[]
+    | undefined;
 }

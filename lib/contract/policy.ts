@@ -5,6 +5,7 @@
 import { isWithin } from './names.ts';
 import { matchesPattern } from './patterns.ts';
 import { covers } from './scope.ts';
+import { matchesRestricted } from './restricted.ts';
 
 export const POLICY_COLOURS = ['red', 'orange', 'yellow', 'green', 'teal', 'blue', 'purple', 'grey'] as const;
 export type PolicyColour = (typeof POLICY_COLOURS)[number];
@@ -48,6 +49,8 @@ export interface PolicyContent {
   readonly own?: readonly string[] | undefined;
   /** Patterns of keys whose values are masked until somebody asks to see them. A pattern with `!` in front exempts keys. */
   readonly secret?: readonly string[] | undefined;
+  /** Patterns of keys whose values only callers with the reveal permission can read. `except` does not apply to them. */
+  readonly restricted?: string[] | undefined;
   readonly schemas?: SchemaRule[] | undefined;
   readonly review?: ReviewRule | undefined;
   readonly rollout?: RolloutRule | undefined;
@@ -69,6 +72,8 @@ export interface PolicyInForce {
   /** Patterns of own keys, those of the nearest policy first. */
   readonly own: readonly InForce<string>[];
   readonly secret: readonly InForce<string>[];
+  /** Absent if no policy restricts keys. */
+  readonly restricted?: InForce<string>[] | undefined;
 }
 
 /** Returns the paths whose policies apply to a namespace: the namespace itself, all paths above it, and the whole cluster. */
@@ -95,7 +100,8 @@ export function policyInForce(namespace: string, policyOf: (path: string) => Pol
     own.push(...(policy.own ?? []).map((value) => ({ value, from })));
     secret.push(...(policy.secret ?? []).map((value) => ({ value, from })));
   }
-  return { label, colour, protectedBy, own, secret };
+  const restricted = policyPaths(namespace).flatMap((from) => (policyOf(from)?.restricted ?? []).map((value) => ({ value, from })));
+  return { label, colour, protectedBy, own, secret, ...(restricted.length === 0 ? {} : { restricted }) };
 }
 
 /** Returns the schemas of all policies that apply to a namespace. A value has to match each one whose pattern matches its key. */
@@ -129,6 +135,10 @@ export function isOwnKey({ own }: Pick<PolicyInForce, 'own'>, key: string): bool
   return own.some(({ value }) => matchesPattern(value, key));
 }
 
+export function isRestrictedKey({ restricted = [] }: Pick<PolicyInForce, 'restricted'>, key: string): boolean {
+  return restricted.some(({ value }) => matchesRestricted(value, key));
+}
+
 const SECRET_NAME =
   /passw(?:or)?d|passphrase|secret|token|credential|(?:api|access|private|signing|encryption)[-_./]?key|[-_./](?:pass|pwd)$/i;
 
@@ -148,10 +158,11 @@ const SECRET_VALUES: readonly RegExp[] = [
  * its name or one of `values` looks like a credential. Patterns therefore add to the defaults, and only `!` removes from them.
  */
 export function isSecretKey(
-  { secret }: Pick<PolicyInForce, 'secret'>,
+  { secret, restricted }: Pick<PolicyInForce, 'secret' | 'restricted'>,
   key: string,
   ...values: readonly (string | null | undefined)[]
 ): boolean {
+  if (isRestrictedKey({ restricted }, key)) return true;
   const fits = ({ value }: InForce<string>): boolean => matchesPattern(value.startsWith('!') ? value.slice(1) : value, key);
   const nearest = secret.find(fits);
   if (nearest === undefined) return SECRET_NAME.test(key) || values.some((value) => SECRET_VALUES.some((form) => form.test(value ?? '')));

@@ -29,6 +29,7 @@ export const PROBLEMS = {
   // Identity and rights.
   unauthenticated: kind(401, 'No valid API key or session was given'),
   forbidden: kind(403, 'The caller lacks the permission'),
+  'reveal-required': kind(403, 'The value is restricted'),
   'no-access': kind(403, 'No access rule matches the caller'),
   'sign-in-refused': kind(403, 'The identity provider refused the sign-in'),
   'wrong-cluster-secret': kind(403, 'The proof of the cluster secret is wrong'),
@@ -117,6 +118,8 @@ export const PROBLEMS = {
 
   // Present condition of the cluster.
   'version-not-reached': kind(503, 'This node has not applied the version in time', true),
+  'rules-not-reached': kind(503, 'This node has not applied the latest policies in time', true),
+  'audit-unavailable': kind(503, 'The read of a restricted value could not be audited', true),
   'read-index-timeout': kind(503, 'The read was not confirmed in time', true),
   'too-many-waiters': kind(503, 'Too many reads are waiting on this node', true),
   'too-many-streams': kind(503, 'Too many event streams are open on this node', true),

@@ -5,6 +5,7 @@ import type { Answer } from '../client/types.ts';
 import type { AuditEvent, Entry, Revision } from '../contract/model.ts';
 import type { Reader } from './reader.ts';
 import { failuresOf } from './retry.ts';
+import { type Withheld, withheldOf } from '../contract/restricted.ts';
 
 const CONCURRENCY = 6;
 
@@ -32,10 +33,12 @@ export async function currentEntries(
   { client }: Reader,
   wanted: readonly Pick<Entry, 'namespace' | 'key'>[],
 ): Promise<readonly (Entry | null)[]> {
-  return inChunks(wanted, async ({ namespace, key }) => unlessMissing(client.config.get(namespace, key, LATEST)));
+  return inChunks(wanted, async ({ namespace, key }) =>
+    unlessMissing(client.config.get(namespace, key, { ...LATEST, restricted: 'omit' })),
+  );
 }
 
-type Kept = Pick<Revision, 'type' | 'version'> & { readonly value: string };
+type Kept = Pick<Revision, 'type' | 'version'> & Withheld & { readonly value: string };
 
 export interface PastChange {
   readonly event: AuditEvent;
@@ -77,11 +80,11 @@ export function pastChangeQuery(
         if (revision === null) return null;
         const found = await unlessMissing(reader.client.config.getRevision(namespace, key, revision, options));
         if (found === null) return 'expired';
-        return found.value === null ? null : { value: found.value, type: found.type, version: found.version };
+        return found.deleted ? null : { ...withheldOf(found), value: found.value ?? '', type: found.type, version: found.version };
       };
       const expired: string[] = [];
-      const edits = await inChunks(events, async ({ key, oldRevision, newRevision }) => {
-        if (key === null || oldRevision === newRevision) return [];
+      const edits = await inChunks(events, async ({ action, key, oldRevision, newRevision }) => {
+        if (key === null || action === 'secret.revealed' || oldRevision === newRevision) return [];
         const [before, after] = await Promise.all([kept(key, oldRevision), kept(key, newRevision)]);
         if (before !== 'expired' && after !== 'expired') return [{ namespace, key, before, after }];
         expired.push(key);

@@ -1,6 +1,6 @@
 /** Turns what an issuer says about somebody into grants, by the access rules of the cluster. */
 import type { AccessCondition, AccessRule } from '../../lib/contract/schemas/people.ts';
-import type { Grant } from './principal.ts';
+import { type Grant, revealField } from './principal.ts';
 import { conditionText } from '../../lib/contract/conditions.ts';
 
 /** Claims of a token, as its issuer wrote them. */
@@ -8,7 +8,11 @@ export type Claims = Readonly<Record<string, unknown>>;
 
 /** Grants of all rules that fit these claims of `issuer`. Without a grant there is no access. */
 export function grantsOf(rules: readonly AccessRule[], issuer: string, claims: Claims): readonly Grant[] {
-  return rules.filter((rule) => fits(rule, issuer, claims)).map(({ role, namespaces }) => ({ role, scope: namespaces ?? null }));
+  return rules.filter((rule) => fits(rule, issuer, claims)).map(grantOf);
+}
+
+export function grantOf({ role, namespaces, reveal }: AccessRule): Grant {
+  return { role, scope: namespaces ?? null, ...revealField(reveal) };
 }
 
 /** Whether every condition of the rule holds. */

@@ -128,11 +128,12 @@ export class Authenticator {
 
   /** Principal of a key. A key that a person made may never do more than that person may do now. */
   #holderOf(row: ApiKeyRow, via: Principal['via'], expiresAtMs: number | null, applied: LogPosition): Settled {
-    const { id, name, role, scope, person } = row;
+    const { id, name, role, scope, person, reveal } = row;
+    const grant: Grant = reveal === true ? { role, scope, reveal } : { role, scope };
     if (person === null)
       return {
         kind: 'known',
-        principal: { keyId: id, name, grants: [{ role, scope }], role, scope, via, expiresAtMs, backupOnly: isBackupOnly(row) },
+        principal: { keyId: id, name, grants: [grant], role, scope, via, expiresAtMs, backupOnly: isBackupOnly(row) },
         applied,
       };
     const found = this.#options.people.lately(person);
@@ -142,7 +143,7 @@ export class Authenticator {
         detail: 'this key is suspended because its owner has not signed in for 30 days: sign in to the console once',
       };
     const whole = { keyId: person, name: found.name, via, expiresAtMs, by: { key: id } };
-    return this.#admit(whole, limitedTo(this.#grantsOf(found), { role, scope }), applied);
+    return this.#admit(whole, limitedTo(this.#grantsOf(found), grant), applied);
   }
 
   #grantsOf({ issuer, claims }: PersonFound): readonly Grant[] {

@@ -2,12 +2,15 @@
 import type { Role } from '../../lib/contract/model.ts';
 import { covers, overlap } from '../../lib/contract/scope.ts';
 import type { Claims } from './access-rules.ts';
+import { grantsReveal } from '../../lib/contract/restricted.ts';
 
 /** A role, and the namespaces where it applies. */
 export interface Grant {
   readonly role: Role;
   /** Namespace prefixes; null for all namespaces. */
   readonly scope: readonly string[] | null;
+  /** Whether restricted values may be read. */
+  readonly reveal?: boolean | undefined;
 }
 
 export interface Principal {
@@ -48,11 +51,18 @@ export function hasRight(role: Role, right: Right): boolean {
 
 export { covers };
 
+/** The field `reveal` of a grant, which is absent unless it is true. */
+export function revealField(reveal: boolean | undefined): Pick<Grant, 'reveal'> {
+  return reveal === true ? { reveal } : {};
+}
+
 /** Limits the grants, so that none of them allows more than `limit` does. */
 export function limitedTo(grants: readonly Grant[], limit: Grant): readonly Grant[] {
-  return grants.flatMap(({ role, scope }) => {
+  return grants.flatMap((grant) => {
+    const { role, scope } = grant;
+    const reveal = revealField(limit.reveal === true && grantsReveal(grant));
     const both = scope === null ? limit.scope : limit.scope === null ? scope : inBoth(scope, limit.scope);
-    return both !== null && both.length === 0 ? [] : [{ role: RANK[role] < RANK[limit.role] ? role : limit.role, scope: both }];
+    return both !== null && both.length === 0 ? [] : [{ role: RANK[role] < RANK[limit.role] ? role : limit.role, scope: both, ...reveal }];
   });
 }
 
@@ -63,9 +73,13 @@ function inBoth(a: readonly string[], b: readonly string[]): readonly string[] {
 
 /** Whether `grants` allow everything that `earlier` allowed. */
 export function includesGrants(grants: readonly Grant[], earlier: readonly Grant[]): boolean {
-  return earlier.every(({ role, scope }) => {
-    const scopes = grants.filter((grant) => RANK[grant.role] >= RANK[role]).map((grant) => grant.scope);
+  const spans = (among: readonly Grant[], { scope }: Grant): boolean => {
+    const scopes = among.map((grant) => grant.scope);
     return scopes.includes(null) || scopes.includes(scope) || scope?.every((path) => scopes.some((one) => covers(one, path))) === true;
+  };
+  return earlier.every((old) => {
+    const withRole = grants.filter(({ role }) => RANK[role] >= RANK[old.role]);
+    return spans(withRole, old) && (old.reveal !== true || spans(grants.filter(grantsReveal), old));
   });
 }
 

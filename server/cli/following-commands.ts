@@ -11,6 +11,7 @@ function repeated(flags: string, description: string): Option {
 export function addFollowingCommands(command: Register): void {
   const common = [
     repeated('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
+    ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
     ['--once', 'do not follow changes'],
     ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
     ['--splay <duration>', 'add a random time up to this, so that a fleet does not act at once (0)'],

@@ -53,6 +53,7 @@ export function addTreeCommands(command: Register): void {
         'yaml',
         'properties',
       ]),
+      ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
       ['--plain', 'with --format json or yaml: a map of keys to values, without types'],
       ['--force', 'also into a folder that is not empty, or over an existing file'],
     ],

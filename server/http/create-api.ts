@@ -27,7 +27,6 @@ import { CLUSTER_GROUP } from '../services/access/place.ts';
 import { ServiceError } from '../services/errors.ts';
 import { clusterIdOf } from '../services/access-keys/session.ts';
 import { startMoves } from '../services/moves/start.ts';
-import { Rules } from '../services/rules/rules.ts';
 import { PathWaits } from '../services/paths/path-waits.ts';
 import { Readers } from '../services/streams/readers.ts';
 import { StatusFeed } from '../services/streams/status-feed.ts';
@@ -134,6 +133,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
     writingDown = setInterval(() => {
       void touchKeys(engine, uses);
       void teller.tell();
+      void api.services.readAudit.flush();
     }, WRITE_DOWN_MS);
     writingDown.unref();
     if (options.drivesMoves === true)
@@ -148,6 +148,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
     done();
   });
   app.addHook('onClose', async () => {
+    await api.services.readAudit.flush();
     await api.services.values.close();
   });
   return app;
@@ -173,7 +174,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
   const access = accessTo(engine, settings, tickMs);
   const values = new ValueValidator(options.valueThread ?? null);
   const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, options.acceptedSecrets);
-  const rules = new Rules(engine, tickMs);
+  const { rules } = access;
   const issuers = new TrustedIssuers({
     file: settings.trustedIssuersFile,
     clientId: settings.oidc?.clientId ?? null,
@@ -204,7 +205,6 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
     selections: new Selections(access, new EnginePorts({ engine, remote: access.remote, tickMs, stopping })),
     settings,
     sources,
-    rules,
     accessRules,
     refresh: (principal) => authenticator.refresh(principal),
     values,

@@ -4,7 +4,7 @@ import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../serv
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { Answer, Body } from './answer.ts';
 import { relayTo, unreachable } from './relay.ts';
-import { checkParams, consistencyOf, goneSignal, queryOf, toWriteCall } from './request-context.ts';
+import { checkParams, consistencyOf, goneSignal, queryOf, restrictedOf, toWriteCall } from './request-context.ts';
 import type { Caller } from './request-context.ts';
 import type { RawQuery } from './query-string.ts';
 import { checkBody, parseJson } from './request-body.ts';
@@ -75,6 +75,7 @@ function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, rou
     consistency: consistencyOf(request.raw, request.query as RawQuery),
     gone: goneSignal(reply),
     relayed: caller?.relayed ?? false,
+    restricted: restrictedOf(request.raw),
   };
 }
 

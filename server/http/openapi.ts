@@ -11,6 +11,7 @@ const READ_HEADERS = {
   'X-Confman-Min-Version': 'Version token: do not respond from an older state',
   'X-Confman-Consistency': 'eventual, read-your-writes or linearizable',
   'X-Confman-On-Timeout': 'fail, redirect or forward',
+  'X-Confman-Restricted': 'omit: leave restricted values out, and mark them with `restricted: true`',
 };
 const WAIT_HEADERS = {
   'X-Confman-Max-Wait': 'How long the request may take, as 5s or 750ms; at most 30s',

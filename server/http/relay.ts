@@ -30,6 +30,7 @@ const FORWARDED_HEADERS = [
   'x-confman-consistency',
   'x-confman-forward',
   'x-confman-clock',
+  'x-confman-restricted',
   'x-confman-instance',
 ];
 

@@ -68,6 +68,12 @@ export function consistencyOf(request: IncomingMessage, query: RawQuery): Consis
   );
 }
 
+export function restrictedOf(request: IncomingMessage): 'omit' | undefined {
+  const value = request.headers['x-confman-restricted'];
+  if (value === undefined || value === 'omit') return value;
+  throw new ParameterFault('X-Confman-Restricted', 'it must be omit');
+}
+
 /** The route's own query parameters, checked by its schema. Unknown ones are refused. */
 export function queryOf(route: AnyRoute, query: RawQuery): unknown {
   if (query !== NO_QUERY) return checkedQuery(route, query);

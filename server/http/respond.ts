@@ -137,7 +137,7 @@ async function pump(
 
 /** Whether the answer is valid for this request only, so that it must not be stored. */
 function isConstrained(call: Call | null, { read }: Pick<Answer, 'read'>): boolean {
-  if (call === null || (read !== null && read.mode !== 'eventual')) return true;
+  if (call === null || (read !== null && (read.mode !== 'eventual' || read.restricted === true))) return true;
   const { token, mode } = call.consistency;
   return token.length > 0 || mode === 'linearizable';
 }

@@ -14,6 +14,14 @@ export interface Call {
   readonly gone: () => AbortSignal;
   /** Whether another node relayed the request to this one. It may not be relayed again. */
   readonly relayed: boolean;
+  /**
+   * What reads do with restricted values. By default they are audited, or refused without the reveal permission.
+   *
+   * - `omit`: they are left out.
+   * - `compare`: they are left out without the permission. Not audited, so the service must not send them.
+   * - `unchecked`: they are always returned. The service must send nothing of them.
+   */
+  readonly restricted?: 'omit' | 'compare' | 'unchecked' | undefined;
 }
 
 /** A request that changes something. */
@@ -55,6 +63,8 @@ export interface ReadResult<T> extends ReadFacts {
   readonly data: T;
   /** Index at which the set of namespaces that the group keeps last changed (`ReadAnswer.ownershipIndex`). */
   readonly ownershipIndex?: number | undefined;
+  /** As `ReadAnswer.guard`. */
+  readonly guard?: number | undefined;
   /** Present if the data is in the read cache. */
   readonly rendered?: Rendered | undefined;
   /** Whether the data came from the archive of a retired group, which `default` keeps. The answer then carries no version of `group`. */

@@ -1,7 +1,6 @@
 /** Everything that services work with. */
 import type { Access } from './access/access.ts';
 import type { Principal } from '../auth/principal.ts';
-import type { Rules } from './rules/rules.ts';
 import type { ServiceSettings, Sources } from './settings.ts';
 import type { TypeGuess } from './values/type-guess.ts';
 import type { ValueValidator } from './values/validator.ts';
@@ -12,7 +11,6 @@ import type { Selections } from './rollouts/selections.ts';
 export interface Services extends Access {
   readonly settings: ServiceSettings;
   readonly sources: Sources;
-  readonly rules: Rules;
   readonly accessRules: RuleTable;
   /** Returns the principal with its rights as they are now, or null if it has lost access. */
   readonly refresh: (principal: Principal) => Principal | null;

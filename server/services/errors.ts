@@ -46,6 +46,8 @@ export interface ReadFacts extends GroupFacts {
   readonly mode: ConsistencyMode;
   /** States of the other groups that the read covered. */
   readonly also?: readonly GroupFacts[] | undefined;
+  /** Whether the result covers a restricted value, so that no cache may store the response. */
+  readonly restricted?: boolean | undefined;
 }
 
 /** An operating error with its code. `detail` is written for the caller and never contains a secret, a path or a stack. */

@@ -110,6 +110,8 @@ export interface MoveRecord {
   readonly fromFinalIndex: number | null;
   /** Greatest epoch of the rules that the group was told. Only in answers to steps; absent if there is none. */
   readonly guard?: number | undefined;
+  /** Whether that epoch guards reads too. */
+  readonly restricts?: boolean | undefined;
   /** Number of rows copied so far. */
   readonly rows: number;
   readonly bytes: number;

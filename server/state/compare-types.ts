@@ -3,7 +3,10 @@ import type { EntryState, RevisionRow } from './types.ts';
 
 /** An entry with a hash of its value, so that equal values have equal prints. */
 export interface PrintRow extends EntryState {
-  readonly print: string;
+  /** Null if the caller may not reveal the value. */
+  readonly print: string | null;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
   readonly description?: string | undefined;
   /** Length of the value in characters of JavaScript. */
   readonly length: number;

@@ -96,7 +96,7 @@ describe('versions of the format', () => {
       [FORMAT, ['ALTER TABLE meta ADD COLUMN extra INTEGER NOT NULL DEFAULT 5']],
       [FORMAT + 1, ['UPDATE meta SET extra = 6', 'CREATE TABLE more (id INTEGER PRIMARY KEY) STRICT']],
     ]);
-    sqlite.exec('INSERT INTO meta VALUES (1, 0, 0, NULL, NULL, NULL, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)');
+    sqlite.exec('INSERT INTO meta VALUES (1, 0, 0, NULL, NULL, NULL, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)');
     migrate(sqlite, steps, FORMAT + 2);
     expect(checkFormat(sqlite, FORMAT + 2)).toBe(FORMAT + 2);
     expect(sqlite.prepare('SELECT extra FROM meta').pluck().get()).toBe(6);

@@ -77,7 +77,7 @@ function forgetWhatIsOver({ db }: Connection, group: string, lineageId: string):
     const change = lastChange + LOST_CHANGES + (Number.parseInt(lineageId, 16) % 2 ** 30);
     db.update(meta).set({ lastChange: change, changeFloor: change }).run();
   }
-  if (group !== DEFAULT_GROUP) db.update(meta).set({ guard: 0 }).run();
+  if (group !== DEFAULT_GROUP) db.update(meta).set({ guard: 0, readGuard: 0 }).run();
 }
 
 /** Writes an event at the fork itself, after those of the entry there. Both lineages agree on everything before it. */

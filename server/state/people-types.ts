@@ -24,6 +24,8 @@ export type PeopleCommandBody =
       readonly message: string;
       /** Whether the new content demands less than the old one, which the audit event says. */
       readonly weakens: boolean;
+      /** Whether the document restricts values. From level 4 on. */
+      readonly restricts?: boolean | undefined;
     }
   /** Writes a person as the provider describes them. `id` is derived from issuer and subject. */
   | {
@@ -50,7 +52,7 @@ export type PeopleCommandBody =
       readonly refused: readonly { readonly reason: string; readonly times: number }[];
     }
   /** Tells any group the epoch of the rules. It then refuses commands that were judged by an older one. */
-  | { readonly type: 'guard'; readonly epoch: number };
+  | { readonly type: 'guard'; readonly epoch: number; readonly restricts?: boolean | undefined };
 
 export type PeopleResult =
   /** The document after the command. The change holds everywhere once every group was told `epoch`. */

@@ -6,6 +6,8 @@ export interface EntryRow extends EntryState {
   readonly namespace: string;
   /** Value of the entry. Absent if the query said `values: false`. */
   readonly value?: string | undefined;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
   /** Current description of the key, also in reads of an earlier state. Absent if it has none. */
   readonly description?: string | undefined;
 }
@@ -15,6 +17,8 @@ export interface RevisionRow {
   readonly key: string;
   readonly revision: number;
   readonly value: string | null;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
   readonly type: EntryType;
   readonly position: LogPosition;
   /** Group in whose log `position` is, as in `EntryState`. */

@@ -67,6 +67,8 @@ export const meta = sqliteTable('meta', {
   undatedRevisionId: integer('undated_revision_id').notNull(),
   /** Last id that was given to a row of a table that moves with its namespace (`tables/namespace-rows.ts`). */
   lastRowId: integer('last_row_id').notNull().default(0),
+  /** Greatest known epoch of rules with restricted values; 0 if there never were any. Reads of values wait for it. */
+  readGuard: integer('read_guard').notNull().default(0),
 });
 
 /** Identity of the cluster and its members, in one row. */
@@ -229,6 +231,8 @@ export const apiKeys = sqliteTable(
     secretHash: text('secret_hash').notNull(),
     /** `people.person_id` of the person that the key acts as; null if it stands for itself. */
     person: text('person'),
+    /** 1 if the key may read restricted values. */
+    reveal: integer('reveal'),
   },
   (t) => [uniqueIndex('api_keys_by_id').on(t.keyId), uniqueIndex('api_keys_by_secret').on(t.secretHash)],
 );

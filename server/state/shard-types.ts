@@ -54,6 +54,7 @@ export type RangeCommandBody =
       readonly fromFinalIndex: number;
       /** Epoch of the rules in the giving group, so that a move never brings older rules back; 0 below level 3. */
       readonly guard: number;
+      readonly restricts?: boolean | undefined;
     }
   /** Voids the move in the receiving group, which will never keep the range by it. */
   | { readonly type: 'void-range'; readonly move: string; readonly range: ShardRange }

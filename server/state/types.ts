@@ -17,12 +17,15 @@ import type { ConfState, Entry as LogEntry } from '../raft/types.ts';
 import type { WebhookCommandBody, WebhookQueries } from './webhooks/types.ts';
 import type { UserCommandBody, UserQueries } from './users/types.ts';
 import type { RolloutQueries } from './rollouts/types.ts';
+import type { Restriction } from '../../lib/contract/restricted.ts';
+import type { AuditReadsBody } from './restricted/commands.ts';
 
 export type * from './change-requests/types.ts';
 export type * from './path-types.ts';
 export type * from './compare-types.ts';
 export type * from './people-types.ts';
 export type * from './rollouts/types.ts';
+export type { AuditedRead } from './restricted/commands.ts';
 export type * from './row-types.ts';
 export type * from './shard-types.ts';
 
@@ -89,6 +92,8 @@ export type CommandBody =
       readonly operations: readonly Operation[];
       readonly message: string;
       readonly createNamespace: boolean;
+      /** Keys whose puts make a revision even if the value is unchanged. From level 4 on. */
+      readonly blind?: readonly string[] | undefined;
     }
   /** Writes the value of an old revision as a new one. This also brings a deleted key back. */
   | ({
@@ -110,6 +115,7 @@ export type CommandBody =
       readonly expiresAtMs: number | null;
       /** SHA-256 of the secret in hexadecimal. */ readonly secretHash: string;
       /** Id of the person that the key acts as; absent if it stands for itself. */ readonly person?: string | undefined;
+      readonly reveal?: boolean | undefined;
     }
   | { readonly type: 'revoke-key'; readonly id: string }
   /** Records rough times of last use, which a node has collected. Writes no audit event. */
@@ -130,6 +136,7 @@ export type CommandBody =
   /** Continues the deletion of namespaces, by at most `rowsMax` entries. */
   | { readonly type: 'sweep-deletions'; readonly rowsMax: number }
   | StepBody
+  | AuditReadsBody
   | PublishBody
   | PeopleCommandBody
   | WebhookCommandBody
@@ -382,6 +389,8 @@ export interface Queries
       readonly search: string;
       readonly inKey: boolean;
       readonly inValue: boolean;
+      /** Values that never match. */
+      readonly restrictions?: readonly Restriction[] | undefined;
       readonly after: { readonly namespace: string; readonly key: string } | null;
       readonly asOf: number | null;
       readonly rowsMax: number;
@@ -481,6 +490,8 @@ export interface ReadAnswer<N extends QueryName> {
    * group mean equal records of moves (query `moves`).
    */
   readonly ownershipIndex?: number | undefined;
+  /** Epoch of the rules that a node has to know before it sends values of this state. */
+  readonly guard?: number | undefined;
 }
 
 /** A read-only view of a group's state, for any thread. Its owner opens it again when the generation changes. */

@@ -8,6 +8,8 @@ export interface WatchChange {
   readonly key: string | null;
   readonly type: EntryType | null;
   readonly value?: string | null | undefined;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
   readonly revision: number | null;
   readonly previousRevision: number | null;
   /** For the deletion of a namespace, the number of its entries. */

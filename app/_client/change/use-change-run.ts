@@ -14,6 +14,7 @@ import { useConsole } from '../console.tsx';
 import { outcomeOf } from '../use-save.ts';
 import type { Proposal } from './proposal.ts';
 import { refreshAfterWrite, useSubmit } from './submit.ts';
+import { revealEdits } from './reveal-edits.ts';
 
 export interface ChangeRun {
   /** Edits that are not saved yet, based on the latest known versions. */
@@ -86,8 +87,9 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
     let done = saved;
     let sending: readonly Edit[] = [];
     try {
+      const edits = await revealEdits(reader.client, remaining);
       if (done.length === 0) await proposal.prepare?.();
-      for (const batch of batchesOf(remaining, proposal.deletes)) {
+      for (const batch of batchesOf(edits, proposal.deletes)) {
         if (stopped.current) {
           setOutcome({ kind: 'idle' });
           return null;

@@ -25,7 +25,7 @@ export function useValidation(edits: readonly Edit[], enabled: boolean): Readonl
       for (const group of byNamespace(edits)) {
         const { namespace } = group;
         const puts = group.edits.flatMap(({ key, after }) =>
-          after === null ? [] : [{ op: 'put' as const, key, value: after.value, type: after.type }],
+          after === null || after.restricted === true ? [] : [{ op: 'put' as const, key, value: after.value, type: after.type }],
         );
         for (const [key, { status, message }] of await validateOperations(client, namespace, puts, { retry: false, signal: abort.signal }))
           if (status === 422 || status === 413) refusals.set(editId({ namespace, key }), message);

@@ -17,6 +17,7 @@ import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { ChangesIn } from '../environment.tsx';
 import { ApprovalFields, approvalOf } from './approval-fields.tsx';
+import { restrictedText } from '../../catalogue/restricted.ts';
 
 const words = workText.policy;
 
@@ -135,6 +136,7 @@ function generalOf(form: FormData): Policy {
     protected: form.has('protected') || undefined,
     own: lines('own'),
     secret: lines('secret'),
+    restricted: lines('restricted'),
   };
 }
 
@@ -183,6 +185,18 @@ function GeneralFields({ policy, first }: { readonly policy: Policy; readonly fi
       <Field label={words.secret} hint={words.secretHint}>
         {(control) => (
           <TextArea {...control} name="secret" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.secret?.join('\n')} />
+        )}
+      </Field>
+      <Field label={restrictedText.patterns} hint={restrictedText.patternsHint}>
+        {(control) => (
+          <TextArea
+            {...control}
+            name="restricted"
+            rows={2}
+            spellCheck={false}
+            className="font-mono"
+            defaultValue={policy.restricted?.join('\n')}
+          />
         )}
       </Field>
     </div>

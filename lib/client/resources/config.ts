@@ -30,7 +30,7 @@ export interface ListEntriesOptions extends ReadOptions, PageOptions {
   readonly at?: string | undefined;
 }
 
-/** An entry read by itself, which always has its value. */
+/** An entry read by itself, which has its value unless the read says `restricted: 'omit'`. */
 export type FullEntry = Entry & { readonly value: string };
 
 /** Methods of `/namespaces/{namespace}/config`. All of them throw `ConfmanError`. */
@@ -50,14 +50,20 @@ export class Config {
           method: 'GET',
           path: `${namespacePath(namespace)}/config${query({ prefix, values, at, limit, cursor })}`,
           options,
-          cacheable: true,
+          cacheable: options.restricted === undefined,
         }),
       options.cursor,
     );
   }
 
   async get(namespace: string, key: string, options: ReadOptions = {}): Promise<Answer<FullEntry>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: entryPath(namespace, key), options, cacheable: true });
+    return this.#exchange.call({
+      kind: 'read',
+      method: 'GET',
+      path: entryPath(namespace, key),
+      options,
+      cacheable: options.restricted === undefined,
+    });
   }
 
   /** Returns the entry, or null in `data` if it is still at `version` (conditional GET). */
@@ -88,7 +94,7 @@ export class Config {
   async value(namespace: string, key: string, options?: PlainValueOptions): Promise<unknown>;
   async value(namespace: string, key: string, options: PlainValueOptions = {}): Promise<unknown> {
     const { typedValue } = await import('../typed-value.ts');
-    return typedValue(async () => this.get(namespace, key, options), options);
+    return typedValue(async () => this.get(namespace, key, { ...options, restricted: undefined }), options);
   }
 
   async put(namespace: string, key: string, body: PutEntryRequest, options: ConditionalWriteOptions = {}): Promise<Answer<WriteAnswer>> {

@@ -9,7 +9,7 @@ import type { FullEntry } from '../resources/config.ts';
 import type { Answer, ReadOptions } from '../types.ts';
 import type { Snapshot } from './state.ts';
 
-export interface SourceOptions {
+export interface SourceOptions extends Pick<ReadOptions, 'restricted'> {
   /** Only keys that start with this text. */
   readonly prefix?: string | undefined;
   /** Store of the last known good state: by default the client's, and none with `null`. */
@@ -30,14 +30,14 @@ const restartsMax = 3;
 const refreshMs = 60_000;
 
 /** Returns a snapshot in the form in which caches store it. */
-export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Snapshot, prefix?: string): KeptAnswer {
+export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Snapshot, prefix?: string, restricted?: 'omit'): KeptAnswer {
   const body = JSON.stringify({ items: [...entries.values()], nextCursor: null });
-  return { path: snapshotPath(namespace, prefix), body, token, version: null, etag: null, atMs: confirmedAtMs };
+  return { path: snapshotPath(namespace, prefix, restricted), body, token, version: null, etag: null, atMs: confirmedAtMs };
 }
 
 /** It is no path of the API, so neither reads nor writes replace a snapshot. */
-function snapshotPath(namespace: string, prefix: string | undefined): string {
-  return `snapshot:${namespace}${query({ prefix })}`;
+function snapshotPath(namespace: string, prefix: string | undefined, restricted: 'omit' | undefined): string {
+  return `snapshot:${namespace}${query({ prefix, restricted })}`;
 }
 
 export class SnapshotSource {
@@ -52,6 +52,10 @@ export class SnapshotSource {
     this.#namespace = namespace;
     this.#options = options;
     this.#cache = options.cache === undefined ? exchange.cache : options.cache;
+  }
+
+  get restricted(): ReadOptions['restricted'] {
+    return this.#options.restricted;
   }
 
   get isPersistent(): boolean {
@@ -78,7 +82,13 @@ export class SnapshotSource {
   /** Reads a snapshot from the cluster. */
   async list(options: ReadOptions, restarts = 0): Promise<Loaded> {
     const page = async (cursor?: string): Promise<Answer<Page<FullEntry>>> =>
-      this.#exchange.call({ kind: 'read', method: 'GET', path: this.#listPath(cursor), options, cacheable: false });
+      this.#exchange.call({
+        kind: 'read',
+        method: 'GET',
+        path: this.#listPath(cursor),
+        options: { ...options, restricted: this.restricted },
+        cacheable: false,
+      });
     // Later pages show the state of the first one.
     const { data, meta } = await page();
     const nowMs = this.#exchange.environment.now();
@@ -124,7 +134,7 @@ export class SnapshotSource {
     // A state that was only loaded must not replace what another process has saved since.
     const isNews = !snapshot.fromCache || (this.#saved?.snapshot === snapshot && this.#saved.atMs < snapshot.confirmedAtMs);
     this.#saved = { snapshot, atMs: snapshot.confirmedAtMs };
-    if (isNews) void this.#cache?.store(storedSnapshot(snapshot, this.#options.prefix));
+    if (isNews) void this.#cache?.store(storedSnapshot(snapshot, this.#options.prefix, this.restricted));
   }
 
   /** Updates the age of the saved state, if the cluster has confirmed it more than `afterMs` later. */
@@ -136,7 +146,9 @@ export class SnapshotSource {
   async #load(): Promise<Snapshot | null> {
     const cache = this.#cache;
     if (cache === null) return null;
-    const first = (await cache.load(snapshotPath(this.#namespace, this.#options.prefix))) ?? (await cache.load(this.#listPath(undefined)));
+    const first =
+      (await cache.load(snapshotPath(this.#namespace, this.#options.prefix, this.restricted))) ??
+      (await cache.load(this.#listPath(undefined)));
     if (first === null) return null;
     const pages: Page<FullEntry>[] = [];
     for (let kept: KeptAnswer | null = first; kept !== null;) {
@@ -153,7 +165,12 @@ export class SnapshotSource {
   }
 
   #snapshotOf(pages: readonly Page<FullEntry>[], token: string | null, confirmedAtMs: number): Snapshot {
-    const entries = new Map(pages.flatMap(({ items }) => items).map((entry) => [entry.key, entry]));
+    const entries = new Map(
+      pages
+        .flatMap(({ items }) => items)
+        .filter(({ restricted }) => restricted !== true)
+        .map((entry) => [entry.key, entry]),
+    );
     return { namespace: this.#namespace, token, entries, confirmedAtMs, deleted: false, fromCache: false };
   }
 }

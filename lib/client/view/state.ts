@@ -68,15 +68,16 @@ export class NamespaceState {
     const updatedAt = new Date(writtenMs).toISOString();
     const written = { namespace: this.#head.namespace, version, updatedAt, updatedBy: actor, message };
     const applied: EntryChange[] = [];
-    for (const { op, key, type, value, revision } of changes) {
+    for (const { op, key, type, value, revision, restricted } of changes) {
       if (op === 'delete-namespace') {
         for (const previous of this.#entries.values()) applied.push({ key: previous.key, entry: null, previous });
         this.#entries.clear();
       } else if (key !== null) {
         const previous = this.#entries.get(key) ?? null;
+        if (restricted === true && previous === null) continue;
         const createdAt = previous?.createdAt ?? updatedAt;
         const entry =
-          op === 'put'
+          op === 'put' && restricted !== true
             ? { ...previous, ...written, key, type: type ?? 'text', value: value ?? '', revision: revision ?? 0, createdAt }
             : null;
         if (entry === null) this.#entries.delete(key);

@@ -256,7 +256,14 @@ export class View {
         if (mustList) await this.#relist();
         mustList = false;
         const since = this.token ?? undefined;
-        const options = { namespace: this.namespace, prefix: this.#prefix, since, minVersion: this.#streamVersion, signal: stream.signal };
+        const options = {
+          namespace: this.namespace,
+          prefix: this.#prefix,
+          restricted: this.#source.restricted,
+          since,
+          minVersion: this.#streamVersion,
+          signal: stream.signal,
+        };
         for await (const item of watchLive(this.#exchange, { ...options, instance })) {
           if (stream.signal.aborted) break;
           failures = 0;

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type * as model from '../model.ts';
 import { ACTOR_KINDS } from '../names.ts';
 import { Grant, ScopePattern } from './people.ts';
-import { KeyLabel, Role, SCOPE_PREFIXES_MAX, Time, Version, pageOf } from './common.ts';
+import { KeyLabel, Role, SCOPE_PREFIXES_MAX, Time, Version, pageOf, Reveal } from './common.ts';
 
 const keyFields = {
   id: z.string(),
@@ -15,6 +15,7 @@ const keyFields = {
   expiresAt: Time.nullable(),
   lastUsedAt: Time.nullable().meta({ description: 'Approximate: updated only now and then' }),
   revokedAt: Time.nullable(),
+  reveal: Reveal,
   backupOnly: z.boolean().optional().meta({ description: 'The key may only download backups' }),
   owner: z.object({ id: z.string(), name: z.string() }).optional().meta({ description: 'Owner of a personal access token' }),
   grants: z.array(Grant).optional().meta({ description: 'Effective permissions of a personal access token' }),
@@ -30,6 +31,7 @@ export const CreateKeyRequest = z
   .strictObject({
     name: KeyLabel,
     role: Role,
+    reveal: Reveal,
     backupOnly: z.boolean().optional().meta({ description: 'Allow only `POST /backup`. Requires the role `viewer` and no scope' }),
     scope: z
       .array(ScopePattern)

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { AUDIT_ACTIONS } from '../model.ts';
 import { ACTOR_KINDS } from '../names.ts';
 import type * as model from '../model.ts';
-import { EntryType, Time, Version } from './common.ts';
+import { EntryType, Time, Version, Restricted } from './common.ts';
 
 export const AuditEvent = z
   .object({
@@ -43,6 +43,7 @@ export const WatchChange = z
     key: z.string().nullable(),
     type: EntryType.nullable(),
     value: z.string().nullable().optional().meta({ description: 'Only when the watch was requested with values=true' }),
+    restricted: Restricted,
     revision: z.int().nullable(),
     previousRevision: z.int().nullable(),
     count: z.int().optional().meta({ description: 'delete-namespace: how many entries were deleted with it' }),
@@ -69,5 +70,11 @@ export type WatchBookmark = z.infer<typeof WatchBookmark>;
  * Data of the event `compacted`, the last one of its stream. Changes before `oldest` are no longer kept. List the entries again, and watch
  * from there.
  */
-export const WatchCompacted = z.object({ oldest: Version, token: z.string() }).meta({ id: 'WatchCompacted' });
+export const WatchCompacted = z
+  .object({
+    oldest: Version,
+    token: z.string(),
+    restricted: z.boolean().optional().meta({ description: 'The next change has a value that the caller may not reveal' }),
+  })
+  .meta({ id: 'WatchCompacted' });
 export type WatchCompacted = z.infer<typeof WatchCompacted>;

@@ -14,6 +14,7 @@ import {
   Version,
   judged,
   pageOf,
+  Restricted,
 } from './common.ts';
 import { ProblemDetailError } from './problem.ts';
 import { RolloutId, RolloutPlan } from './rollouts.ts';
@@ -182,6 +183,7 @@ const RequestChange = z
     description: z.string().nullable().meta({ description: 'null leaves the description as it is' }),
     revision: z.int().meta({ description: 'Base revision; 0 for no entry' }),
     currentRevision: z.int(),
+    restricted: Restricted,
     base: z
       .object({ type: EntryType, value: z.string() })
       .nullable()

@@ -117,3 +117,6 @@ export const NextCursor = z.string().nullable().meta({ description: 'Send it as 
 export function pageOf<T extends z.ZodType>(item: T) {
   return z.object({ items: z.array(item), nextCursor: NextCursor });
 }
+
+export const Restricted = z.boolean().optional().meta({ description: 'The value is restricted, and left out of this response' });
+export const Reveal = z.boolean().optional().meta({ description: 'May read restricted values in its namespaces' });

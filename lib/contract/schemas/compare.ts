@@ -1,7 +1,7 @@
 /** Schemas for the comparison of namespaces. */
 import * as z from 'zod';
 import { PrefixQuery } from './queries.ts';
-import { EntryType, NamespaceName, NextCursor, Time, Version } from './common.ts';
+import { EntryType, NamespaceName, NextCursor, Time, Version, Restricted } from './common.ts';
 
 /** Most namespaces in one comparison. */
 export const COMPARED_MAX = 6;
@@ -37,6 +37,7 @@ export const ComparedCell = z
     changedBy: z.string().nullable(),
     description: z.string().optional(),
     preview: z.string().optional().meta({ description: 'With `previews=true`: the start of the value' }),
+    restricted: Restricted,
     truncated: z.boolean().optional().meta({ description: 'Whether the value is longer than `preview`' }),
     renamed: z
       .string()
@@ -49,7 +50,9 @@ export type ComparedCell = z.infer<typeof ComparedCell>;
 export const ComparedRow = z
   .object({
     key: z.string(),
-    state: z.enum(['missing', 'type', 'different', 'same']).meta({ description: 'The greatest difference between any two' }),
+    state: z
+      .enum(['missing', 'type', 'different', 'unknown', 'same'])
+      .meta({ description: 'The greatest difference between any two; `unknown` if the caller may not reveal a value' }),
     own: z
       .boolean()
       .meta({ description: 'The key is environment-specific: different values are not counted, but a missing key or another type is' }),
@@ -63,7 +66,7 @@ export const Comparison = z
     namespaces: z.array(NamespaceName),
     items: z.array(ComparedRow),
     counts: z
-      .object({ missing: z.int(), type: z.int(), different: z.int(), same: z.int(), own: z.int() })
+      .object({ missing: z.int(), type: z.int(), different: z.int(), same: z.int(), own: z.int(), unknown: z.int().optional() })
       .meta({ description: 'Of all keys' }),
     total: z.int().meta({ description: 'Rows that match `only` and `search`, on all pages' }),
     nextCursor: NextCursor,

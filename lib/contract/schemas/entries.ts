@@ -14,6 +14,7 @@ import {
   Value,
   Version,
   pageOf,
+  Restricted,
 } from './common.ts';
 
 export const Namespace = z
@@ -60,6 +61,7 @@ export const Entry = z
     ...entryFields,
     description: z.string().optional().meta({ description: 'Current description of the key; absent if it has none' }),
     value: z.string().optional().meta({ description: 'Left out when the list was requested with values=false' }),
+    restricted: Restricted,
   })
   .meta({ id: 'Entry' }) satisfies z.ZodType<model.Entry>;
 export type Entry = model.Entry;
@@ -102,7 +104,8 @@ export const Revision = z
     namespace: NamespaceName,
     key: KeyName,
     revision: z.int().min(1),
-    value: z.string().nullable().meta({ description: 'null where the key was deleted' }),
+    value: z.string().nullable().meta({ description: 'null where the key was deleted, and with `restricted`' }),
+    restricted: Restricted,
     type: EntryType,
     version: Version,
     author: z.string(),

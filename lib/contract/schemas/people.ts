@@ -1,6 +1,6 @@
 /** Schemas of access rules, and of the people who sign in. */
 import * as z from 'zod';
-import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, judged, pageOf } from './common.ts';
+import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, judged, pageOf, Reveal } from './common.ts';
 import { scopeFault } from '../scope.ts';
 import { ruleNameFault } from '../users.ts';
 
@@ -63,6 +63,7 @@ export const AccessRule = z
       .max(SCOPE_PREFIXES_MAX)
       .optional()
       .meta({ description: 'These and all below them; without this, all namespaces' }),
+    reveal: Reveal,
   })
   .meta({ id: 'AccessRule' });
 export type AccessRule = z.infer<typeof AccessRule>;
@@ -119,6 +120,7 @@ export const Grant = z
   .object({
     role: Role,
     scope: z.array(z.string()).nullable().meta({ description: 'Namespaces, with all below them; null: everywhere' }),
+    reveal: Reveal,
   })
   .meta({ id: 'Grant' });
 

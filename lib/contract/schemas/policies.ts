@@ -50,6 +50,11 @@ const fields = {
   except: z.array(NamespaceName).max(PATHS_MAX).optional().meta({ description: 'Paths below that this policy does not protect' }),
   own: z.array(Pattern).max(PATTERNS_MAX).optional().meta({ description: 'Keys whose values differ between environments on purpose' }),
   secret: z.array(Pattern).max(PATTERNS_MAX).optional().meta({ description: 'Keys whose values are masked; `!` in front takes keys out' }),
+  restricted: z
+    .array(Pattern.refine((text) => !text.startsWith('!'), { error: 'a restricted pattern cannot begin with "!"' }))
+    .max(PATTERNS_MAX)
+    .optional()
+    .meta({ description: 'Keys whose values need the reveal permission. Case is ignored' }),
   schemas: z
     .array(SchemaRule)
     .max(PATTERNS_MAX)
@@ -75,6 +80,7 @@ export const PolicyInForce = z
     protectedBy: z.array(z.string()).meta({ description: 'Paths whose policies protect the namespace' }),
     own: z.array(inForce(z.string())),
     secret: z.array(inForce(z.string())),
+    restricted: z.array(inForce(z.string())).optional(),
     schemas: z.array(inForce(SchemaRule)).optional(),
     review: z.array(inForce(ReviewRule)).optional(),
     emergency: z.boolean().optional(),
@@ -125,6 +131,7 @@ export type SchemaError = z.infer<typeof SchemaError>;
 const mismatches = {
   items: z.array(z.object({ namespace: NamespaceName, key: z.string(), errors: z.array(SchemaError) })),
   checked: z.int().meta({ description: 'Entries that have a schema and were validated' }),
+  skipped: z.int().optional().meta({ description: 'Entries with a schema whose values the caller may not reveal' }),
 };
 
 export const SchemaCheck = z.object({ ...mismatches, nextCursor: NextCursor }).meta({ id: 'SchemaCheck' });
@@ -147,7 +154,10 @@ export const PolicyChange = z
     weaker: z.array(z.string()).meta({ description: 'What the change makes less strict, in words' }),
     pending: z.array(z.string()).meta({ description: 'Groups that do not know of the change yet; it will take effect there in a moment' }),
     version: Version.nullable(),
-    warnings: z.array(z.string()).optional().meta({ description: 'Keywords of schemas that have no effect, and a shortage of approvers' }),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'Keywords of schemas that have no effect, a shortage of approvers, and who loses access to restricted values' }),
     approvers: z.int().optional().meta({ description: 'With `review`: how many users could approve' }),
     mismatches: SchemaImpact.optional().meta({ description: 'With `dryRun`: stored entries that the schemas would not accept' }),
   })

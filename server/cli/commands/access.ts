@@ -20,7 +20,7 @@ export async function listRules(run: Run): Promise<undefined> {
         name,
         rule.issuer,
         rule.when.map(conditionText).join('; '),
-        rule.role,
+        `${rule.role}${rule.reveal === true ? '+reveal' : ''}`,
         rule.namespaces?.join(',') ?? 'all',
         String(revision),
       ]),
@@ -39,6 +39,7 @@ export async function putRule(run: Run, [name = '']: readonly string[]): Promise
     issuer: textOption(run, 'issuer') ?? '',
     when: [...read.conditions],
     role: textOption(run, 'role') as Role,
+    reveal: flagOption(run, 'reveal') || undefined,
     ...(namespaces === undefined ? {} : { namespaces }),
   };
   await change(run, name, async ({ client, write }, confirmed) => client.accessRules.put(name, rule, { ...write, confirm: confirmed }));

@@ -11,10 +11,13 @@ export async function check(run: Run, [namespaceText]: readonly string[]): Promi
   await withClient(run, async ({ client, read, output }) => {
     const items: SchemaCheck['items'] = [];
     let checked = 0;
+    let skipped = 0;
     for await (const { data } of client.policies.mismatches(namespace, read).pages()) {
       items.push(...data.items);
       checked += data.checked;
+      skipped += data.skipped ?? 0;
     }
+    if (skipped > 0) await run.io.stderr.write(`confman: restricted values not checked, for lack of the reveal permission: ${skipped}\n`);
     const rows = items.flatMap(({ errors }) =>
       errors.map(({ key, line, column, valuePointer, detail, policy }) => [
         key,

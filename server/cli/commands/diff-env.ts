@@ -13,6 +13,7 @@ import type { Run } from '../program.ts';
 import { preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
 import { allowingReview, isProposing, propose } from '../requests/propose.ts';
+import { RESTRICTED } from '../restricted.ts';
 
 const VALUE_CHARS = 40;
 const NO_POLICY: PolicyInForce = { label: null, colour: null, protectedBy: [], own: [], secret: [] };
@@ -35,7 +36,9 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
     await print(run.io, output, shown.map(told), () =>
       shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown),
     );
-    return flagOption(run, 'exitCode') && rows.some(({ own, state }) => !own && state !== 'same') ? EXIT.drift : EXIT.ok;
+    return flagOption(run, 'exitCode') && rows.some(({ own, state }) => !own && state !== 'same' && state !== 'unknown')
+      ? EXIT.drift
+      : EXIT.ok;
   });
 }
 
@@ -75,7 +78,7 @@ function tableOf(from: string, to: string, rows: readonly Row[]): Table {
 }
 
 async function compare({ client, read }: Connection, from: string, to: string): Promise<readonly Row[]> {
-  const everything = { ...read, values: true, limit: 1000 };
+  const everything = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
   const [left, right, ...policies] = await Promise.all([
     client.config.list(from, everything).all(),
     client.config.list(to, everything).all(),
@@ -99,9 +102,16 @@ async function policyOf({ client, read }: Pick<Connection, 'client' | 'read'>, n
   }
 }
 
+/** Reads the value that a row promotes, if it is restricted. */
+async function revealed(client: Connection['client'], from: string, row: Row): Promise<Row> {
+  if (row.left?.restricted !== true) return row;
+  const { value } = (await client.config.getRevision(from, row.key, row.left.revision)).data;
+  return value === null ? row : { ...row, left: { ...row.left, value, restricted: false } };
+}
+
 async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly Row[]): Promise<void> {
   const { client, write, output } = connection;
-  const operations = bringOperations(rows);
+  const operations = bringOperations(await Promise.all(rows.map(async (row) => revealed(client, from, row))));
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
     return;
@@ -133,13 +143,19 @@ function told({ key, state, own, left, right, renamed }: Row): unknown {
 
 function words({ state, own, renamed }: Row, to: string): string {
   if (own) return 'environment-specific';
-  const said = { same: 'same', value: 'different', type: 'other type', 'only-left': `missing in ${to}`, 'only-right': `only in ${to}` }[
-    state
-  ];
+  const said = {
+    same: 'same',
+    unknown: 'unknown',
+    value: 'different',
+    type: 'other type',
+    'only-left': `missing in ${to}`,
+    'only-right': `only in ${to}`,
+  }[state];
   return renamed === null ? said : `${said}, perhaps renamed: ${renamed}`;
 }
 
 function side({ secret }: Row, one: Compared | null): string {
   if (one === null) return '';
+  if (one.restricted === true) return RESTRICTED;
   return secret ? '********' : preview(one.value, VALUE_CHARS);
 }

@@ -8,6 +8,7 @@ import { writeWholeFile } from '../tree/write-file.ts';
 import { withClient } from './with-client.ts';
 import type { TransferFormat } from '../../../lib/values/documents.ts';
 import type { Run } from '../program.ts';
+import { skipRestricted } from '../restricted.ts';
 
 /** Writes a namespace as one document to a file, or to standard output for `-`. */
 export async function exportDocument(run: Run, format: TransferFormat, path: string): Promise<undefined> {
@@ -20,8 +21,8 @@ export async function exportDocument(run: Run, format: TransferFormat, path: str
   const [file, overwrite] = [resolve(run.io.cwd, path), flagOption(run, 'force')];
   if (path !== '-' && !overwrite && existsSync(file)) throw new UsageError(`${path} exists: name a new file, or use --force`);
   await withClient(run, async ({ client, read, output }) => {
-    const listed = await client.config.list(namespace, { ...read, limit: 1000 }).all();
-    const entries = listed.map((entry) => ({ ...entry, value: entry.value ?? '' }));
+    const listed = await client.config.list(namespace, { ...read, ...skipRestricted(run), limit: 1000 }).all();
+    const entries = listed.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
     const text = isMap && flagOption(run, 'plain') ? writePlainDocument(format, entries) : writeDocument(format, namespace, entries);
     if (path === '-') return run.io.stdout.write(text);
     writeWholeFile(file, text, { overwrite });

@@ -12,6 +12,7 @@ import type { Entry } from '../../../lib/contract/schemas/entries.ts';
 import type { TransferFormat } from '../../../lib/values/documents.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
+import { skipRestricted } from '../restricted.ts';
 
 /** Writes entries as files, all from one state of the cluster. The exit code is 1 if any entry was refused. */
 export async function exportTree(run: Run, [directory]: readonly string[]): Promise<number | undefined> {
@@ -41,9 +42,10 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
       scope: namespace === undefined ? (prefix === undefined ? 'all' : `prefix ${prefix}`) : `namespace ${namespace}`,
       folders: namespaces.filter(({ entries }) => entries > 0).map((one) => folderOf(one.namespace, namespace, prefix) ?? ''),
     });
-    for await (const entry of entriesOf(connection, namespace)) {
+    for await (const entry of entriesOf(run, connection, namespace)) {
       const folder = folderOf(entry.namespace, namespace, prefix);
-      if (folder !== null) writer.write(entry, folder);
+      const whole = folder === null || entry.restricted !== true ? entry : await reveal(run, connection, entry);
+      if (folder !== null && whole !== null) writer.write(whole, folder);
       progress.advance(1);
     }
     writer.finish();
@@ -62,10 +64,17 @@ async function findNamespaces(
   return namespaces.filter((one) => folderOf(one.namespace, namespace, prefix) !== null);
 }
 
-function entriesOf({ client, read }: Connection, namespace: string | undefined): AsyncIterable<Entry> {
-  if (namespace !== undefined) return client.config.list(namespace, { ...read, limit: 1000 });
+/** Reads a restricted value by itself, so that those outside the export are neither needed nor audited. Null if it is skipped. */
+async function reveal(run: Run, { client, read }: Connection, entry: Entry): Promise<Entry | null> {
+  if (flagOption(run, 'skipRestricted')) return null;
+  const { value } = (await client.config.getRevision(entry.namespace, entry.key, entry.revision, read)).data;
+  return value === null ? null : { ...entry, value };
+}
+
+function entriesOf(run: Run, { client, read }: Connection, namespace: string | undefined): AsyncIterable<Entry> {
+  if (namespace !== undefined) return client.config.list(namespace, { ...read, ...skipRestricted(run), limit: 1000 });
   // All entries are read, even if only some of them are exported, because one search shows one state.
-  return client.search({ ...read, limit: 1000, values: true });
+  return client.search({ ...read, limit: 1000, values: true, restricted: 'omit' });
 }
 
 /** Returns the folder of a namespace within the tree: '' for the top, or null if the namespace is not exported. */

@@ -6,12 +6,13 @@ import { withClient } from './with-client.ts';
 import type { Run } from '../program.ts';
 import { isProposing, propose } from '../requests/propose.ts';
 import { CommandError, EXIT } from '../exit.ts';
+import { RESTRICTED } from '../restricted.ts';
 
 export async function history(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   await withClient(run, async ({ client, read, output }) => {
     await printList(run, output, {
-      open: (limit) => client.config.history(namespace, key, { ...read, limit }),
+      open: (limit) => client.config.history(namespace, key, { ...read, restricted: 'omit', limit }),
       header: ['REVISION', 'VERSION', 'TIME', 'BY', 'TYPE', 'VALUE', 'MESSAGE'],
       row: (revision) => [
         String(revision.revision),
@@ -19,7 +20,7 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
         revision.time,
         revision.author,
         revision.type,
-        revision.deleted ? '(deleted)' : preview(revision.value ?? '', 40),
+        revision.deleted ? '(deleted)' : revision.restricted === true ? RESTRICTED : preview(revision.value ?? '', 40),
         preview(revision.message, 60),
       ],
     });

@@ -15,7 +15,7 @@ export async function listKeys(run: Run): Promise<undefined> {
       rows: keys.map((key) => [
         key.id,
         key.owner === undefined ? key.name : `${key.name} (personal token of ${key.owner.name})`,
-        key.backupOnly === true ? 'backup-only' : key.role,
+        key.backupOnly === true ? 'backup-only' : `${key.role}${key.reveal === true ? '+reveal' : ''}`,
         key.scope === null ? 'all' : key.scope.join(',') || '-',
         key.createdAt,
         key.expiresAt ?? 'never',
@@ -34,7 +34,14 @@ export async function createKey(run: Run, [name = '']: readonly string[]): Promi
   const backupOnly = flagOption(run, 'backupOnly');
   if (role === undefined && !backupOnly) throw new UsageError('give the key a --role (viewer, editor or admin), or --backup-only');
   const scope = textOption(run, 'scope')?.split(',');
-  const body = { name, role: role ?? 'viewer', scope, expiresAt: expires, ...(backupOnly ? { backupOnly } : {}) };
+  const body = {
+    name,
+    role: role ?? 'viewer',
+    scope,
+    expiresAt: expires,
+    reveal: flagOption(run, 'reveal') || undefined,
+    ...(backupOnly ? { backupOnly } : {}),
+  };
   await withClient(run, async ({ client, write, output }) => {
     const { data } = await client.keys.create(body, write);
     if (data.secret === null)

@@ -4,6 +4,7 @@ import { ago, preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
+import { RESTRICTED } from '../restricted.ts';
 
 export async function ls(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? null : namespaceArgument(namespaceText);
@@ -31,16 +32,16 @@ async function listNamespaces(run: Run, { client, read, output }: Connection): P
 async function listEntries(run: Run, { client, read, output }: Connection, namespace: string): Promise<void> {
   const values = flagOption(run, 'values');
   await printList(run, output, {
-    open: (limit) => client.config.list(namespace, { ...read, limit, values, prefix: textOption(run, 'prefix') }),
+    open: (limit) => client.config.list(namespace, { ...read, limit, values, restricted: 'omit', prefix: textOption(run, 'prefix') }),
     header: ['KEY', 'TYPE', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(values ? ['VALUE'] : [])],
-    row: ({ key, type, revision, version, updatedAt, updatedBy, value }) => [
+    row: ({ key, type, revision, version, updatedAt, updatedBy, value, restricted }) => [
       key,
       type,
       String(revision),
       version,
       ago(updatedAt, Date.now()),
       updatedBy,
-      ...(values ? [preview(value ?? '', 60)] : []),
+      ...(values ? [restricted === true ? RESTRICTED : preview(value ?? '', 60)] : []),
     ],
   });
 }

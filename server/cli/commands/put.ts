@@ -115,7 +115,7 @@ async function readEqual(
   { value, type, description }: PutEntryRequest,
 ): Promise<FullEntry | null> {
   try {
-    const { data } = await client.config.get(namespace, key, { ...write, consistency: 'linearizable' });
+    const { data } = await client.config.get(namespace, key, { ...write, restricted: 'omit', consistency: 'linearizable' });
     if (description !== undefined && description !== (data.description ?? '')) return null;
     return data.value === value && (type === undefined || type === data.type) ? data : null;
   } catch (error) {

@@ -4,15 +4,21 @@ import { printList } from '../print-list.ts';
 import { preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
 import type { Run } from '../program.ts';
+import { RESTRICTED } from '../restricted.ts';
 
 export async function search(run: Run, [text = '']: readonly string[]): Promise<undefined> {
   const where = searchIn(textOption(run, 'in'));
   await withClient(run, async ({ client, read, output }) => {
     await printList(run, output, {
-      open: (limit) => client.search({ ...read, search: text, in: where, prefix: textOption(run, 'prefix'), limit }),
+      open: (limit) => client.search({ ...read, restricted: 'omit', search: text, in: where, prefix: textOption(run, 'prefix'), limit }),
       onTerminal: 100,
       header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
-      row: ({ namespace, key, type, value }) => [namespace, key, type, excerpt(value ?? '', text)],
+      row: ({ namespace, key, type, value, restricted }) => [
+        namespace,
+        key,
+        type,
+        restricted === true ? RESTRICTED : excerpt(value ?? '', text),
+      ],
     });
   });
 }

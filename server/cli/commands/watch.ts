@@ -14,6 +14,7 @@ export async function watch(run: Run, [namespaceText]: readonly string[]): Promi
     try {
       for await (const item of client.watch({
         ...read,
+        restricted: 'omit',
         namespace,
         subtree: flagOption(run, 'subtree'),
         prefix: textOption(run, 'prefix'),

@@ -32,7 +32,7 @@ export async function wherePath(run: Run, text: string): Promise<undefined> {
     for (const { namespace, key } of candidates) {
       if (!(await isThere(client.namespaces.get(namespace, latest)))) continue;
       namespaces.add(namespace);
-      if (await isThere(client.config.get(namespace, key, latest))) entries.push({ namespace, key });
+      if (await isThere(client.config.get(namespace, key, { ...latest, restricted: 'omit' }))) entries.push({ namespace, key });
     }
     const target = entries[0] ?? homeOf(path, (namespace) => namespaces.has(namespace));
     if (target === null) throw new CommandError(`no entry can have the path ${path}`);

@@ -18,6 +18,7 @@ import type { Run } from '../program.ts';
 import type { Usage } from './usage.ts';
 import { hasCandidate, published } from './candidates.ts';
 import type { RejectionReason } from '../../../lib/contract/rollouts.ts';
+import { skipRestricted } from '../restricted.ts';
 
 export interface OpenOptions {
   /** See `SavedStateOptions`. */
@@ -76,7 +77,7 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
     file: stateFile === undefined ? null : resolve(io.cwd, stateFile),
     directory: join(stateDirectory(io.env), 'settings'),
     enabled: run.options['state'] !== false && !live,
-    scope: JSON.stringify([connection.endpoints.toSorted(), connection.key, namespaces]),
+    scope: JSON.stringify([connection.endpoints.toSorted(), connection.key, namespaces, ...Object.keys(skipRestricted(run))]),
     consumer,
     onNotice,
   });
@@ -109,7 +110,15 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
     isRecovering &&= hasCandidate(current());
   };
   const open = async (namespace: string): Promise<void> => {
-    const options = { ...read, signal: closing.signal, cache: saved, maxAgeMs: isStrict ? 0 : maxAgeMs, apply, autoAccept: false };
+    const options = {
+      ...read,
+      ...skipRestricted(run),
+      signal: closing.signal,
+      cache: saved,
+      maxAgeMs: isStrict ? 0 : maxAgeMs,
+      apply,
+      autoAccept: false,
+    };
     const view = await subscribe(client, namespace, { ...options, ...rolloutOptions }, patience);
     views.set(namespace, view);
     logStatus(view, closing.signal, onNotice);

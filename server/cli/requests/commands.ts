@@ -52,7 +52,11 @@ async function send(
 ): Promise<undefined> {
   const name = requestArguments(args);
   await withClient(run, async (connection) => {
-    const request = await connection.client.changeRequests.get(name, { ...connection.write, consistency: 'linearizable' });
+    const request = await connection.client.changeRequests.get(name, {
+      ...connection.write,
+      restricted: 'omit',
+      consistency: 'linearizable',
+    });
     const { data } = await step(connection, request.data);
     await print(run.io, connection.output, data, () =>
       done === null ? receiptText(run, data) : `${data.namespace} #${data.number}: ${done}\n`,

@@ -20,8 +20,9 @@ function indented(text: string): readonly string[] {
         .map((line) => `    ${line}`);
 }
 
-function diffOf({ op, value, revision, base, masked }: Change): string {
+function diffOf({ op, value, revision, base, masked, restricted }: Change): string {
   if (op === 'describe') return '';
+  if (restricted === true) return '(restricted: --reveal shows it, with the reveal permission)';
   if (masked === true) return '(secret: --reveal shows it)';
   const lines = (text: string | null): string => (text === null ? '' : `${text}\n`);
   return (
@@ -59,7 +60,11 @@ function textOf(request: ChangeRequest): string {
 export async function show(run: Run, args: readonly string[]): Promise<undefined> {
   const name = requestArguments(args);
   await withClient(run, async ({ client, read, output }) => {
-    const [{ data }, policy] = await Promise.all([client.changeRequests.get(name, read), client.policies.get(name.namespace, read)]);
+    const restricted = flagOption(run, 'reveal') ? undefined : 'omit';
+    const [{ data }, policy] = await Promise.all([
+      client.changeRequests.get(name, { ...read, restricted }),
+      client.policies.get(name.namespace, read),
+    ]);
     const mask = (change: Change): Change =>
       isSecretKey(policy.data.inForce, change.key, change.value, change.base?.value)
         ? { ...change, value: null, base: null, masked: true }

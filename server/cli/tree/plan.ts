@@ -101,11 +101,14 @@ function deletionsOf(source: Source, surplus: readonly Entry[]): readonly Change
   });
 }
 
-/** Reads the entries of a namespace; none if it does not exist. */
-export async function readNamespace(connection: Connection, namespace: string): Promise<ReadonlyMap<string, Entry>> {
+/** Reads the entries of a namespace; none if it does not exist. Without the reveal permission, restricted values count as changed. */
+export async function readNamespace(connection: Connection, namespace: string, restricted?: 'omit'): Promise<ReadonlyMap<string, Entry>> {
   try {
-    return new Map((await connection.client.config.list(namespace, planReads(connection)).all()).map((entry) => [entry.key, entry]));
+    return new Map(
+      (await connection.client.config.list(namespace, { ...planReads(connection), restricted }).all()).map((entry) => [entry.key, entry]),
+    );
   } catch (error) {
+    if (restricted === undefined && isConfmanError(error, 'reveal-required')) return readNamespace(connection, namespace, 'omit');
     if (isConfmanError(error, 'namespace-not-found')) return new Map();
     throw error;
   }

@@ -3,11 +3,10 @@ import * as z from 'zod';
 import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import type { ReadResult } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { deleteEntry } from '../../services/entries/delete-entry.ts';
 import { entryHistory } from '../../services/entries/entry-history.ts';
-import { getEntry, getRevision } from '../../services/entries/get-entry.ts';
+import { type EntryRead, getEntry, getRevision } from '../../services/entries/get-entry.ts';
 import { listDeleted } from '../../services/entries/list-deleted.ts';
 import { listEntries } from '../../services/entries/list-entries.ts';
 import { dryRunPut, putEntry } from '../../services/entries/put-entry.ts';
@@ -15,7 +14,6 @@ import { restoreEntry } from '../../services/entries/restore-entry.ts';
 import { searchEntries } from '../../services/lists/search-entries.ts';
 import { dryRunBatch, writeBatch } from '../../services/entries/write-batch.ts';
 import { toEntry } from '../../services/rows.ts';
-import type { EntryRow } from '../../state/types.ts';
 import { cachedJsonBody, jsonBody, readAnswer, wroteAnswer } from '../answer.ts';
 import type { Answer } from '../answer.ts';
 import { BATCH_BODY_BYTES_MAX, entryBodyBytesMax } from '../limits.ts';
@@ -34,8 +32,9 @@ const ENTRY_OR_REVISION = z.union([entries.Entry, entries.Revision]);
 const WRITE_OR_DRY_RUN = z.union([entries.WriteAnswer, entries.DryRunAnswer]);
 
 /** The entry in the representation that the caller accepts, or 304 if the caller has it already. */
-function entryAnswer(read: ReadResult<EntryRow>, accept: string | undefined, ifNoneMatch: string | undefined): Answer {
+function entryAnswer(read: EntryRead, accept: string | undefined, ifNoneMatch: string | undefined): Answer {
   const entry = read.data;
+  if (entry.restricted === true) return readAnswer({ ...read, data: toEntry(read.group, entry) });
   const representation = wantsJson(accept) ? 'json' : representationOf(accept, entry.type);
   if (representation === null)
     throw new ServiceError(
@@ -80,6 +79,7 @@ async function answerRevision(
 ): Promise<Answer> {
   const read = await getRevision(api.services, call, { namespace: params.namespace, key: params.key, revision });
   const found = read.data;
+  if (found.restricted === true) return readAnswer(read);
   const representation = representationOf(accept, found.type);
   if (representation === null) throw new ServiceError('not-acceptable', 'a revision comes as application/json or text/plain', {}, { read });
   const etag = entityTag(found.version, representation !== 'json');

@@ -32,7 +32,12 @@ export function requireMayIssue({ engine }: Services, principal: Principal, expi
   throw new ServiceError('forbidden', `your credential expires at ${timeOf(limitMs)} and cannot create one that lasts longer: ${INSTEAD}`);
 }
 
-/** @throws ServiceError `level-too-low` for a scope with wildcards while a member cannot evaluate them */
-export async function requireScopeLevel(services: Services, call: Call, scope: readonly string[] | null | undefined): Promise<void> {
-  if (scope?.some(hasWildcard) === true) await requireDocuments(services, call, REVIEW_LEVEL);
+/** @throws ServiceError `level-too-low` for a scope with wildcards, or the reveal permission, while a member cannot evaluate them */
+export async function requireScopeLevel(
+  services: Services,
+  call: Call,
+  scope: readonly string[] | null | undefined,
+  reveal?: boolean,
+): Promise<void> {
+  if (reveal === true || scope?.some(hasWildcard) === true) await requireDocuments(services, call, REVIEW_LEVEL);
 }

@@ -14,7 +14,7 @@ import { PEOPLE_LEVEL } from '../levels.ts';
 import { tellEpoch } from '../rules/documents.ts';
 import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
-import { limitedTo, summaryOf } from '../../auth/principal.ts';
+import { limitedTo, summaryOf, revealField } from '../../auth/principal.ts';
 import type { ApiKeyRow } from '../../state/types.ts';
 import { requireMayIssue, requireScopeLevel } from './issuing.ts';
 
@@ -26,7 +26,13 @@ export function describeKey({ engine, accessRules }: Services, { secretHash: _se
   if (person === null) return isBackupOnly(key) ? { ...key, backupOnly: true } : key;
   const user = engine.read(GROUP, { type: 'person', id: person }).data;
   const grants = user === null ? [] : limitedTo(accessRules.grants(user.issuer, JSON.parse(user.claims) as Claims), key);
-  return { ...key, ...summaryOf(grants), grants, owner: { id: person, name: user?.name ?? key.createdBy } };
+  return {
+    ...key,
+    ...summaryOf(grants),
+    reveal: grants.some(({ reveal }) => reveal === true) || undefined,
+    grants,
+    owner: { id: person, name: user?.name ?? key.createdBy },
+  };
 }
 
 export async function listKeys(
@@ -57,8 +63,8 @@ export async function createKey(
   requireCluster(call.principal);
   requireMayIssue(services, call.principal, typeof body.expiresAt === 'string' ? Date.parse(body.expiresAt) : null);
   if (body.backupOnly !== true) return makeKey(services, call, body);
-  if (body.role !== 'viewer' || Array.isArray(body.scope)) {
-    const detail = 'a backup-only key has the role viewer and no scope: a backup contains all namespaces';
+  if (body.role !== 'viewer' || Array.isArray(body.scope) || body.reveal === true) {
+    const detail = 'a backup-only key has the role viewer and no scope or reveal permission: a backup contains all namespaces';
     throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/backupOnly', detail }] });
   }
   return makeKey(services, call, { ...body, scope: [] });
@@ -82,7 +88,7 @@ export async function makeKey(
       errors: [{ pointer: '/expiresAt', detail: 'it must lie in the future' }],
     });
   }
-  await requireScopeLevel(services, call, body.scope);
+  await requireScopeLevel(services, call, body.scope, body.reveal);
   const secret = mintSecret(sources.randomBytes, body.backupOnly === true ? BACKUP_SECRET_PREFIX : undefined);
   const id = mintKeyId(sources.randomBytes);
   const command = {
@@ -93,6 +99,7 @@ export async function makeKey(
     scope: body.scope ?? null,
     expiresAtMs,
     secretHash: hashSecret(secret),
+    ...revealField(body.reveal),
     ...(person === undefined ? {} : { person }),
   } as const;
   const written = await writeCommand(services, call, { namespace: null, body: command, frees: false });

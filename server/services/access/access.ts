@@ -7,6 +7,9 @@ import { RemoteGroups } from './remote.ts';
 import { ReplicaReads } from './replica-reads.ts';
 import { ShardMap } from './shard-map.ts';
 import { Waits } from './waits.ts';
+import { ValueGate } from '../restricted/gate.ts';
+import { ReadAudit } from '../restricted/read-audit.ts';
+import { Rules } from '../rules/rules.ts';
 
 export interface Access {
   readonly engine: Engine;
@@ -20,6 +23,10 @@ export interface Access {
   readonly replicas: ReplicaReads;
   /** Reads and proposals for groups that have a replica on other nodes only. */
   readonly remote: RemoteGroups;
+  readonly rules: Rules;
+  /** Enforces restricted values. Only values that do not come from `reads` have to be passed through it. */
+  readonly gate: ValueGate;
+  readonly readAudit: ReadAudit;
 }
 
 /**
@@ -37,6 +44,9 @@ export function accessTo(
   const remote = new RemoteGroups(engine, map, tickMs);
   const places = new Places(engine, map, waits, remote);
   const replicas = new ReplicaReads(engine, waits, defaultConsistency);
-  const reads = new Reads({ engine, map, places, replicas, remote, waits });
-  return { engine, waits, map, places, reads, replicas, remote };
+  const rules = new Rules(engine, tickMs);
+  const readAudit = new ReadAudit(engine, tickMs);
+  const gate = new ValueGate(rules, waits, readAudit);
+  const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
+  return { engine, waits, map, places, reads, replicas, remote, rules, gate, readAudit };
 }

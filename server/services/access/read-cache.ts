@@ -53,8 +53,8 @@ function bytesOf({ namespace, key, message, updatedBy, description = '', value =
 }
 
 function answerOf<N extends QueryName>(item: Item, answer: ReadAnswer<QueryName>, checked: LogPosition | null): CachedAnswer<N> {
-  const { applied, data, ownershipIndex } = answer as ReadAnswer<N>;
-  return { applied: checked === null || applied.index > checked.index ? applied : checked, data, ownershipIndex, rendered: item };
+  const { applied, data, ownershipIndex, guard } = answer as ReadAnswer<N>;
+  return { applied: checked === null || applied.index > checked.index ? applied : checked, data, ownershipIndex, guard, rendered: item };
 }
 
 export class ReadCache {

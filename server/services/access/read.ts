@@ -1,6 +1,6 @@
 /**
  * Reads of namespaces and groups: finds their place, reads the replica here or on another node, and starts again if the namespace has moved
- * meanwhile.
+ * meanwhile. Every result passes the gate for restricted values.
  */
 import type { Engine } from '../../engine/types.ts';
 import type { AnswerOf, Query, QueryName, ReadAnswer } from '../../state/types.ts';
@@ -11,6 +11,8 @@ import type { RemoteGroups } from './remote.ts';
 import { type ReplicaReads, maxWaitOf } from './replica-reads.ts';
 import type { ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
+import type { ValueGate } from '../restricted/gate.ts';
+import type { ValueQueryName } from '../restricted/redact.ts';
 
 export interface ReadParts {
   readonly engine: Engine;
@@ -19,6 +21,7 @@ export interface ReadParts {
   readonly replicas: ReplicaReads;
   readonly remote: RemoteGroups;
   readonly waits: Waits;
+  readonly gate: ValueGate;
 }
 
 /** Thread of a read: `read` is this one; `scan` is the reader thread, for long reads. */
@@ -33,9 +36,10 @@ export class Reads {
 
   /** Reads a namespace if that is possible without waiting, and returns null otherwise. This is the hot path. */
   now<N extends QueryName>(namespace: string, query: Query<N>, call: Call): ReadResult<AnswerOf<N>> | null {
-    const { places, remote, replicas } = this.#parts;
+    const { gate, places, remote, replicas } = this.#parts;
     const place = places.now(namespace, tokenOfRead(call));
-    return place !== null && remote.isHere(place.group) ? replicas.now(place, query, call) : null;
+    const read = place !== null && remote.isHere(place.group) ? replicas.now(place, query, call) : null;
+    return read === null ? null : gate.now(query, read, call);
   }
 
   /** Reads a namespace, and waits as long as the call demands and allows. */
@@ -67,9 +71,10 @@ export class Reads {
   }
 
   async #at<N extends QueryName>(place: Place, how: How, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
-    const { remote, replicas } = this.#parts;
-    if (!remote.isHere(place.group)) return remote.read(place, query, call);
-    return how === 'read' ? replicas.read(place, query, call) : replicas.scan(place, query, call);
+    const { gate, remote, replicas } = this.#parts;
+    return gate.read(query, call, (asked) =>
+      remote.isHere(place.group) ? replicas[how](place, asked, call) : remote.read(place, asked, call),
+    );
   }
 
   /** The call with the time that is left until `deadlineMs`. */
@@ -94,7 +99,7 @@ export class Reads {
   }
 
   /** Reads what this node's replica has now, however old it is; null if there is no replica here. */
-  peek<N extends QueryName>(namespace: string, query: Query<N>): ReadAnswer<N> | null {
+  peek<N extends Exclude<QueryName, ValueQueryName>>(namespace: string, query: Query<N>): ReadAnswer<N> | null {
     const { engine, map } = this.#parts;
     const group = map.place(namespace);
     return engine.view(group).condition === 'ok' ? engine.read(group, query) : null;

@@ -7,6 +7,7 @@ import { ServiceError } from '../errors.ts';
 import type { DecidedAt, ProblemExtras } from '../errors.ts';
 import { stateToEntry } from '../rows.ts';
 import type { Refused, Written } from './write.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 /** Names in a command, for the texts of its problems. */
 export interface Subject {
@@ -97,9 +98,10 @@ async function currentEntry(
   const token = [{ history: null, group: current.group ?? group, term: BigInt(term), index: BigInt(index) }];
   const reaching: Call = { ...call, consistency: { token, mode: 'read-your-writes', maxWaitMs, onTimeout: 'fail', node: null } };
   const query = { type: 'revision', namespace, key: current.key, revision: current.revision } as const;
-  const read = await reads.read(namespace, query, reaching).catch((error: unknown) => {
+  const read = await reads.read(namespace, query, withRestricted(reaching, 'omit')).catch((error: unknown) => {
     if (error instanceof ServiceError) return null;
     throw error;
   });
+  if (read?.data?.restricted === true) return { ...entry, restricted: true };
   return read === null || read.data === null || read.data.value === null ? entry : { ...entry, value: read.data.value };
 }

@@ -287,8 +287,8 @@ function safeIndex(index: bigint): number {
 function result<N extends QueryName>(
   group: string,
   mode: ConsistencyMode,
-  { data, applied, ownershipIndex, rendered }: CachedAnswer<N>,
+  { data, applied, ownershipIndex, guard, rendered }: CachedAnswer<N>,
   waitedMs: number,
 ): ReadResult<AnswerOf<N>> {
-  return { data, group, applied, mode, waitedMs, ownershipIndex, rendered };
+  return { data, group, applied, mode, waitedMs, ownershipIndex, guard, rendered };
 }

@@ -16,6 +16,7 @@ import { Approvals } from './approvals.ts';
 import { type RequestName, outOfDate } from './errors.ts';
 import { findRequest } from './read.ts';
 import { type Submitted, stepBody, submit } from './submit.ts';
+import { revealRequired, withRestricted } from '../restricted/permission.ts';
 
 type LiveEntry = AnswerOf<'entryHeads'>[number];
 
@@ -123,7 +124,7 @@ export async function editRequest(services: Services, call: WriteCall, name: Req
   const opens = body.draft === false;
   if (title === null && description === null && !opens && operations.length === 0)
     throw new ServiceError('invalid-body', 'an edit needs operations, a title, a description or "draft": false');
-  const { data, approvals } = await findRequest(services, linearizable(call), name, 'changes');
+  const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'omit'), name, 'changes');
   const changes = await changesOf(services, call, name.namespace, operations, data.changes);
   const aliases = approvals.aliasesOf(call.principal);
   return submit(services, call, stepBody(name, iteration, { kind: 'edit', title, description, opens, aliases, changes }), 'write');
@@ -133,13 +134,14 @@ export async function editRequest(services: Services, call: WriteCall, name: Req
 export async function revertRequest(services: Services, call: WriteCall, name: RequestName): Submitted {
   const { namespace, number } = name;
   requireNamespace(call.principal, 'write', namespace);
-  const { data, approvals } = await findRequest(services, linearizable(call), name, 'all');
+  const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'compare'), name, 'all');
   const { published } = data;
   if (published === null) throw new ServiceError('request-state', `change request ${number} is not published: there is nothing to revert`);
-  const changes = data.changes.flatMap(({ key, revision: replaced, base }, at): ProposedChange[] => {
+  const changes = data.changes.flatMap(({ key, revision: replaced, base, restricted }, at): ProposedChange[] => {
     const revision = published.revisions[at] ?? 0;
     if (revision === replaced) return [];
     if (replaced === 0) return [{ ...NO_VALUE, op: 'delete', key, revision }];
+    if (restricted === true) throw revealRequired('reverting', namespace, key);
     if (base === null)
       throw new ServiceError(
         'revision-not-found',

@@ -10,6 +10,9 @@ import { Approvals, policyName } from './approvals.ts';
 import { notFound, outOfDate } from './errors.ts';
 import { requirePlan, rolloutRequired } from '../rollouts/policy.ts';
 import type { Plan } from '../../../lib/contract/rollouts.ts';
+import { canReveal, withRestricted } from '../restricted/permission.ts';
+import { isRestricted } from '../../../lib/contract/restricted.ts';
+import { blindPuts } from '../restricted/writes.ts';
 
 /**
  * Returns the command to propose in place of a direct write. Where review or a rollout is required, all others are refused.
@@ -50,6 +53,19 @@ function withApprovals(body: StepBody | PublishBody, approvals: readonly string[
   return body.step.kind === 'rollout-start' ? { ...body, step: { ...body.step, approvals } } : body;
 }
 
+/** Schema errors describe the value, so a caller who may not reveal it learns only its key. */
+async function checkStoredChanges(services: Services, call: Call, namespace: string, changes: readonly ProposedChange[]): Promise<void> {
+  const hidden = canReveal(call, namespace) ? [] : changes.filter(({ key }) => isRestricted(services.rules.restrictions, namespace, key));
+  const visible = changes.map((change) => (hidden.includes(change) ? { ...change, value: null } : change));
+  await checkSchemas(services, namespace, visible, 'changes');
+  for (const change of hidden) {
+    await checkSchemas(services, namespace, [change], 'changes').catch((error: unknown) => {
+      if (!(error instanceof ServiceError) || error.code !== 'schema-mismatch') throw error;
+      throw new ServiceError('schema-mismatch', `the restricted value of ${change.key} does not match its schema: edit the request`);
+    });
+  }
+}
+
 /** Returns the command to propose, and the number of entries that it deletes, now or once the request is approved. */
 export async function validateRequestCommand(
   services: Services,
@@ -63,7 +79,11 @@ export async function validateRequestCommand(
   }
   // The second read brings the claims of users up to date, which can change without a new epoch.
   const [read] = await Promise.all([
-    services.reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'changes' }, linearizable(call)),
+    services.reads.scan(
+      namespace,
+      { type: 'changeRequest', namespace, number, detail: 'changes' },
+      withRestricted(linearizable(call), 'unchecked'),
+    ),
     services.reads.ofCluster({ type: 'guard' }, linearizable(call)),
   ]);
   const request = read.data;
@@ -88,7 +108,8 @@ export async function validateRequestCommand(
     requirePlan(services, namespace, planOf(body, request));
   } else if (!services.rules.review(namespace).emergency)
     throw new ServiceError('forbidden', `a policy of ${namespace} does not allow emergency publications: the request needs its approvals`);
-  await checkSchemas(services, namespace, request.changes, 'changes');
+  await checkStoredChanges(services, call, namespace, request.changes);
   const deletions = request.changes.filter(({ op }) => op === 'delete').length;
-  return { body: withApprovals(body, counted), deletions };
+  const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, request.changes) } : body;
+  return { body: withApprovals(blinded, counted), deletions };
 }

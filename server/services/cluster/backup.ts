@@ -81,6 +81,8 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
       throw new ClientGone();
   }
   const { backup } = outcome;
+  services.rules.epoch();
+  if (services.rules.restrictions.length > 0) services.readAudit.backup(call);
   const applied = backup.groups.find(({ group }) => group === CLUSTER_GROUP)?.applied ?? first.applied;
   return { ...first, applied, data: backup };
 }

@@ -8,6 +8,7 @@ import { toEntry } from '../rows.ts';
 import { readDocument } from '../rules/documents.ts';
 import { judgeWrite } from '../rules/judge-write.ts';
 import { judgedOperations, type Wanted, writeBody } from './write-entries.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 export interface DryRun {
   /** The entry that each operation would change; null if there is none. */
@@ -55,7 +56,7 @@ export async function dryRunEntries(
   const entries: (EntryState | null)[] = [];
   for (const [at, operation] of wanted.entries()) {
     const entryOf = async (as: Call): Promise<ReadResult<EntryRow | null>> =>
-      services.reads.read(namespace, { type: 'entry', namespace, key: operation.key }, as);
+      services.reads.read(namespace, { type: 'entry', namespace, key: operation.key }, withRestricted(as, 'omit'));
     let found = await entryOf(call);
     // This replica may be behind. Only a linearizable read can tell whether the write itself would be refused.
     if (refusalOf(namespace, operation, found, at) !== null) found = await entryOf(linearizable(call));

@@ -6,6 +6,9 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
 import { toRevision } from '../rows.ts';
+import { withRestricted } from '../restricted/permission.ts';
+
+export type EntryRead = ReadResult<EntryRow>;
 
 interface EntryName {
   readonly namespace: string;
@@ -13,11 +16,7 @@ interface EntryName {
 }
 
 /** Returns the entry itself if that is possible without waiting, and a promise otherwise. */
-export function getEntry(
-  services: Services,
-  call: Call,
-  { namespace, key }: EntryName,
-): ReadResult<EntryRow> | Promise<ReadResult<EntryRow>> {
+export function getEntry(services: Services, call: Call, { namespace, key }: EntryName): EntryRead | Promise<EntryRead> {
   requireNamespace(call.principal, 'read', namespace);
   const query = { type: 'entry', namespace, key } as const;
   const now = services.reads.now(namespace, query, call);
@@ -25,8 +24,8 @@ export function getEntry(
   return services.reads.read(namespace, query, call).then((read) => found(read, key, namespace));
 }
 
-function found(read: ReadResult<EntryRow | null>, key: string, namespace: string): ReadResult<EntryRow> {
-  if (read.data !== null) return read as ReadResult<EntryRow>;
+function found(read: ReadResult<EntryRow | null>, key: string, namespace: string): EntryRead {
+  if (read.data !== null) return read as EntryRead;
   throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
 }
 
@@ -39,7 +38,11 @@ export async function getRevision(
   const { reads } = services;
   const read = await reads.read(namespace, { type: 'revision', namespace, key, revision }, call);
   if (read.data !== null) return { ...read, data: toRevision(read.group, read.data) };
-  const { data } = await reads.read(namespace, { type: 'history', namespace, key, beforeRevision: null, rowsMax: 1 }, call);
+  const { data } = await reads.read(
+    namespace,
+    { type: 'history', namespace, key, beforeRevision: null, rowsMax: 1 },
+    withRestricted(call, 'omit'),
+  );
   if (data.rows.length === 0) throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
   const kept = data.oldestKept === null ? {} : { oldest: String(data.oldestKept) };
   throw new ServiceError(

@@ -49,8 +49,8 @@ export async function judgedPut(
   const fault = await services.values.judge(known, value);
   if (fault === null) return put(known === 'text' ? ['text'] : ['text', known]);
   // This replica may be behind, so the value is refused only for the type that a linearizable read returns.
-  const { data } = await services.reads.read(namespace, { type: 'entry', namespace, key }, linearizable(call));
-  const current = data?.type ?? 'text';
+  const { data } = await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call));
+  const current = data ?? 'text';
   if (current === known) throw invalidValue(known, fault, key, pointer);
   await checkValue(services, current, value, key, pointer);
   return put(current === 'text' ? ['text'] : ['text', current]);

@@ -8,6 +8,7 @@ import { judgeWrite } from '../rules/judge-write.ts';
 import { writeAnswer } from './put-entry.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 export interface RestoreInput {
   readonly namespace: string;
@@ -44,8 +45,8 @@ async function bringNamespaceBack(
   const latest: WriteCall = { ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } };
   if ((await reads.read(namespace, { type: 'namespace', namespace }, latest)).data !== null) return;
   // The namespace is not created for a revision that cannot be restored.
-  const old = await reads.read(namespace, { type: 'revision', namespace, key, revision }, latest);
-  if (old.data === null || old.data.value === null) return;
+  const old = await reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(latest, 'omit'));
+  if (old.data === null || old.data.deleted) return;
   await judgeWrite(services, call, { namespace, body: restore, attempt: 1 });
   const create = { type: 'put-namespace', namespace, description: null, owner: null } as const;
   const own: WriteCall = { ...call, write: { ...call.write, idempotencyKey: null } };

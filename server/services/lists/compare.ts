@@ -55,7 +55,7 @@ async function sideOf(services: Services, call: Call, namespace: string, { prefi
     if (asOfGone) throw new ServiceError('cursor-expired', `${namespace} changed too much while it was read: try again`, {}, { read });
     for (const row of rows) {
       entries.set(row.key, row);
-      if (row.length < RENAMED_LENGTH_MIN) continue;
+      if (row.print === null || row.length < RENAMED_LENGTH_MIN) continue;
       const keys = keysOf.get(row.print);
       if (keys === undefined) keysOf.set(row.print, [row.key]);
       else keys.push(row.key);
@@ -72,14 +72,16 @@ function stateOf(cells: readonly (PrintRow | undefined)[]): ComparedRow['state']
   const [first] = cells;
   if (first === undefined || cells.includes(undefined)) return 'missing';
   if (cells.some((cell) => cell?.type !== first.type)) return 'type';
-  return cells.some((cell) => cell?.print !== first.print) ? 'different' : 'same';
+  const prints = cells.flatMap((cell) => cell?.print ?? []);
+  if (prints.some((print) => print !== prints[0])) return 'different';
+  return cells.length > 1 && prints.length < cells.length ? 'unknown' : 'same';
 }
 
 /** The key under which a namespace seems to have a value that it lacks under `key`. The other namespaces do not have that key. */
 function renamedIn(here: Side, sides: readonly Side[], key: string): string | null {
   for (const other of sides) {
     const entry = other.entries.get(key);
-    if (entry === undefined) continue;
+    if (entry === undefined || entry.print === null) continue;
     const found = here.keysOf.get(entry.print)?.find((one) => !other.entries.has(one));
     if (found !== undefined) return found;
   }
@@ -103,6 +105,7 @@ function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Revis
       renamed: null,
       ...shown,
       description: entry.description,
+      restricted: entry.restricted,
     };
   }
   const renamed = renamedIn(side, sides, key);
@@ -153,7 +156,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, input)));
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
-  const counts = { missing: 0, type: 0, different: 0, same: 0, own: 0 };
+  const counts: Comparison['counts'] = { missing: 0, type: 0, different: 0, same: 0, own: 0 };
   const chosen: { readonly key: string; readonly state: ComparedRow['state']; readonly own: boolean }[] = [];
   // The cursor is compared, not looked up: its key may have been deleted since.
   const isBehind = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
@@ -161,7 +164,8 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   for (const key of allKeys(sides)) {
     const state = stateOf(sides.map(({ entries }) => entries.get(key)));
     const own = policies.some((policy) => isOwnKey(policy, key));
-    counts[own && state === 'different' ? 'own' : state] += 1;
+    const counted = own && state === 'different' ? 'own' : state;
+    counts[counted] = (counts[counted] ?? 0) + 1;
     if ((onlyDifferences && state === 'same') || !key.toLowerCase().includes(search)) continue;
     total += 1;
     if (total > offset && chosen.length <= limit && isBehind(key)) chosen.push({ key, state, own });

@@ -151,5 +151,13 @@ export function factsOf(parts: readonly ReadResult<unknown>[]): ReadFacts {
   if (first === undefined) throw new ServiceError('internal-error', 'no group was asked');
   const mode = others.reduce((strongest, part) => (STRENGTH[part.mode] > STRENGTH[strongest] ? part.mode : strongest), first.mode);
   const { group, applied, waitedMs, replica } = first;
-  return { group, applied, waitedMs, replica, mode, also: others };
+  return {
+    group,
+    applied,
+    waitedMs,
+    replica,
+    mode,
+    also: others,
+    restricted: parts.find(({ restricted }) => restricted === true)?.restricted,
+  };
 }

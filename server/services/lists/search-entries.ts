@@ -10,6 +10,7 @@ import { decodeGroupCursor, encodeGroupCursor, reachingGroups, sameOwners } from
 import { requireRight } from '../guards.ts';
 import { PAGE_BYTES_MAX } from '../entries/list-entries.ts';
 import { toEntry } from '../rows.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 export interface SearchInput {
   /** Text that a key has to begin with. */
@@ -50,7 +51,9 @@ export async function searchEntries(services: Services, call: Call, input: Searc
   const { scope } = call.principal;
   const question = ['configs', prefix, search, inKey, inValue, values, scope];
   const cursor = input.cursor === null ? null : decodeGroupCursor(services, question, input.cursor, isPlace);
-  const { parts, page } = await gatherPage<'search', EntryRow, Place>(services, reachingGroups(call, cursor), {
+  // Without a search text this lists all entries, as exports do, and they must not take a missing value for an empty one.
+  const reader = values && search === '' ? call : withRestricted(call, 'omit');
+  const { parts, page } = await gatherPage<'search', EntryRow, Place>(services, reachingGroups(reader, cursor), {
     groups: cursor?.places.size ?? services.map.groups.length,
     queryOf: (group, rowsMax) => {
       const place = cursor?.places.get(group);

@@ -120,6 +120,7 @@ export class Drive {
         cursor: page.cursor,
         fromFinalIndex: fence.index,
         guard: fence.guard ?? 0,
+        restricts: fence.restricts,
       });
       // Another driver may have copied more rows meanwhile, so that the end of the range is still to come.
       if (this.#isOver()) return this.#settle();

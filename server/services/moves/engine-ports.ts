@@ -109,7 +109,7 @@ export class EnginePorts implements MovePorts {
 
   /** Reads through another node, linearizably: the answer has everything that was acknowledged before. */
   async #elsewhere<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
-    const { applied, data } = await this.#remote.read(wholeGroup(group), query, this.#call);
-    return { applied, data };
+    const { applied, data, guard } = await this.#remote.read(wholeGroup(group), query, this.#call);
+    return { applied, data, guard };
   }
 }

@@ -12,6 +12,7 @@ import { inMode } from './blocking-read.ts';
 import { type Effect, type PathFault, type PathOperation, foldOperations } from './fold-operations.ts';
 import { type PathEntry, type PathFound, readPaths } from './read-paths.ts';
 import { homeAt, unchanged } from './write-paths.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 /** One entry in the answer. `withValue`: the operation reads it; writes and checks return no value. */
 export interface PathResult {
@@ -34,9 +35,10 @@ export function writes({ verb }: PathOperation): boolean {
 }
 
 export async function transact(services: Services, call: WriteCall, operations: readonly PathOperation[]): Promise<Transacted> {
+  const reader = operations.some(({ verb }) => verb.startsWith('get')) ? call : withRestricted(call, 'compare');
   for (let attempt = 1; ; attempt += 1) {
     const mode = operations.some(writes) ? 'linearizable' : (call.consistency.mode ?? 'linearizable');
-    const { data: found } = await readPaths(services, inMode(call, mode), operations.map(questionOf));
+    const { data: found } = await readPaths(services, inMode(reader, mode), operations.map(questionOf));
     const { faults, effects } = foldOperations(operations, found);
     if (faults.length > 0) return { kind: 'refused', faults };
     if (!operations.some(writes)) return { kind: 'done', results: operations.flatMap((one, at) => resultsOf(one, found[at])), wrote: null };
@@ -117,7 +119,7 @@ async function done(
 ): Promise<Transacted> {
   const kept = operations.filter(({ verb }) => verb === 'set' || verb === 'cas' || verb === 'check-index');
   if (kept.length === 0) return { kind: 'done', results: [], wrote };
-  const { data } = await readPaths(services, inMode(call, 'linearizable'), kept.map(questionOf));
+  const { data } = await readPaths(services, withRestricted(inMode(call, 'linearizable'), 'omit'), kept.map(questionOf));
   // Clients match results to operations by position, so a folder or a deleted key gets one too.
   const results = kept.map(({ path }, at) => {
     const entry = data[at]?.entries[0];

@@ -11,6 +11,7 @@ import { ServiceError } from '../errors.ts';
 import { requireNamespace, requireRight } from '../guards.ts';
 import { inMode } from './blocking-read.ts';
 import { type PathEntry, readPaths } from './read-paths.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 const BATCH_MAX = 128;
 
@@ -27,7 +28,7 @@ const REFUSED: PathWritten = { done: false, wrote: null };
 
 /** Finds the present entry of a path; null if there is none. */
 export async function entryAt(services: Services, call: Call, path: string): Promise<PathEntry | null> {
-  const { data } = await readPaths(services, inMode(call, 'linearizable'), [{ kind: 'entry', path }]);
+  const { data } = await readPaths(services, withRestricted(inMode(call, 'linearizable'), 'compare'), [{ kind: 'entry', path }]);
   return data[0]?.entries[0] ?? null;
 }
 

@@ -7,7 +7,10 @@ import type { Services } from '../context.ts';
 import type { ChangeFeed } from '../streams/change-feed.ts';
 import type { StreamEvent } from '../streams/stream-event.ts';
 import type { Connected } from './decide.ts';
-import { type Selection, isSelected } from './selections.ts';
+import { type Selection, isSelected, type KnownRollout } from './selections.ts';
+import type { Call } from '../call.ts';
+import { ServiceError } from '../errors.ts';
+import type { Query } from '../../state/types.ts';
 
 export class Offers {
   readonly close: () => void;
@@ -38,14 +41,27 @@ export class Offers {
   }
 
   /** The event that is due, if any. */
-  events(): readonly StreamEvent[] {
+  async events(call: Call): Promise<readonly StreamEvent[]> {
     if (this.#selection === null) return [];
-    const { group, index, rollout } = this.#selection;
+    const { group, index, guard, rollout } = this.#selection;
     if ((this.#feed.positions.get(group)?.index ?? 0) < index) return [];
     const isOffered = isSelected(rollout, this.#instance) && rollout.head.history === historyOf(this.#services.engine, CLUSTER_GROUP);
-    const data: RolloutEvent = isOffered ? { id: rollout.head.id, changes: rollout.changes } : { id: null };
+    if (isOffered && rollout.head.id === this.#sent) return [];
+    const data = isOffered ? await this.#offer(call, rollout, guard) : { id: null };
     if (data.id === this.#sent) return [];
     this.#sent = data.id;
     return [{ event: 'rollout', id: this.#feed.token, data }];
+  }
+
+  /** An instance that may not reveal a value gets no candidate. It stays silent, so the rollout stops before the value locks it out. */
+  async #offer(call: Call, rollout: KnownRollout, guard: number | undefined): Promise<RolloutEvent> {
+    const query: Query<'rollout'> = { type: 'rollout', namespace: this.#namespace, number: null, known: null };
+    try {
+      const { data } = await this.#services.gate.pass(query, { data: { rollout: { ...rollout, instances: [] } }, guard }, call);
+      return { id: rollout.head.id, changes: data.rollout.changes };
+    } catch (error) {
+      if (error instanceof ServiceError && error.code === 'reveal-required') return { id: null };
+      throw error;
+    }
   }
 }

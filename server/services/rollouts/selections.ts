@@ -17,6 +17,8 @@ export interface KnownRollout extends Omit<RolloutRow, 'instances'> {
 export interface Selection {
   readonly group: string;
   readonly index: number;
+  /** As `ReadAnswer.guard`. */
+  readonly guard?: number | undefined;
   readonly rollout: KnownRollout | null;
 }
 
@@ -85,7 +87,12 @@ export class Selections {
     const newest = this.#known(namespace, group);
     if (newest !== null && newest.index >= read.applied.index) return newest;
     const { rollout } = read.data;
-    const selection = { group, index: read.applied.index, rollout: rollout === null ? null : merged(known?.rollout ?? null, rollout) };
+    const selection = {
+      group,
+      index: read.applied.index,
+      guard: read.guard,
+      rollout: rollout === null ? null : merged(known?.rollout ?? null, rollout),
+    };
     if (this.#cached.size >= CACHED_MAX) this.#cached.clear();
     this.#cached.set(namespace, selection);
     return selection;

@@ -12,6 +12,7 @@ import { ServiceError } from '../errors.ts';
 import { REVIEW_LEVEL } from '../levels.ts';
 import { timeOf } from '../rows.ts';
 import type { Census } from './instances.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 /** The keys are in the order in which instances are listed. */
 const NO_COUNTS: Rollout['counts'] = { rejected: 0, silent: 0, applying: 0, selected: 0, accepted: 0, left: 0, unaffected: 0 };
@@ -29,7 +30,11 @@ export async function previewRollout(services: Services, call: Call, namespace: 
   const none = { plan: toPlan(plan), required: requiredBy !== null, instances: 0, otherReaders: 0, latest: null };
   if (services.engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL)
     return { ...(await services.reads.ofCluster({ type: 'guard' }, call)), data: none };
-  const read = await services.reads.scan(namespace, { type: 'rollout', namespace, number: null, known: null }, call);
+  const read = await services.reads.scan(
+    namespace,
+    { type: 'rollout', namespace, number: null, known: null },
+    withRestricted(call, 'unchecked'),
+  );
   const { connected, otherReaders } = await services.instances.census(call, { namespace, id: null });
   const row = read.data?.rollout ?? null;
   const latest =
@@ -75,7 +80,7 @@ export async function getRollout(
   const { namespace, number } = name;
   if (cursor !== null && !/^\d{1,5}$/.test(cursor)) throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
   await findRequest(services, call, name, 'head');
-  const read = await services.reads.scan(namespace, { type: 'rollout', namespace, number, known: null }, call);
+  const read = await services.reads.scan(namespace, { type: 'rollout', namespace, number, known: null }, withRestricted(call, 'omit'));
   const row = read.data?.rollout ?? null;
   if (row === null) throw new ServiceError('not-found', `change request ${number} in ${namespace} has had no rollout`, {}, { read });
   const { head, publishedAt } = row;

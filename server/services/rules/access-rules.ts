@@ -13,7 +13,7 @@ import { formatVersion } from '../../../lib/contract/token.ts';
 import { fits, grantsOf, isSimilarIssuer, missOf } from '../../auth/access-rules.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import { mayAdminister } from '../../auth/principal.ts';
-import type { Principal } from '../../auth/principal.ts';
+import type { Grant, Principal } from '../../auth/principal.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import { checkRuleUnused } from '../change-requests/review-policy.ts';
@@ -81,12 +81,16 @@ export interface AccessRuleInput {
 export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
   requireCluster(call.principal);
   const { name, body } = input;
-  await requireScopeLevel(services, call, body?.namespaces);
+  await requireScopeLevel(services, call, body?.namespaces, body?.reveal);
   const { message = '', ...rule } = body ?? { message: '' };
   const written = await changeDocument(services, call, { kind: 'access-rule', name }, () => {
     // A rule is judged together with all others, so the change is refused and judged again if any of them changes meanwhile.
     judge(services, call.principal, services.engine.read(CLUSTER_GROUP, DOCUMENTS).data.rows, input);
-    return { content: body === null ? null : JSON.stringify(rule), message, weakens: false };
+    return {
+      content: body === null ? null : JSON.stringify({ ...rule, reveal: body.reveal === true || undefined }),
+      message,
+      weakens: false,
+    };
   });
   const { revision, pending } = written.data;
   return { ...written, data: { name, revision, version: formatVersion(CLUSTER_GROUP, written.position), pending: [...pending] } };
@@ -156,11 +160,8 @@ function claimsOf({ engine }: Services, id: string): { readonly issuer: string; 
 }
 
 /** A grant with a mutable copy of its scope, as the contract's types require. */
-export function copyOf<R>({ role, scope }: { readonly role: R; readonly scope: readonly string[] | null }): {
-  role: R;
-  scope: string[] | null;
-} {
-  return { role, scope: scope === null ? null : [...scope] };
+export function copyOf({ scope, ...grant }: Grant): Omit<Grant, 'scope'> & { scope: string[] | null } {
+  return { ...grant, scope: scope === null ? null : [...scope] };
 }
 
 function toKept({ name, content }: DocumentRow): Kept {

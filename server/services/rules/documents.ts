@@ -55,6 +55,8 @@ export interface DocumentChange {
   readonly content: string | null;
   readonly message: string;
   readonly weakens: boolean;
+  /** Set if the document restricts values. */
+  readonly restricts?: true | undefined;
 }
 
 export interface DocumentChanged {
@@ -69,10 +71,11 @@ export async function tellEpoch(
   call: Call,
   epoch: number,
   deadlineMs: number,
+  restricts = false,
 ): Promise<readonly string[]> {
   if (map.groups.length === 1) return [];
   const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
-  return tellGroups(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.tickMs()));
+  return tellGroups(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.tickMs()), restricts);
 }
 
 /**
@@ -96,7 +99,7 @@ export async function changeDocument(
     const written = await writeCommand(services, call, { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;
     if (data.kind === 'document') {
-      const pending = await tellEpoch(services, call, data.epoch, deadlineMs);
+      const pending = await tellEpoch(services, call, data.epoch, deadlineMs, change.restricts);
       return { ...written, data: { revision: data.revision, pending } };
     }
     if (data.kind !== 'refused') throw new TypeError(`the change of a document was answered with ${data.kind}`);

@@ -10,6 +10,7 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
 import { type PointerTo, validateCommand } from '../schemas/validate-command.ts';
+import { checkRestrictedWrite } from '../restricted/writes.ts';
 
 /** Most deletions in one batch that a protected namespace accepts without a confirmation. */
 const DELETIONS_MAX = 10;
@@ -52,7 +53,8 @@ export async function judgeWrite(
     return { epoch, body: validated.body };
   }
   checkProtection(services, call, namespace, deletionOf(body));
-  const direct = isDryRun ? body : checkDirectWrite(services, namespace, body);
+  const permitted = checkRestrictedWrite(services, call, namespace, body);
+  const direct = isDryRun ? permitted : checkDirectWrite(services, namespace, permitted);
   const validated = rules.schemas(namespace).length === 0 ? direct : await validateCommand(services, call, direct, pointerTo);
   return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated) : validated };
 }

@@ -21,6 +21,7 @@ import { lintSchemas, weakenedSchemas } from '../schemas/policy-schemas.ts';
 import { impactOf } from '../schemas/stored-entries.ts';
 import { changeDocument, readDocument, requireDocuments } from './documents.ts';
 import { weakenedRollout } from '../rollouts/policy.ts';
+import { lostAccessWarnings, requireMayLift, restrictedOnlyBy } from '../restricted/policy.ts';
 
 const KIND = 'policy';
 
@@ -62,8 +63,8 @@ export async function getPolicy(services: Services, call: Call, path: string): P
 }
 
 /** A copy with mutable lists, as the contract's types require. */
-function mutable({ label, colour, protectedBy, own, secret }: PolicyInForce): PolicyAnswer['inForce'] {
-  return { label, colour, protectedBy: [...protectedBy], own: [...own], secret: [...secret] };
+function mutable({ label, colour, protectedBy, own, secret, restricted }: PolicyInForce): PolicyAnswer['inForce'] {
+  return { label, colour, protectedBy: [...protectedBy], own: [...own], secret: [...secret], restricted };
 }
 
 export async function policyHistory(
@@ -90,6 +91,7 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
     ...weakenedRollout(where, before, after),
   ];
   if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
+  weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
   const known = before.except ?? [];
   const excepted = protects(before) && protects(after) ? (after.except ?? []).filter((one) => !known.includes(one)) : [];
   return [...weaker, ...excepted.map((one) => `${one} is no longer protected by the policy of ${where}`)];
@@ -102,6 +104,8 @@ const protects = (policy: PolicyContent): boolean =>
   policy.rollout?.required === true ||
   policy.emergency === false ||
   (policy.schemas ?? []).length > 0;
+
+const restricts = (policy: PolicyContent | null): boolean => (policy?.restricted ?? []).length > 0;
 
 interface Findings {
   readonly warnings: string[];
@@ -118,7 +122,10 @@ async function validateContent(services: Services, call: Call, { path, body }: P
     call,
     schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
   );
-  const warnings = await lintSchemas(services, path, schemas);
+  if (restricts(body)) {
+    for (const group of services.engine.groups()) await requireDocuments(services, call, REVIEW_LEVEL, group);
+  }
+  const warnings = [...(await lintSchemas(services, path, schemas)), ...(await lostAccessWarnings(services, call, path, body))];
   if (review === undefined) return { warnings, shortage: null };
   const approvers = await countApprovers(services, call, path, review);
   const shortage = approverShortage(review, approvers);
@@ -179,9 +186,10 @@ export async function putPolicy(services: Services, call: WriteCall, input: PutP
   let weaker: readonly string[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, (current) => {
     const judged = judge(services, shortage, input, current);
+    requireMayLift(call, path, current?.content, judged.content);
     ({ weaker } = judged);
     const content = judged.content === null ? null : JSON.stringify(judged.content);
-    return { content, message: body?.message ?? '', weakens: weaker.length > 0 };
+    return { content, message: body?.message ?? '', weakens: weaker.length > 0, restricts: restricts(body) || undefined };
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
@@ -195,6 +203,7 @@ export async function dryRunPolicy(services: Services, call: WriteCall, input: P
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const { weaker, content } = judge(services, null, input, document?.content === null ? null : document);
+  requireMayLift(call, path, document?.content, content);
   const mismatches = await impactOf(services, call, path, content ?? {});
   const revision = (document?.revision ?? 0) + 1;
   return {

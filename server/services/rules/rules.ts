@@ -16,6 +16,7 @@ import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from '../access/read-faults.ts';
 import { type RolloutInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
+import type { Restriction } from '../../../lib/contract/restricted.ts';
 
 const GROUP = 'default';
 /** Longest time that a request takes from its headers to its command. */
@@ -31,6 +32,7 @@ export class Rules {
   readonly #engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>;
   readonly #tickMs: () => number;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
+  #restrictions: readonly Restriction[] = [];
   #epoch = 0;
   /** Common index of the replica when the epoch was last read. */
   #readCommon = -1;
@@ -52,9 +54,26 @@ export class Rules {
     if (data === this.#epoch) return data;
     const { epoch, rows } = this.#engine.read(GROUP, { type: 'documents', kind: 'policy' }).data;
     this.#policies = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as PolicyContent]));
+    const restrictions = [...this.#policies].flatMap(([path, { restricted: patterns = [] }]) =>
+      patterns.length === 0 ? [] : [{ path, patterns }],
+    );
+    if (JSON.stringify(restrictions) !== JSON.stringify(this.#restrictions)) this.#restrictions = restrictions;
     this.#changedAtMs = this.#tickMs();
     this.#epoch = epoch;
     return epoch;
+  }
+
+  /** Whether this node has applied the rules of an epoch. */
+  hasReached(epoch: number): boolean {
+    if (this.epoch() >= epoch) return true;
+    // The state may be ahead of the board.
+    this.#readCommon = -1;
+    return this.epoch() >= epoch;
+  }
+
+  /** The restrictions of all policies, as of the last call of `epoch`. The object stays the same until they change. */
+  get restrictions(): readonly Restriction[] {
+    return this.#restrictions;
   }
 
   /** The policies in force for a namespace, as this node has applied them. */

@@ -6,11 +6,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { MovePorts } from '../moves/ports.ts';
 
-/** @returns whether the group enforces the epoch */
-export async function tellGroup(ports: Pick<MovePorts, 'propose'>, group: string, epoch: number): Promise<boolean> {
+/**
+ * @param restricts whether the rules have restricted values, so that reads of the group have to wait for them
+ * @returns whether the group enforces the epoch
+ */
+export async function tellGroup(ports: Pick<MovePorts, 'propose'>, group: string, epoch: number, restricts = false): Promise<boolean> {
   // `default` knows the epoch already: the change of the rules is in its own log.
   if (group === DEFAULT_GROUP) return true;
-  const outcome = await ports.propose(group, { type: 'guard', epoch });
+  const outcome = await ports.propose(group, { type: 'guard', epoch, ...(restricts ? { restricts } : {}) });
   return outcome.kind === 'applied' && outcome.applied.result?.kind === 'done';
 }
 
@@ -20,10 +23,11 @@ export async function tellGroups(
   groups: readonly string[],
   epoch: number,
   timeoutMs: number,
+  restricts = false,
 ): Promise<readonly string[]> {
   const told = new Set<string>();
   const telling = groups.map(async (group) => {
-    if (await tellGroup(ports, group, epoch).catch(() => false)) told.add(group);
+    if (await tellGroup(ports, group, epoch, restricts).catch(() => false)) told.add(group);
   });
   const over = new AbortController();
   const time = sleep(timeoutMs, undefined, { signal: over.signal }).catch(() => undefined);

@@ -9,6 +9,7 @@ import { listNamespaces } from '../lists/namespaces.ts';
 import { readDocument } from '../rules/documents.ts';
 import { requireNamespace } from '../guards.ts';
 import { rulesOfKey, schemaErrors, type SchemaRules } from './match.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 /** As many entries as a batch has, so that the same time limit fits. */
 const PAGE_ENTRIES_MAX = 128;
@@ -27,12 +28,27 @@ async function checkPage(
   { namespace, limit, cursor }: Page,
   rules: SchemaRules,
 ): Promise<ReadResult<SchemaCheck>> {
-  const read = await listEntries(services, call, { namespace, cursor, prefix: '', values: true, limit: Math.min(limit, PAGE_ENTRIES_MAX) });
+  const read = await listEntries(services, withRestricted(call, 'compare'), {
+    namespace,
+    cursor,
+    prefix: '',
+    values: true,
+    limit: Math.min(limit, PAGE_ENTRIES_MAX),
+  });
   const entries = read.data.rows.flatMap(({ key, type, value }) =>
     value === undefined || rulesOfKey(rules, key).length === 0 ? [] : [{ key, type, value }],
   );
   const items = [...(await schemaErrors(services, namespace, entries, rules))].map(([key, errors]) => ({ namespace, key, errors }));
-  return { ...read, data: { items, checked: entries.length, nextCursor: rules.length === 0 ? null : read.data.nextCursor } };
+  const skipped = read.data.rows.filter(({ key, restricted }) => restricted === true && rulesOfKey(rules, key).length > 0).length;
+  return {
+    ...read,
+    data: {
+      items,
+      checked: entries.length,
+      ...(skipped > 0 ? { skipped } : {}),
+      nextCursor: rules.length === 0 ? null : read.data.nextCursor,
+    },
+  };
 }
 
 export async function checkNamespace(services: Services, call: Call, page: Page): Promise<ReadResult<SchemaCheck>> {
@@ -67,6 +83,7 @@ export async function impactOf(services: Services, call: Call, path: string, pol
         impact.items.push(...page.items.slice(0, LISTED_MAX - impact.items.length));
         impact.count += page.items.length;
         impact.checked += page.checked;
+        if (page.skipped !== undefined) impact.skipped = (impact.skipped ?? 0) + page.skipped;
         if (services.sources.tickMs() > deadlineMs) return { ...impact, complete: false };
       }
     }

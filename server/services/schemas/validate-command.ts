@@ -6,6 +6,7 @@ import type { Services } from '../context.ts';
 import { checkValue } from '../entries/judged-put.ts';
 import { ServiceError } from '../errors.ts';
 import { requireSchemas, rulesOfKey, type TypedValue } from './match.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 type Body<T extends CommandBody['type']> = Extract<CommandBody, { type: T }>;
 export type PointerTo = (operation: number) => string;
@@ -45,7 +46,11 @@ async function validatePuts(services: Services, call: WriteCall, body: Body<'wri
 
 async function validateRestore(services: Services, call: WriteCall, { namespace, key, revision }: Body<'restore'>): Promise<void> {
   if (rulesOfKey(services.rules.schemas(namespace), key).length === 0) return;
-  const read = await services.reads.read(namespace, { type: 'revision', namespace, key, revision }, linearizable(call));
+  const read = await services.reads.read(
+    namespace,
+    { type: 'revision', namespace, key, revision },
+    withRestricted(linearizable(call), 'compare'),
+  );
   if (read.data === null || read.data.value === null)
     throw new ServiceError('revision-not-found', `${key} has no revision ${revision} with a value`, {}, { read });
   await requireSchemas(services, namespace, [{ key, type: read.data.type, value: read.data.value }]);

@@ -160,11 +160,13 @@ export class ChangeFeed {
     group: string,
     query: Query<'changes'>,
   ): Promise<(Pick<ReadAnswer<'changes'>, 'data' | 'applied' | 'ownershipIndex'> & { readonly archived: boolean }) | null> {
-    const { engine, reads, remote, map } = this.#services;
+    const { engine, gate, reads, remote, map } = this.#services;
     const archived = map.archived.some(({ id }) => id === group);
     const [asked, question] = archived ? [DEFAULT_GROUP, { ...query, of: group }] : [group, query];
     try {
-      const answer = remote.isHere(asked) ? engine.read(asked, question) : await reads.ofGroup(asked, question, this.#call);
+      const answer = remote.isHere(asked)
+        ? await gate.pass(question, engine.read(asked, question), this.#call)
+        : await reads.ofGroup(asked, question, this.#call);
       return { ...answer, archived };
     } catch (error) {
       map.refresh();

@@ -14,6 +14,7 @@ import { requireNamespace, requireRight } from '../guards.ts';
 import { toEntry } from '../rows.ts';
 import { mergeReaders } from './readers.ts';
 import type { KnownReader, Readers } from './readers.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 /** Longest time that another node may take to answer. Nodes that take longer are named in the result. */
 const ASK_MS = 1_000;
@@ -34,7 +35,7 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
   else checkNames(call, namespace, key);
   const others = call.relayed ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
   const [entry, ...answers] = await Promise.all([
-    namespace === null || key === null || call.relayed ? null : getEntry(services, call, { namespace, key }),
+    namespace === null || key === null || call.relayed ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
     ...others.map(async ({ node }) => ({ node, list: await ask(services, call, node, { namespace, key }) })),
   ]);
   const here = namespace === null ? [] : readers.of(namespace, key);
@@ -137,7 +138,7 @@ async function compare(services: Services, call: Call, entry: Latest, readers: r
     token.length > 0 && parseToken(version).every(({ group, index }) => index === 0n || reaches(token, group, Number(index)));
   const older =
     key !== undefined && readers.some(({ has }) => has.length > 0 && !covers(has, entry))
-      ? (await entryHistory(services, call, { namespace, key, limit: REVISIONS_MAX, cursor: null })).data.items
+      ? (await entryHistory(services, withRestricted(call, 'omit'), { namespace, key, limit: REVISIONS_MAX, cursor: null })).data.items
       : [];
   const nowMs = services.sources.nowMs();
   return readers.map((reader): ReaderRow => {

@@ -134,7 +134,7 @@ async function* changeEvents(
         await nextTurn();
         continue;
       }
-      if (offers !== null) yield* offers.events();
+      if (offers !== null) yield* await offers.events(call);
       const idleMs = sources.tickMs() - saidAtMs;
       if (idleMs >= BOOKMARK_MS) {
         yield bookmark(isStale());
@@ -143,6 +143,10 @@ async function* changeEvents(
       const sleepMs = Math.max(1, BOOKMARK_MS - (sources.tickMs() - saidAtMs));
       await alarm.sleep(feed.polls ? Math.min(sleepMs, REMOTE_POLL_MS) : sleepMs, signal);
     }
+  } catch (error) {
+    if (!(error instanceof ServiceError) || error.code !== 'reveal-required') throw error;
+    // Clients of every version respond to this by listing again, which tells them the reason.
+    yield { event: 'compacted', data: { oldest: feed.version, token: feed.token ?? feed.version, restricted: true } };
   } finally {
     feed.close();
     offers?.close();

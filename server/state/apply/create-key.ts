@@ -19,7 +19,8 @@ export function applyCreateKey(context: ApplyContext, body: Extract<CommandBody,
     expiresAtMs,
     secretHash,
     person,
+    reveal: body.reveal === true ? 1 : null,
   });
-  context.audit({ action: 'key.created', message: auditedKey(context, body, person) });
+  context.audit({ action: 'key.created', message: `${auditedKey(context, body, person)}${body.reveal === true ? ', may reveal' : ''}` });
   return { kind: 'key', key: apiKeyOf(must(statements.key.get({ keyId }), 'the key was just written')) };
 }

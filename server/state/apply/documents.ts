@@ -8,19 +8,24 @@ import type { ApplyContext } from './context.ts';
 
 type PutDocument = Extract<PeopleCommandBody, { type: 'put-document' }>;
 
-/** Refuses commands from now on that were judged by an older epoch. The epoch never falls. */
-export function raiseGuard({ progress }: ApplyContext, epoch: number): void {
+/**
+ * Refuses commands from now on that were judged by an older epoch. The epoch never falls.
+ *
+ * @param restricts whether the rules have restricted values. From the first time on, every epoch guards reads too
+ */
+export function raiseGuard({ progress }: ApplyContext, epoch: number, restricts = false): void {
   progress.guard = Math.max(progress.guard, epoch);
+  if (restricts || progress.readGuard > 0) progress.readGuard = progress.guard;
 }
 
-export function applyGuard(context: ApplyContext, { epoch }: { readonly epoch: number }): CommandResult {
-  raiseGuard(context, epoch);
+export function applyGuard(context: ApplyContext, { epoch, restricts }: Extract<PeopleCommandBody, { type: 'guard' }>): CommandResult {
+  raiseGuard(context, epoch, restricts);
   return { kind: 'done' };
 }
 
 /** Records in `default` that the present entry changes the rules. */
-export function changeRules(context: ApplyContext): void {
-  if (context.isNumbered) raiseGuard(context, context.position.index);
+export function changeRules(context: ApplyContext, restricts = false): void {
+  if (context.isNumbered) raiseGuard(context, context.position.index, restricts);
 }
 
 const ACTIONS: { readonly [K in DocumentKind]: { readonly changed: AuditAction; readonly deleted: AuditAction } } = {
@@ -51,7 +56,7 @@ export function applyPutDocument(context: ApplyContext, body: PutDocument): Comm
     content,
   });
   if (kind === 'webhook' && content === null) statements.dropWebhookProgress.run({ name });
-  changeRules(context);
+  changeRules(context, body.restricts);
   // The event of a policy belongs to its namespace, and is visible with it. Names of other documents are no namespaces.
   const subject = kind === 'policy' ? { namespace: name === '' ? undefined : name, message } : { message: labelOf(name, message) };
   context.audit({ action: actionOf(body), ...subject, oldRevision: revision === 1 ? null : revision - 1, newRevision: revision });

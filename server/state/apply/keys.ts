@@ -20,6 +20,7 @@ export function apiKeyOf(row: ApiKeyRecord): ApiKey {
     expiresAt: time(row.expiresAtMs),
     lastUsedAt: time(row.lastUsedAtMs),
     revokedAt: time(row.revokedAtMs),
+    ...(row.reveal === 1 ? { reveal: true } : {}),
   };
 }
 

@@ -19,6 +19,7 @@ export interface Progress {
   deletionsIndex: number;
   undatedRevisionId: number;
   lastRowId: number;
+  readGuard: number;
 }
 
 /** Makes the progress of a state from its row in `meta`. */

@@ -22,8 +22,8 @@ function find({ statements }: ApplyContext, move: string): MoveRow | undefined {
 
 function answer(context: ApplyContext, move: string, more = false): CommandResult {
   const row = find(context, move);
-  const { guard } = context.progress;
-  const told = guard === 0 ? {} : { guard };
+  const { guard, readGuard } = context.progress;
+  const told = guard === 0 ? {} : { guard, ...(readGuard > 0 ? { restricts: true } : {}) };
   return { kind: 'range', record: row === undefined ? null : { ...recordOf(row), ...told }, more };
 }
 
@@ -77,11 +77,11 @@ function importRows(context: ApplyContext, body: Body<'import-rows'>): CommandRe
   return answer(context, move);
 }
 
-function own(context: ApplyContext, { move, cursor, fromFinalIndex, guard }: Body<'own-range'>): CommandResult {
+function own(context: ApplyContext, { move, cursor, fromFinalIndex, guard, restricts }: Body<'own-range'>): CommandResult {
   const row = find(context, move);
   if (row?.state === 'importing' && row.cursor === JSON.stringify(cursor)) {
     decide(context, { move, range: null }, 'owned', 'range.taken', fromFinalIndex);
-    raiseGuard(context, guard);
+    raiseGuard(context, guard, restricts);
   }
   return answer(context, move);
 }

@@ -19,6 +19,7 @@ export function applySeed(context: ApplyContext, body: Extract<CommandBody, { ty
     expiresAtMs: null,
     secretHash,
     person: null,
+    reveal: null,
   });
   context.audit({ action: 'cluster.formed' });
   context.audit({ action: 'key.created', message: keyLabel({ name, role: 'admin', scope: null }) });

@@ -167,6 +167,7 @@ function keyStatements(db: BetterSQLite3Database) {
           revokedAtMs: null,
           secretHash: p('secretHash'),
           person: p('person'),
+          reveal: p('reveal'),
         })
         .prepare(),
     /** Finds a key other than `rowId` that can administer the cluster at this time. */
@@ -266,6 +267,7 @@ function placeStatements({ sqlite, db }: Connection) {
             deletionsIndex: value('deletionsIndex'),
             undatedRevisionId: value('undatedRevisionId'),
             lastRowId: value('lastRowId'),
+            readGuard: value('readGuard'),
           })
           .where(eq(meta.id, 1)),
       ),

@@ -42,7 +42,10 @@ function perform(context: ApplyContext, body: WriteBody, operation: Exclude<Oper
     return deleteRevision(context, must(head, 'a delete was judged by a live entry'), { namespace, key }, message);
   const { description } = operation;
   if (description !== undefined) context.store(descriptions, { namespace, key, description });
-  if (operation.op === 'put' && (description === undefined || !keepsValue(context, namespace, operation, head)))
+  if (
+    operation.op === 'put' &&
+    (description === undefined || body.blind?.includes(key) === true || !keepsValue(context, namespace, operation, head))
+  )
     return putRevision(context, head, { namespace, key, value: operation.value, type: effectiveType(operation, head), message });
   const entry = currentState(context, key, must(head, 'only a live entry is described'));
   context.audit({ action: 'config.described', namespace, key, message });

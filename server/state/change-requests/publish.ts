@@ -58,7 +58,14 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
 
   const changes = context.statements.requests.changes(head);
   const operations = changes.map((change) => operationOf(context, head, change));
-  const written = applyWrite(context, { type: 'write', namespace, operations, message: `${head.title} (#${number})`, createNamespace });
+  const written = applyWrite(context, {
+    type: 'write',
+    namespace,
+    operations,
+    message: `${head.title} (#${number})`,
+    createNamespace,
+    blind: body.blind,
+  });
   if (written.kind !== 'written') return written;
   const revisions = written.changes.map((change) => (change.op === 'delete' ? 0 : change.entry.revision));
   const published = { at: { group: context.group, ...context.position }, by: actorOf(context), revisions, emergency, acknowledgedBy: null };

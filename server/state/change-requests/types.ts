@@ -74,6 +74,8 @@ export const PUBLISH_FIELDS = {
   /** Reason for publishing without approvals. */
   emergency: nullable(text),
   createNamespace: flag,
+  /** As in `write`. */
+  blind: added(4, list(text)),
   /** The rollout that this publication completes. */
   rollout: added(4, BASIS),
 };
@@ -154,6 +156,8 @@ export interface RequestRow extends RequestHead {
 export interface RequestChangeRow extends ProposedChange {
   readonly op: Exclude<ProposedChange['op'], 'drop'>;
   readonly currentRevision: number;
+  /** Whether the value is left out because it is restricted. */
+  readonly restricted?: boolean | undefined;
   readonly base: { readonly type: EntryType; readonly value: string } | null;
 }
 

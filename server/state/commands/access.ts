@@ -8,14 +8,15 @@ import { applySeed } from '../apply/seed.ts';
 import { applyTouchKeys } from '../apply/touch-keys.ts';
 import { DOCUMENT_KINDS, type PeopleCommandBody } from '../people-types.ts';
 import type { Commands } from './declaration.ts';
-import { checked, count, flag, list, named, nullable, object, oneOf, orElse, since, text, value } from './fields.ts';
+import { added, checked, count, flag, list, named, nullable, object, oneOf, orElse, since, text, value } from './fields.ts';
+import { AUDIT_READS_FIELDS, applyAuditReads } from '../restricted/commands.ts';
 
 /** Owner of a personal key. Dropping it below level 3 would make the key independent of its owner, so that is an error. */
 const person = checked(since(3, orElse(text, null), undefined), (id, coding) => {
   if (id !== undefined) coding.needs(3);
 });
 
-export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 'touch-keys' | PeopleCommandBody['type']> = {
+export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 'touch-keys' | 'audit-reads' | PeopleCommandBody['type']> = {
   seed: { level: 1, scope: 'group', fields: { keyId: text, name: text, secretHash: text }, apply: applySeed },
   'create-key': {
     level: 1,
@@ -28,11 +29,13 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
       expiresAtMs: nullable(count),
       secretHash: text,
       person,
+      reveal: added(4, flag),
     },
     apply: applyCreateKey,
   },
   'revoke-key': { level: 1, scope: 'group', fields: { id: text }, apply: applyRevokeKey },
   'touch-keys': { level: 1, scope: 'group', fields: { uses: list(object({ id: text, atMs: count })) }, apply: applyTouchKeys },
+  'audit-reads': { level: 4, scope: 'group', fields: AUDIT_READS_FIELDS, apply: applyAuditReads },
   'put-document': {
     level: 3,
     scope: 'group',
@@ -43,6 +46,7 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
       content: named('contentBytes', nullable(value)),
       message: text,
       weakens: flag,
+      restricts: added(4, flag),
     },
     apply: applyPutDocument,
   },
@@ -63,5 +67,5 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
     },
     apply: tellSignIns,
   },
-  guard: { level: 3, scope: 'group', fields: { epoch: count }, apply: applyGuard },
+  guard: { level: 3, scope: 'group', fields: { epoch: count, restricts: added(4, flag) }, apply: applyGuard },
 };

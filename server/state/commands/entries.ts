@@ -66,7 +66,12 @@ const operations = checked(list(operation), (all, coding) => {
 });
 
 export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'delete-namespace'> = {
-  write: { level: 1, scope: 'namespace', fields: { namespace: text, operations, message: text, createNamespace: flag }, apply: applyWrite },
+  write: {
+    level: 1,
+    scope: 'namespace',
+    fields: { namespace: text, operations, message: text, createNamespace: flag, blind: added(4, list(text)) },
+    apply: applyWrite,
+  },
   restore: {
     level: 1,
     scope: 'namespace',

@@ -139,7 +139,7 @@ export const SHARD_COMMANDS: Commands<(RegistryCommandBody | RangeCommandBody | 
   'fence-range': { ...onRange, fields: { move: text, range } },
   'lift-fence': { ...onRange, fields: { move: text, range, unfenced: flag } },
   'import-rows': { ...onRange, fields: { move: text, range, before: nullable(cursor), after: cursor, rows: list(row) } },
-  'own-range': { ...onRange, fields: { move: text, cursor, fromFinalIndex: count, guard: since(3, count, 0) } },
+  'own-range': { ...onRange, fields: { move: text, cursor, fromFinalIndex: count, guard: since(3, count, 0), restricts: added(4, flag) } },
   'void-range': { ...onRange, fields: { move: text, range } },
   'release-range': { ...onRange, fields: { move: text, rowsMax: count } },
   'seal-group': { ...onArchive, fields: {} },

@@ -30,6 +30,7 @@ export function prepareEntry({ sqlite, db }: Connection): (query: Query<'entry'>
     appliedIndex: meta.appliedIndex,
     ownershipIndex: meta.ownershipIndex,
     deletionsIndex: meta.deletionsIndex,
+    readGuard: meta.readGuard,
     headRevision: entries.revision,
     id: revisions.id,
     namespace: revisions.namespace,
@@ -75,7 +76,8 @@ export function prepareEntry({ sqlite, db }: Connection): (query: Query<'entry'>
     }
     // The join has found a revision, so none of its columns is null.
     const revision = row as typeof row & Parameters<typeof entryRow>[0];
-    return { applied, ownershipIndex, data: entryRow(revision, proven(revision, row.value)), ...(isUnsure ? { isUnsure } : {}) };
+    const guard = row.readGuard > 0 ? row.readGuard : undefined;
+    return { applied, ownershipIndex, guard, data: entryRow(revision, proven(revision, row.value)), ...(isUnsure ? { isUnsure } : {}) };
   };
 }
 

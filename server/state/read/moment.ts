@@ -17,6 +17,8 @@ export interface Moment {
   readonly historyFloorIndex: number;
   /** Index at which the group's set of namespaces last changed; 0 if it never did. */
   readonly ownershipIndex: number;
+  /** As `meta.readGuard`. */
+  readonly readGuard: number;
   /** Number that every entry's last change has at least; 0 below level 3. */
   readonly changeFloor: number;
   /** Namespaces that the group keeps. */
@@ -32,6 +34,7 @@ export function prepareMoment({ sqlite, db }: Connection, kept: KeptRanges, endi
     auditFloorIndex: meta.auditFloorIndex,
     historyFloorIndex: meta.historyFloorIndex,
     ownershipIndex: meta.ownershipIndex,
+    readGuard: meta.readGuard,
     changeFloor: meta.changeFloor,
     deletionsIndex: meta.deletionsIndex,
   };

@@ -16,6 +16,7 @@ import { type EntryScan, effectiveAsOf, keyRange } from './list.ts';
 import type { Moment } from './moment.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
 import { enclosingScope } from '../../../lib/contract/scope.ts';
+import { isRestricted } from '../../../lib/contract/restricted.ts';
 
 /** Most entries and namespaces that one call reads. */
 export const SEARCH_SCAN_ROWS = 2000;
@@ -141,12 +142,12 @@ class Search {
   #take(header: RevisionHeader): boolean {
     if (this.#scanRows <= 0 || this.#scanBytes <= 0 || this.rows.length >= this.#query.rowsMax) return this.#stopBefore(header);
     this.#scanRows--;
-    const { inKey, inValue } = this.#query;
+    const { inKey, inValue, restrictions = [] } = this.#query;
     const hitInKey = inKey && header.key.toLowerCase().includes(this.#needle);
     if (hitInKey || inValue) {
       const value = this.#tools.valueOf(header);
       this.#scanBytes -= header.bytes ?? 0;
-      if (hitInKey || value.toLowerCase().includes(this.#needle)) {
+      if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isRestricted(restrictions, header.namespace, header.key))) {
         const bytes = answerBytes(header, true);
         if (this.rows.length > 0 && this.#answerBytes + bytes > this.#query.bytesMax) return this.#stopBefore(header);
         this.#answerBytes += bytes;
@@ -167,7 +168,8 @@ export function searchEntries(tools: SearchTools, query: Query<'search'>, moment
   const search = new Search(tools, query, moment);
   const { after } = query;
   const ranges = namespaceRanges(query.namespacePrefix ?? '', enclosingScope(query.scope));
-  const places = tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
+  // The index covers restricted values too, so the page boundaries of an indexed search would depend on them.
+  const places = (query.restrictions ?? []).length > 0 ? null : tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
   if (places !== null) {
     const more = !search.among(places);
     return { rows: search.rows, more, next: more ? search.seen : null, asOfGone: search.gone };

@@ -34,7 +34,10 @@ export const TABLES: readonly TableDeclaration[] = [
   {
     table: meta,
     since: 1,
-    added: [{ since: 4, column: meta.lastRowId }],
+    added: [
+      { since: 4, column: meta.lastRowId },
+      { since: 4, column: meta.readGuard },
+    ],
     key: [meta.id],
     unhashed: [meta.id, meta.expiredRevisionId],
     move: OF_GROUP,
@@ -53,7 +56,15 @@ export const TABLES: readonly TableDeclaration[] = [
     retention: 'permanent, so that revision numbers never restart',
   },
   { table: audit, since: 1, key: [audit.id], move: OF_LOG, retention: 'by age, in apply/expire.ts' },
-  { table: apiKeys, since: 1, key: [apiKeys.keyId], unhashed: [apiKeys.rowId], move: OF_CLUSTER, retention: 'permanent' },
+  {
+    table: apiKeys,
+    since: 1,
+    added: [{ since: 4, column: apiKeys.reveal }],
+    key: [apiKeys.keyId],
+    unhashed: [apiKeys.rowId],
+    move: OF_CLUSTER,
+    retention: 'permanent',
+  },
   { table: idempotency, since: 1, key: [idempotency.scope], move: 'custom', retention: 'by age and count, in apply/expire.ts' },
   { table: moves, since: 2, key: [moves.move], unhashed: [moves.id], move: OF_GROUP, retention: 'permanent, for late steps' },
   { table: registry, since: 2, key: [registry.id], unhashed: [registry.id], move: OF_CLUSTER, retention: 'one row' },

@@ -199,4 +199,11 @@ export const LEVEL_4_SAMPLES: readonly CommandBody[] = [
   { type: 'local-sign-in', person: 'p2', secretIndex: 7, passwordHash: 'cd' },
   { type: 'record-webhook', name: 'ci', revision: 2, progress: '{}' },
   { type: 'remove-user', person: 'p2' },
+  { type: 'create-key', id: 'k2', name: 'app', role: 'viewer', scope: null, expiresAtMs: null, secretHash: 'ab', reveal: true },
+  { type: 'write', namespace: 'a', operations: [{ op: 'delete', key: 'k' }], message: '', createNamespace: false, blind: ['k'] },
+  {
+    type: 'audit-reads',
+    reads: [{ action: 'secret.revealed', actor: { keyId: 'k2', name: 'app' }, namespace: 'a', key: 'k', revision: 2, message: '' }],
+  },
+  { type: 'guard', epoch: 7, restricts: true },
 ];

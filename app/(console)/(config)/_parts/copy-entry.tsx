@@ -11,6 +11,7 @@ import { addPattern } from '@/app/_client/policy-writes.ts';
 import { useMay } from '@/app/_client/use-may.ts';
 import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
 import { workText } from '@/components/catalogue/config-work.ts';
+import { restrictedText } from '@/components/catalogue/restricted.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { usePolicyOf } from '@/components/config/environment.tsx';
 import { nearNames } from '@/components/near-names.ts';
@@ -18,7 +19,7 @@ import { paths } from '@/components/paths.ts';
 import type { NameFieldProps } from '@/components/ui/form-fields.tsx';
 import { NameField } from '@/components/ui/form-fields.tsx';
 import { isKey, isNamespace, keyFault, namespaceFault } from '@/lib/contract/names.ts';
-import { isOwnKey, isSecretKey } from '@/lib/contract/policy.ts';
+import { isOwnKey, isRestrictedKey, isSecretKey } from '@/lib/contract/policy.ts';
 import { LATEST } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
 
@@ -45,6 +46,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
   const secret = isSecretKey(policyOf(namespace), entryKey, entry?.value);
   const unmasked = secret && !isSecretKey(policyOf(target), key, entry?.value);
   const unpinned = rename && isOwnKey(policyOf(namespace), entryKey) && !isOwnKey(policyOf(target), key);
+  const exposed = isRestrictedKey(policyOf(namespace), entryKey) && !isRestrictedKey(policyOf(target), key);
   const edits: Edit[] = [];
   if (entry !== undefined && isKey(key) && isNamespace(target) && (key !== entryKey || target !== namespace)) {
     edits.push({
@@ -54,7 +56,15 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
       after: entry,
       description: entry.description,
       secret,
-      warning: administers ? undefined : unmasked ? words.unmasked : unpinned ? words.unpinned : undefined,
+      warning: exposed
+        ? restrictedText.exposed
+        : administers
+          ? undefined
+          : unmasked
+            ? words.unmasked
+            : unpinned
+              ? words.unpinned
+              : undefined,
     });
     if (rename) edits.push({ namespace, key: entryKey, before: entry, after: null });
   }

@@ -9,6 +9,7 @@ import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
 import { useConsole } from '@/app/_client/console.tsx';
 import { updatePolicy } from '@/app/_client/policy-writes.ts';
 import { useMayIn } from '@/app/_client/use-may.ts';
+import { restrictedText } from '@/components/catalogue/restricted.ts';
 import { workText } from '@/components/catalogue/config-work.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { storedOf } from '@/components/change/edit.ts';
@@ -17,7 +18,7 @@ import { paths } from '@/components/paths.ts';
 import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import { namespaceFault } from '@/lib/contract/names.ts';
-import { isSecretKey } from '@/lib/contract/policy.ts';
+import { isRestrictedKey, isSecretKey } from '@/lib/contract/policy.ts';
 import { LATEST, unlessMissing } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
 
@@ -45,7 +46,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     about: (await namespaces.get(namespace, LATEST)).data,
     policy: (await policies.get(namespace, LATEST)).data,
     taken: (await namespaces.list({ limit: 1000 }).all()).map((each) => each.namespace),
-    entries: await client.config.list(namespace, { limit: 1000 }).all(),
+    entries: await client.config.list(namespace, { limit: 1000, restricted: 'omit' }).all(),
   }));
   // The source must not be deleted while its copy is only proposed.
   const underReview = [namespace, target].some(useNeedsApproval()) && rename;
@@ -62,7 +63,12 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     return data.entries.flatMap((entry) => {
       const { key, value } = entry;
       const secret = isSecretKey(source, key, value);
-      const warning = secret && !administers && !isSecretKey(destination, key, value) ? workText.copyEntry.unmasked : undefined;
+      const isExposed = entry.restricted === true && !administers && !isRestrictedKey(destination, key);
+      const warning = isExposed
+        ? restrictedText.exposed
+        : secret && !administers && !isSecretKey(destination, key, value)
+          ? workText.copyEntry.unmasked
+          : undefined;
       const copy: Edit = { namespace: target, key, before: null, after: storedOf(entry), description: entry.description, secret, warning };
       if (rename) return [copy, { namespace, key, before: storedOf(entry), after: null }];
       return secret && !withSecrets ? [] : [copy];
@@ -74,16 +80,17 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
     // Patterns that the target does not inherit become part of its own policy.
     const [source, destination] = [policyOf(namespace), policyOf(target)];
-    const lost = (list: 'own' | 'secret'): string[] =>
-      source[list].filter(({ from }) => !destination[list].some((kept) => kept.from === from)).map(({ value }) => value);
+    const lost = (list: 'own' | 'secret' | 'restricted'): string[] =>
+      (source[list] ?? []).filter(({ from }) => !(destination[list] ?? []).some((kept) => kept.from === from)).map(({ value }) => value);
     const carried = rename ? data.policy.own?.policy : null;
-    if (!carried && lost('own').length + lost('secret').length === 0) return;
+    if (!carried && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
     await updatePolicy(reader, target, (policy) => ({
       ...policy,
       ...carried,
       except: policy.except,
       own: [...new Set([...(policy.own ?? []), ...lost('own')])],
       secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
+      restricted: lost('restricted').length === 0 ? policy.restricted : [...new Set([...(policy.restricted ?? []), ...lost('restricted')])],
     }));
     await queries.invalidateQueries({ queryKey: keys.policies() });
   };

@@ -5,6 +5,7 @@ import { Suspense, useState } from 'react';
 import { text } from '@/components/catalogue.ts';
 import { historyText } from '@/components/catalogue/history.ts';
 import type { Edit } from '@/components/change/edit.ts';
+import { storedOf } from '@/components/change/edit.ts';
 import { planRestore } from '@/components/history/plan.ts';
 import { lazyPart } from '@/components/ui/lazy-part.ts';
 import type { Revision } from '@/lib/contract/model.ts';
@@ -23,15 +24,16 @@ export interface RestoreProps {
 /** Dialog that restores a revision. It first explains the effect. */
 export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): ReactElement | null {
   // The restore is bound to the revision that was current when the dialog opened.
-  const [{ namespace, key, value, type, version }] = useState(newest);
+  const [current] = useState(newest);
+  const { namespace, key } = current;
   const plan = planRestore(newest, chosen);
   if (plan === null) return null;
   const words = historyText.restoring;
   const edit: Edit = {
     namespace,
     key,
-    before: value === null ? null : { value, type, version },
-    after: { value: chosen.value ?? '', type: plan.type },
+    before: current.deleted ? null : storedOf(current),
+    after: storedOf(chosen),
     restores: plan.revision,
   };
   return (

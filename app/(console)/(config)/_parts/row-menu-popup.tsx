@@ -63,7 +63,11 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
   if (single !== undefined)
     parts.unshift(
       action(words.copyValue, Clipboard, async () =>
-        copyText(single.truncated ? (await reader.client.config.get(path, key)).data.value : (single.stored?.value ?? '')),
+        copyText(
+          single.truncated || single.stored?.restricted === true
+            ? (await reader.client.config.get(path, key)).data.value
+            : (single.stored?.value ?? ''),
+        ),
       ),
     );
   if (writable.length > 0) {

@@ -1,10 +1,13 @@
 'use client';
 
-import { Ellipsis, MessageSquare, Pencil, X } from 'lucide-react';
+import { Ellipsis, MessageSquare, Pencil, X, Eye } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { useState } from 'react';
 import { SchemaHint } from '@/app/_client/change/schema-hint.tsx';
 import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
+import { useConsole } from '@/app/_client/console.tsx';
+import { restrictedText } from '@/components/catalogue/restricted.ts';
+import { mayReveal } from '@/lib/contract/restricted.ts';
 import { text } from '@/components/catalogue.ts';
 import { changeText } from '@/components/catalogue/change.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
@@ -27,26 +30,34 @@ import { currentEntries } from '@/lib/queries/change.ts';
 import { StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import { RevealedChanges } from './revealed-changes.tsx';
 
 const words = requestsText;
 
 type Change = ChangeRequest['changes'][number];
 type Operation = NonNullable<RequestEdit['operations']>[number];
 interface Open {
-  readonly kind: 'comment' | 'edit' | 'resolve';
+  readonly kind: 'comment' | 'edit' | 'resolve' | 'reveal';
   readonly change: Change;
 }
 
-function editOf({ namespace, outOfDate, allowed }: ChangeRequest, { op, key, base, value, type, description, revision }: Change): Edit {
+function editOf(
+  { namespace, outOfDate, allowed }: ChangeRequest,
+  { op, key, base, value, type, description, revision, restricted }: Change,
+): Edit {
   // A base that is no longer available must not look like a new key.
-  const before = revision === 0 ? null : { version: '', ...(base ?? { value: '…', type: type ?? 'text' }) };
+  const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, value: '…', type: type ?? 'text' }) };
   const warning =
-    allowed.includes('edit') && outOfDate.includes(key) ? words.changedSince : revision > 0 && base === null ? words.noBase : undefined;
+    allowed.includes('edit') && outOfDate.includes(key)
+      ? words.changedSince
+      : revision > 0 && base === null && restricted !== true
+        ? words.noBase
+        : undefined;
   return {
     namespace,
     key,
     before,
-    after: op === 'delete' ? null : op === 'describe' ? before : { value: value ?? '', type: type ?? 'text' },
+    after: op === 'delete' ? null : op === 'describe' ? before : { restricted, value: value ?? '', type: type ?? 'text' },
     description: description ?? undefined,
     warning,
   };
@@ -62,6 +73,7 @@ export function RequestChanges(props: RequestProps): ReactElement {
   const { request, iteration } = props;
   const { error, run } = useRequestStep(props);
   const [open, setOpen] = useState<Open | null>(null);
+  const reveals = mayReveal(useConsole().session.grants, request.namespace);
   const edits = request.allowed.includes('edit');
   const onClose = (): void => setOpen(null);
   // A request cannot be empty.
@@ -77,6 +89,8 @@ export function RequestChanges(props: RequestProps): ReactElement {
     const parts: MenuPart[] = [
       { kind: 'action', label: words.comment, Icon: MessageSquare, onChoose: () => setOpen({ kind: 'comment', change }) },
     ];
+    if (reveals && change.restricted === true)
+      parts.push({ kind: 'action', label: restrictedText.reveal, Icon: Eye, onChoose: () => setOpen({ kind: 'reveal', change }) });
     if (edits && change.op === 'put')
       parts.push({ kind: 'action', label: words.editValue, Icon: Pencil, onChoose: () => setOpen({ kind: 'edit', change }) });
     if (edits && request.changes.length > 1) parts.push({ kind: 'action', label: words.drop, Icon: X, onChoose: () => drop(key) });
@@ -117,6 +131,7 @@ export function RequestChanges(props: RequestProps): ReactElement {
           <TextArea required name="text" aria-label={words.comment} rows={4} maxLength={COMMENT_CHARS_MAX} />
         </StepDialog>
       ) : null}
+      {open?.kind === 'reveal' ? <RevealedChanges request={request} editOf={editOf} onClose={onClose} /> : null}
       {open?.kind === 'edit' ? <EditChange {...props} change={open.change} onClose={onClose} /> : null}
       {open?.kind === 'resolve' ? (
         <ResolveChange
@@ -149,8 +164,12 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
       title={change.key}
       lead={words.voids}
       submit={entryText.review.save}
-      call={async (api) => api.edit(request, { iteration, operations: [operationFor({ ...change, value })] })}
+      call={async (api) => {
+        if (change.restricted === true && value === '') throw new Error(restrictedText.enterAgain);
+        return api.edit(request, { iteration, operations: [operationFor({ ...change, value })] });
+      }}
     >
+      {change.restricted === true ? <p className="text-sm text-ink-soft">{restrictedText.enterAgain}</p> : null}
       <StepError error={value === change.value ? error : null} />
       <div className="flex h-64 flex-col overflow-hidden rounded-md border">
         <Secret namespace={request.namespace} entryKey={change.key} values={[change.value]}>
@@ -202,6 +221,8 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
       </StepDialog>
     );
   }
+  // Values that were not read cannot be merged.
+  if (change.restricted === true || theirs?.restricted === true) return <EditChange {...props} change={rebased} />;
   const save = (value: string, type: EntryType): void => {
     run(async (api) => {
       try {

@@ -6,6 +6,7 @@ import { useEffect, useRef, useState } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
 import { historyText } from '@/components/catalogue/history.ts';
 import { useEnvironment } from '@/components/config/environment.tsx';
+import { RestrictedTag } from '@/components/restricted/restricted-tag.tsx';
 import { PlainValue } from '@/components/config/plain-value.tsx';
 import { SecretLine } from '@/components/config/secret.tsx';
 import { isSecretKey } from '@/lib/contract/policy.ts';
@@ -25,7 +26,7 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
   return (
     <span ref={place} className="block min-h-5">
       {error === null ? null : <span className="text-xs text-ink-faint">{historyText.deletedKeys.notKept}</span>}
-      {value !== null && isSecret ? <SecretLine entryKey={key}>{value}</SecretLine> : value}
+      {last?.restricted === true ? <RestrictedTag /> : value !== null && isSecret ? <SecretLine entryKey={key}>{value}</SecretLine> : value}
     </span>
   );
 }

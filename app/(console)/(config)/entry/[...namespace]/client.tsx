@@ -14,6 +14,8 @@ import type { FirstFailure } from '@/app/_client/read-state.ts';
 import { readState } from '@/app/_client/read-state.ts';
 import { useMay } from '@/app/_client/use-may.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
+import { useEnvironment } from '@/components/config/environment.tsx';
+import { isRestrictedKey } from '@/lib/contract/policy.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
 import { EntryMenu } from '@/components/entry/entry-menu.tsx';
 import { paths } from '@/components/paths.ts';
@@ -26,6 +28,7 @@ import { entryQuery } from '@/lib/queries/entries.ts';
 import { MissingKey } from '../../_parts/missing-key.tsx';
 import { VersionLine } from '../../_parts/version-line.tsx';
 import { EntryContext } from './entry-context.tsx';
+import { RestrictedEntry } from './restricted-entry.tsx';
 
 const WorkDialog = lazyPart(async () => (await import('@/app/(console)/(config)/_parts/work-dialogs.tsx')).WorkDialog);
 
@@ -43,6 +46,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
   const [work, setWork] = useState<Work | null>(null);
   const query = useQuery(entryQuery(reader, namespace, entryKey));
   const entry = query.data?.data;
+  const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
   const state = readState(query, failure);
   const missing = state.failure?.code === 'entry-not-found' || state.failure?.code === 'namespace-not-found';
   // Information about a deleted entry must not look as if it still existed. A draft for it is kept.
@@ -66,7 +70,14 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
         <h1 className="font-mono text-base font-semibold break-words">{entryKey}</h1>
         <EntryTabs namespace={namespace} entryKey={entryKey} current="value" />
       </Crumbs>
-      {entry !== undefined ? (
+      {entry !== undefined && isRestricted && !missing ? (
+        <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto px-4 py-3 sm:py-4">
+          {notices}
+          <About entry={entry} />
+          <RestrictedEntry entry={entry} writes={writes} />
+          <EntryContext entry={entry} />
+        </div>
+      ) : entry !== undefined && !isRestricted ? (
         <EntryWorkbench
           namespace={namespace}
           entryKey={entryKey}

@@ -18,6 +18,7 @@ import type { Side } from '@/components/history/comparison.tsx';
 import { Comparison } from '@/components/history/comparison.tsx';
 import { EarlierHistory } from '@/components/history/earlier-history.tsx';
 import type { Pair } from '@/components/history/plan.ts';
+import { RestrictedValue } from '@/app/(console)/(config)/_parts/restricted-value.tsx';
 import { pairFrom, planRestore, sourceOf } from '@/components/history/plan.ts';
 import { Timeline } from '@/components/history/timeline.tsx';
 import { paths } from '@/components/paths.ts';
@@ -139,6 +140,7 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
         ) : null}
         {writes ? null : <Notice look="info" title={historyText.viewer} />}
         <Comparison
+          renderRestricted={(revision) => <RestrictedValue key={revision.version} of={revision} />}
           pair={pair}
           before={before}
           after={after}

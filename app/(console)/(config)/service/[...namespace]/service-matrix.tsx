@@ -140,10 +140,14 @@ export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixPr
   );
 }
 
-function Counts({ counts: { missing, type, different, same, own } }: { readonly counts: Matrix['data']['counts'] }): ReactElement {
+function Counts({
+  counts: { missing, type, different, same, own, unknown = 0 },
+}: {
+  readonly counts: Matrix['data']['counts'];
+}): ReactElement {
   return (
     <output className="tnum text-xs text-ink-faint max-sm:order-last max-sm:basis-full">
-      {serviceText.keys(missing + type + different + same + own)}
+      {serviceText.keys(missing + type + different + same + own + unknown)}
       {type + different === 0 ? null : ` · ${serviceText.differing(type + different)}`}
       {missing === 0 ? null : (
         <>

@@ -1,0 +1,22 @@
+/** Restricted values. */
+export const restrictedText = {
+  tag: 'Restricted',
+  audited: 'This value is restricted. Revealing it is recorded in the audit log.',
+  forbidden: 'This value is restricted, and you do not have the reveal permission.',
+  reveal: 'Reveal',
+  hide: 'Hide',
+  copy: 'Copy',
+  replace: 'Replace',
+  newValue: 'New value',
+  newValueHint: 'No draft is kept.',
+  review: 'Review',
+  revision: (revision: number) => `Value of revision ${revision}`,
+  notCopied: (key: string) => `The value of ${key} is restricted: replace it on its own page.`,
+  ofRequest: 'Restricted values',
+  enterAgain: 'The proposed value is restricted. Enter the value to propose.',
+  exposed: 'This value is restricted, but its copy will not be.',
+  patterns: 'Restricted keys',
+  patternsHint: 'Only users and API keys with the reveal permission can read their values. Grant it to your services first.',
+  permission: 'May reveal restricted values',
+  mayReveal: 'may reveal',
+} as const;

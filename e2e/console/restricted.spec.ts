@@ -1,0 +1,74 @@
+import { paths } from '../../components/paths.ts';
+import { ServicePage } from '../pages/service-page.ts';
+import { expect, expectAccessible, test } from '../support/fixtures.ts';
+
+const MARKER = 'hunter2-marker';
+
+test.beforeEach(async ({ api, namespace }) => {
+  await api.client.policies.put(namespace, { restricted: ['pin*'] });
+  await api.fill(`${namespace}/dev`, { pin: `${MARKER}-dev` });
+  await api.fill(`${namespace}/prod`, { host: 'db', pin: MARKER, 'pin-old': MARKER });
+});
+
+test.afterEach(async ({ api, namespace }) => {
+  await api.client.policies.delete(namespace);
+});
+
+test('no page loads a restricted value, and Reveal fetches one', async ({ as, api, namespace }) => {
+  const prod = `${namespace}/prod`;
+  const { version } = (await api.client.config.delete(prod, 'pin-old')).data;
+  await api.client.changeRequests.create(prod, { title: 'Rotate', operations: [{ op: 'put', key: 'pin', value: `${MARKER}-new` }] });
+  const reveals = async (): Promise<unknown> =>
+    api.client.audit({ namespace, subtree: true, action: 'secret.revealed', consistency: 'linearizable' }).all();
+  const page = await as('admin');
+  for (const path of [
+    paths.service(namespace),
+    paths.namespace(prod),
+    paths.text(prod),
+    paths.deleted(prod),
+    paths.change(prod, version),
+    paths.history(prod, 'pin'),
+    paths.compare(`${namespace}/dev`, prod),
+    paths.search('pin'),
+    paths.request({ namespace: prod, number: 1 }),
+    paths.entry(prod, 'pin'),
+  ]) {
+    await page.goto(new URL(path, page.url()).href);
+    await expect(page.getByRole('main'), path).toContainText(path === paths.text(prod) ? '••••' : 'Restricted');
+    expect(await page.content(), path).not.toContain(MARKER);
+  }
+  expect(await reveals()).toEqual([]);
+
+  const value = page.getByRole('region', { name: 'Value of revision 1' });
+  await value.getByRole('button', { name: 'Reveal' }).click();
+  await expect(value).toContainText(MARKER);
+  await expectAccessible(page);
+  expect(await reveals()).toMatchObject([{ key: 'pin', newRevision: 1 }]);
+  expect(await page.evaluate(() => JSON.stringify([localStorage, sessionStorage]))).not.toContain(MARKER);
+  await api.client.changeRequests.close({ namespace: prod, number: 1 }, { iteration: 1 });
+});
+
+test.describe('without the permission', () => {
+  test.use({ tolerated: /403/ });
+
+  test('an editor replaces a value, and only an administrator can bring the old one back', async ({ as, api, namespace }) => {
+    const prod = `${namespace}/prod`;
+    const page = await as('editor', { at: paths.entry(prod, 'pin') });
+    const { dialog, save } = new ServicePage(page);
+    await page.getByRole('button', { name: 'Replace' }).click();
+    await expect(page.getByRole('button', { name: 'Reveal', exact: true })).toHaveCount(0);
+    await page.getByLabel('New value').fill('rotated');
+    await page.getByRole('button', { name: 'Review', exact: true }).click();
+    await save.click();
+    await page.getByRole('button', { name: 'Undo' }).click();
+    await save.click();
+    await expect(dialog).toContainText('reveal permission');
+    const { value, version } = await api.entry(prod, 'pin');
+    expect(value).toBe('rotated');
+
+    const admin = await as('admin', { at: paths.change(prod, version) });
+    await admin.getByRole('button', { name: /^Revert/ }).click();
+    await new ServicePage(admin).save.click();
+    await expect.poll(async () => (await api.entry(prod, 'pin')).value).toBe(MARKER);
+  });
+});

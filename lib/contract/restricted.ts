@@ -1,0 +1,55 @@
+/** Which keys have restricted values, and who may reveal them. */
+import type { Revision, Role } from './model.ts';
+import { isWithin } from './names.ts';
+import { matchesPattern } from './patterns.ts';
+import { covers } from './scope.ts';
+
+/** The `restricted` patterns of one policy. An empty path is the whole cluster. */
+export interface Restriction {
+  readonly path: string;
+  readonly patterns: readonly string[];
+}
+
+interface RevealGrant {
+  readonly role: Role;
+  readonly scope: readonly string[] | null;
+  readonly reveal?: boolean | undefined;
+}
+
+/** Ignores case. Upper case is used because, unlike lower case, it does not depend on a letter's position. */
+export function matchesRestricted(pattern: string, key: string): boolean {
+  return matchesPattern(pattern.toUpperCase(), key.toUpperCase());
+}
+
+export function isRestricted(restrictions: readonly Restriction[], namespace: string, key: string): boolean {
+  return restrictions.some(
+    ({ path, patterns }) => (path === '' || isWithin(namespace, path)) && patterns.some((pattern) => matchesRestricted(pattern, key)),
+  );
+}
+
+/** Cluster administrators have the permission implicitly, because they could grant it to themselves. */
+export function grantsReveal({ role, scope, reveal }: RevealGrant): boolean {
+  return reveal === true || (role === 'admin' && scope === null);
+}
+
+export function mayReveal(grants: readonly RevealGrant[], namespace: string): boolean {
+  return grants.some((grant) => grantsReveal(grant) && covers(grant.scope, namespace));
+}
+
+export type RevisionName = Pick<Revision, 'namespace' | 'key' | 'revision'>;
+
+/** Marks content whose `value` is not the real one, and must never be written. */
+export interface Withheld {
+  readonly restricted?: boolean | undefined;
+  /** Where a caller with the permission can read the value. */
+  readonly source?: RevisionName | undefined;
+}
+
+export function withheldOf({ restricted, namespace, key, revision }: RevisionName & Withheld): Withheld {
+  return restricted === true ? { restricted, source: { namespace, key, revision } } : {};
+}
+
+/** Withheld values are known to be equal only if they are the same revision. */
+export function haveSameSource({ source: a }: Withheld, { source: b }: Withheld): boolean {
+  return a !== undefined && a.namespace === b?.namespace && a.key === b.key && a.revision === b.revision;
+}

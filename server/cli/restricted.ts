@@ -1,0 +1,12 @@
+/** How commands treat restricted values. */
+import type { ReadOptions } from '../../lib/client/types.ts';
+import { flagOption } from './arguments.ts';
+import type { Run } from './program.ts';
+
+/** Shown in a table in place of a restricted value. */
+export const RESTRICTED = '(restricted)';
+
+/** The read option for `--skip-restricted`. */
+export function skipRestricted(run: Run): Pick<ReadOptions, 'restricted'> {
+  return flagOption(run, 'skipRestricted') ? { restricted: 'omit' } : {};
+}

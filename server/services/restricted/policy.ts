@@ -1,0 +1,57 @@
+/** Checks changes to the `restricted` patterns of a policy. */
+import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { grantsReveal } from '../../../lib/contract/restricted.ts';
+import { AccessRule } from '../../../lib/contract/schemas/people.ts';
+import { overlap } from '../../../lib/contract/scope.ts';
+import { grantOf } from '../../auth/access-rules.ts';
+import type { Grant } from '../../auth/principal.ts';
+import type { Call } from '../call.ts';
+import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
+import { canReveal } from './permission.ts';
+
+const KEYS_MAX = 10_000;
+const NAMED_MAX = 50;
+
+/** Patterns that only the first policy restricts. */
+export function restrictedOnlyBy({ restricted = [] }: PolicyContent, other: PolicyContent | null): readonly string[] {
+  return restricted.filter((pattern) => other?.restricted?.includes(pattern) !== true);
+}
+
+/** @param stored the current policy as JSON. @throws ServiceError `reveal-required` */
+export function requireMayLift(call: Call, path: string, stored: string | null | undefined, after: PolicyContent | null): void {
+  const lifted = restrictedOnlyBy(JSON.parse(stored ?? '{}') as PolicyContent, after);
+  if (lifted.length === 0 || canReveal(call, path)) return;
+  throw new ServiceError(
+    'reveal-required',
+    `removing ${lifted.join(', ')} from the restricted keys needs the reveal permission in ${path}`,
+  );
+}
+
+/** If a policy adds restrictions, a warning that names the API keys and access rules which read at its path and may not reveal. */
+export async function lostAccessWarnings(
+  { reads, rules, sources }: Services,
+  call: Call,
+  path: string,
+  after: PolicyContent | null,
+): Promise<readonly string[]> {
+  const added = restrictedOnlyBy(after ?? {}, { restricted: rules.inForce(path).restricted?.map(({ value }) => value) });
+  if (added.length === 0) return [];
+  const loses = (grant: Grant): boolean =>
+    !grantsReveal(grant) && (grant.scope?.some((one) => path === '' || overlap(one, path) !== null) ?? true);
+  const keys = await reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
+  const accessRules = await reads.ofCluster({ type: 'documents', kind: 'access-rule' }, call);
+  const names = [
+    ...keys.data.rows
+      .filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > sources.nowMs()))
+      .filter((key) => key.person === null && loses(key))
+      .map(({ name }) => `API key ${name}`),
+    ...accessRules.data.rows.flatMap(({ name, content }) => {
+      const rule = AccessRule.safeParse(JSON.parse(content ?? 'null')).data;
+      return rule !== undefined && loses(grantOf(rule)) ? [`access rule ${name}`] : [];
+    }),
+  ];
+  if (names.length === 0) return [];
+  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '';
+  return [`these lack the reveal permission and lose access to ${added.join(', ')}: ${names.slice(0, NAMED_MAX).join(', ')}${more}`];
+}

@@ -1,0 +1,92 @@
+/** Where the results of queries have values, and how to leave them out. A query with values that is missing here does not compile. */
+import type { AnswerOf, EntryRow, Query, QueryName, RevisionRow } from '../../state/types.ts';
+
+/** Identifies a value: a revision, or what a change request proposes. */
+export type ValueName = { readonly namespace: string; readonly key: string } & (
+  | { readonly revision: number | null }
+  | { readonly request: number; readonly iteration: number }
+);
+
+export interface Redaction {
+  /** Whether to leave a value out. @throws ServiceError `reveal-required` */
+  hides(name: ValueName): boolean;
+  isRestricted(namespace: string, key: string): boolean;
+  mayReveal(namespace: string): boolean;
+}
+
+type HasValue<T> = T extends readonly (infer Item)[]
+  ? HasValue<Item>
+  : T extends object
+    ? { [Field in keyof T]-?: Field extends 'value' | 'preview' ? true : HasValue<T[Field]> }[keyof T]
+    : never;
+
+/** Deletions have no value, and the rows of moves and archives go only to other groups. */
+type Exempt = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows';
+export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<AnswerOf<N>> ? N : never }[QueryName], Exempt>;
+type Redactor<N extends QueryName> = (data: AnswerOf<N>, by: Redaction, query: Query<N>) => AnswerOf<N>;
+
+function entry<Row extends EntryRow>(row: Row, by: Redaction): Row {
+  return row.value !== undefined && by.hides(row) ? { ...row, value: undefined, restricted: true } : row;
+}
+
+function revision(row: RevisionRow, by: Redaction): RevisionRow {
+  return row.value !== null && by.hides(row) ? { ...row, value: null, restricted: true } : row;
+}
+
+function entries<Page extends { readonly rows: readonly EntryRow[] }>(page: Page, by: Redaction): Page {
+  return { ...page, rows: page.rows.map((row) => entry(row, by)) };
+}
+
+const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
+  entry: (row, by) => row && entry(row, by),
+  entries,
+  search: entries,
+  paths: (data, by) => ({ ...data, answers: data.answers.map((answer) => entries(answer, by)) }),
+  revision: (row, by) => row && revision(row, by),
+  history: (page, by) => ({ ...page, rows: page.rows.map((row) => revision(row, by)) }),
+  // Nobody gets a preview. The hash would confirm a guess, so it needs the permission.
+  prints: (page, by, { namespace }) => ({
+    ...page,
+    rows: page.rows.map((row) =>
+      by.isRestricted(namespace, row.key)
+        ? { ...row, preview: undefined, restricted: true, print: by.mayReveal(namespace) ? row.print : null }
+        : row,
+    ),
+  }),
+  changes: (page, by) => {
+    if (page.kind !== 'ok') return page;
+    const commands = page.commands.map((command) => ({
+      ...command,
+      changes: command.changes.map((change) =>
+        typeof change.value === 'string' && by.hides({ ...change, key: change.key ?? '' })
+          ? { ...change, value: undefined, restricted: true }
+          : change,
+      ),
+    }));
+    return { ...page, commands };
+  },
+  // A view that omits restricted entries has no use for their changes, deletions included.
+  rollout: (data, by, { namespace }) => {
+    if (data === null || data.rollout === null) return data;
+    const { number: request, iteration, changes } = data.rollout;
+    return { rollout: { ...data.rollout, changes: changes.filter(({ key }) => !by.hides({ namespace, key, request, iteration })) } };
+  },
+  changeRequest: (request, by) => {
+    if (request === null) return null;
+    const { namespace, number, iteration } = request;
+    const changes = request.changes.map((change) => {
+      const { key } = change;
+      const isHidden =
+        (change.value !== null && by.hides({ namespace, key, request: number, iteration })) ||
+        (change.base !== null && by.hides({ namespace, key, revision: change.revision }));
+      return isHidden ? { ...change, value: null, base: null, restricted: true } : change;
+    });
+    return { ...request, changes };
+  },
+};
+
+/** The function that redacts the result of a query; undefined if the result has no values. */
+export function redactorOf<N extends QueryName>(query: Query<N>): Redactor<N> | undefined {
+  if ((query as { readonly values?: boolean }).values === false) return undefined;
+  return (REDACTORS as { readonly [Name in QueryName]?: Redactor<Name> })[query.type];
+}
