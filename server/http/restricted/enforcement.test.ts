@@ -117,6 +117,21 @@ test("a user's read is audited before the response, and is no change for watcher
   watch.close();
 });
 
+test('many reveals do not hide the change that readers are compared with', async () => {
+  const { shop, api, entry } = await start();
+  await api.post(
+    '/api/v1/readers',
+    { namespace: shop.name, version: (await api.get(entry)).version },
+    { headers: { 'x-confman-client': 'app' } },
+  );
+  await api.put(entry, { value: 'newer' });
+  const actor = { keyId: 'k', name: 'app' };
+  const read = { action: 'secret.revealed', actor, namespace: shop.name, key: 'password', revision: 1, message: '' } as const;
+  const body = { type: 'audit-reads', reads: Array.from({ length: 200 }, () => read) } as const;
+  shop.bed.apis.cluster.append({ level: 4, actor, requestId: '', idempotency: null, body });
+  expect((await api.get(`/api/v1/readers?namespace=${shop.name}`)).json['counts']).toMatchObject({ has: 0, behind: 1 });
+});
+
 test('a backup is audited', async () => {
   const { api } = await start();
   await api.send('POST', '/api/v1/backup');

@@ -122,7 +122,13 @@ async function latestChange(services: Services, call: Call, namespace: string): 
   const unfiltered = { key: null, actor: null, action: null, search: null, fromMs: null, toMs: null, before: null, asOf: null };
   const query = { type: 'audit', scope: call.principal.scope, namespace, subtree: false, rowsMax: REVISIONS_MAX, ...unfiltered } as const;
   const { rows } = (await services.reads.scan(namespace, query, call)).data;
-  const event = rows.find(({ action }) => ['config.created', 'config.updated', 'config.deleted', 'config.restored'].includes(action));
+  const actions = ['config.created', 'config.updated', 'config.deleted', 'config.restored'];
+  let event = rows.find(({ action }) => actions.includes(action));
+  // Other events, such as reads of restricted values, can fill the page.
+  if (event === undefined && rows.length === REVISIONS_MAX) {
+    const reads = await Promise.all(actions.map(async (action) => services.reads.scan(namespace, { ...query, action, rowsMax: 1 }, call)));
+    [event] = reads.flatMap(({ data }) => data.rows).toSorted((a, b) => b.index - a.index);
+  }
   // If the audit of the group has no such change, every confirmed version is current.
   return { namespace, version: event?.version ?? '0:0', updatedAt: event?.time ?? new Date(0).toISOString() };
 }
