@@ -19,6 +19,8 @@ const CONNECT_SECONDS = 3;
 const OVERLAP_MS = 1_000;
 const ATTEMPTS_MAX = 3;
 const IDLE_MS = 2_000;
+/** Age at which a session on a primary whose statements wait is replaced. */
+const WAITING_MS = 15_000;
 
 export class ServerProbe {
   readonly #target: PostgresTarget;
@@ -41,6 +43,8 @@ export class ServerProbe {
 
   /** Starts a probe, unless a recent one is still running. */
   start(): void {
+    // A login that is slow but under way would only get slower beside another one.
+    if ([...this.#running].some((session) => session.createdMs >= this.#startedMs && session.hasResponded)) return;
     const { size } = this.#running;
     if (size === 0 || (size < ATTEMPTS_MAX && performance.now() - this.#startedMs >= OVERLAP_MS)) void this.#probe();
   }
@@ -75,8 +79,8 @@ export class ServerProbe {
     this.#last = { startedMs, endedMs: performance.now(), result };
     this.take()?.end('superseded');
     // An old session would keep reporting on a server to which the address no longer leads.
-    if (performance.now() - session.createdMs >= IDLE_MS && (typeof result === 'string' || result.wait !== null))
-      return session.end('expired');
+    const ageMs = performance.now() - session.createdMs;
+    if (typeof result === 'string' ? ageMs >= IDLE_MS : result.wait !== null && ageMs >= WAITING_MS) return session.end('expired');
     this.#idle = session;
     this.#idleTimer = setTimeout(() => this.take()?.end('idle'), IDLE_MS).unref();
   }

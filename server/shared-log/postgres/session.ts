@@ -40,6 +40,10 @@ export class Session {
     return this.#link !== null && this.#ended === null;
   }
 
+  get hasResponded(): boolean {
+    return (this.#link?.socket.bytesRead ?? 0) > 0;
+  }
+
   /** Connects and authenticates. There is no timeout: `end` interrupts it. */
   async open(): Promise<void> {
     const faults = new Set<string>();
