@@ -42,6 +42,7 @@ export const paths = {
   requests: '/requests',
   request: ({ namespace, number }: { readonly namespace: string; readonly number: number }) => about('requests', namespace, { number }),
   audit: '/audit',
+  webhooks: '/webhooks',
   cluster: '/cluster',
   shards: (namespace?: string) => (namespace === undefined ? '/shards' : `/shards?namespace=${encodeURIComponent(namespace)}`),
   lab: '/lab',

@@ -36,6 +36,7 @@ export const shellText = {
     shards: 'Shards',
     lab: 'Lab',
     access: 'Access',
+    webhooks: 'Webhooks',
     api: 'API',
   },
 

@@ -1,5 +1,5 @@
 import type { LucideIcon } from 'lucide-react';
-import { Blocks, Braces, FlaskConical, GitPullRequest, KeyRound, Network, ScrollText, SlidersHorizontal } from 'lucide-react';
+import { Blocks, Braces, FlaskConical, GitPullRequest, KeyRound, Network, ScrollText, SlidersHorizontal, Webhook } from 'lucide-react';
 import { paths } from '../paths.ts';
 import type { NavPage } from './nav.ts';
 
@@ -11,6 +11,7 @@ const icons: Readonly<Record<string, LucideIcon>> = {
   [paths.shards()]: Blocks,
   [paths.lab]: FlaskConical,
   [paths.access]: KeyRound,
+  [paths.webhooks]: Webhook,
   [paths.reference]: Braces,
 };
 

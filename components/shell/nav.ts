@@ -28,6 +28,7 @@ const pages: readonly NavPage[] = [
   { href: paths.shards(), label: text.pages.shards, roles: ['admin'] },
   { href: paths.lab, label: text.pages.lab },
   { href: paths.access, label: text.pages.access },
+  { href: paths.webhooks, label: text.pages.webhooks, roles: ['admin'] },
   { href: paths.reference, label: text.pages.api },
 ];
 

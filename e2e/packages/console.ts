@@ -19,6 +19,7 @@ const PAGES: Readonly<Record<string, readonly [address: string, shows: string]>>
   '/audit': [paths.audit, 'greeting'],
   '/cluster': [paths.cluster, 'n1'],
   '/shards': [paths.shards(), 'default'],
+  '/webhooks': [paths.webhooks, 'Webhooks'],
   '/lab': [paths.lab, 'Lab'],
   '/access': [paths.access, 'admin'],
   '/access/rules': [paths.accessRules, 'Rules'],

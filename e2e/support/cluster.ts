@@ -54,7 +54,7 @@ export class Cluster {
       ['up', '--json', '--port', String(port), '--data', join(folder, 'data')],
       {
         stdio: ['ignore', 'pipe', 'pipe'],
-        env: { ...process.env, CONFMAN_LAB: '1' },
+        env: { ...process.env, CONFMAN_LAB: '1', CONFMAN_WEBHOOK_ALLOW: '127.0.0.1' },
       },
     );
     const said: string[] = [];

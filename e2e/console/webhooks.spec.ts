@@ -1,0 +1,49 @@
+import { createClient } from '../../lib/client/create-client.ts';
+import { WebhookReceiver } from '../../server/http/testing/webhook-receiver.ts';
+import { expect, test } from '../support/fixtures.ts';
+import { expectUsableEverywhere } from '../support/looks.ts';
+import { uniqueName } from '../support/names.ts';
+
+let receiver: WebhookReceiver;
+test.beforeAll(async () => {
+  receiver = await WebhookReceiver.start();
+});
+test.afterAll(() => receiver.stop());
+
+test('creates a webhook, tests it, shows a failed delivery, and edits, pauses and deletes it', async ({ as, cluster }) => {
+  const name = uniqueName();
+  const page = await as('admin');
+  await page.goto('/webhooks');
+  await page.getByRole('button', { name: 'New webhook' }).click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
+  await dialog.getByRole('textbox', { name: 'URL' }).fill(receiver.url.replace('http', 'ftp'));
+  await dialog.getByRole('textbox', { name: 'Namespaces' }).fill(name);
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await expect(dialog).toContainText('expected a URL such as');
+  await dialog.getByRole('textbox', { name: 'URL' }).fill(receiver.url);
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  const secret = await dialog.getByRole('textbox', { name: 'Secret' }).inputValue();
+  await dialog.getByRole('checkbox').check();
+  await dialog.getByRole('button', { name: 'Done' }).click();
+
+  const card = page.locator('section').filter({ hasText: name });
+  await card.getByRole('button', { name: 'Send test' }).click();
+  await expect(card).toContainText('Test delivered: HTTP 204');
+  expect(receiver.messages(secret).map(({ type }) => type)).toContain('webhook.test');
+  receiver.status = 500;
+  await createClient({ endpoints: [new URL(page.url()).origin], key: cluster.adminKey }).config.put(name, 'k', { value: 'v' });
+  await expect(card.getByRole('table')).toContainText('HTTP 500', { timeout: 60_000 });
+  await expect(card.getByRole('heading')).toContainText('Failing');
+  await expectUsableEverywhere(page);
+
+  await card.getByRole('button', { name: 'Edit' }).click();
+  await dialog.getByRole('combobox', { name: 'Format' }).selectOption('Slack');
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await expect(card).toContainText('Slack');
+  await card.getByRole('button', { name: 'Pause' }).click();
+  await expect(card.getByRole('heading')).toContainText('Paused');
+  await card.getByRole('button', { name: 'Delete' }).click();
+  await dialog.getByRole('button', { name: 'Delete' }).click();
+  await expect(card).toHaveCount(0);
+});
