@@ -94,6 +94,15 @@ test('a revoked admin key creates no key at a node that has not applied the revo
   expect((await bed.ok('GET /keys'))['items']).toHaveLength(2);
 });
 
+test('a revoked admin key removes no member at a node that has not applied the revocation', async () => {
+  const bed = await AccessBed.start();
+  const { id, secret } = await bed.ok('POST /keys', ADMIN);
+  bed.apis.cluster.engine('n2').holdApply(true);
+  await bed.ok(`DELETE /keys/${String(id)}`);
+  const { status } = await bed.send({ ...bearer(secret), 'x-confman-max-wait': '200ms' }, 'DELETE /cluster/members/n1', undefined, 1);
+  expect(status).toBe(503);
+});
+
 test('a sign-in link works once, on its node, until it expires or its key is revoked', async () => {
   const bed = await AccessBed.start();
   const { id, secret } = await bed.ok('POST /keys', ADMIN);

@@ -12,6 +12,8 @@ import { answerProof, isProof, questionProof } from '../../auth/join-proof.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
 import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import type { WriteCall, WriteResult } from '../call.ts';
+import { clusterWriteEpoch } from '../access-keys/recheck.ts';
+import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { type Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
@@ -56,10 +58,24 @@ function resultOf<T>({ position }: Done, data: T): WriteResult<T> {
   return { data, group: CLUSTER_GROUP, position, replayed: false, clock: null, clockIgnored: false };
 }
 
+/** A membership change carries no epoch of the rules, so this node has to catch up before it trusts the caller's permissions. */
+async function requireStillAuthorized(services: Services, call: WriteCall): Promise<void> {
+  try {
+    await services.reads.ofCluster({ type: 'guard' }, linearizable(call));
+  } catch (error) {
+    throw error instanceof ServiceError && error.code === 'read-index-timeout' ? noLeader() : error;
+  }
+  clusterWriteEpoch(services, call);
+}
+
+const noLeader = (): ServiceError =>
+  new ServiceError('no-leader', 'no leader was found in time; the change was certainly not proposed', { leader: null, retryAfterMs: 500 });
+
 async function changed(services: Services, call: WriteCall, change: MemberChange): Promise<Done> {
   const { engine, replicas, sources } = services;
   const deadlineMs = writeDeadline(services, call);
   await replicas.beforeWrite(await placeOfWrite(services, null, call, deadlineMs), call, deadlineMs);
+  await requireStillAuthorized(services, call);
   const { keyId, name } = call.principal;
   const by = { actor: { keyId, name }, requestId: call.requestId };
   const outcome = await engine.changeMembers(change, by, { timeoutMs: Math.max(1, deadlineMs - sources.tickMs()) });
@@ -70,10 +86,7 @@ async function changed(services: Services, call: WriteCall, change: MemberChange
       if (outcome.code === 'not-ready') throw new ServiceError('node-not-ready', outcome.detail, { retryAfterMs: 500 });
       throw new ServiceError(outcome.code, outcome.detail, outcome.code === 'member-change-pending' ? { retryAfterMs: 500 } : {});
     case 'no-leader':
-      throw new ServiceError('no-leader', 'no leader was found in time; the change was certainly not proposed', {
-        leader: null,
-        retryAfterMs: 500,
-      });
+      throw noLeader();
     case 'unknown':
       throw new ServiceError(
         'write-outcome-unknown',
