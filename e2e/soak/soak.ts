@@ -39,7 +39,7 @@ export class Soak {
 
   async run(): Promise<void> {
     const env = {
-      NODE_OPTIONS: `--expose-gc --require ${JSON.stringify(join(import.meta.dirname, 'heap-probe.cjs'))}`,
+      NODE_OPTIONS: `--expose-gc --import ${new URL('heap-probe.mjs', import.meta.url).href}`,
       SOAK_HEAP_DIR: this.#heapDir,
       SOAK_HEAP_MS: String(this.#sampleMs),
     };

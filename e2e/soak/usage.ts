@@ -30,7 +30,7 @@ export function socketsOf(pid: number): number {
   return readdirSync(dir).reduce((sum, fd) => sum + unlessGone(() => Number(readlinkSync(join(dir, fd)).startsWith('socket:'))), 0);
 }
 
-/** Sums the reports of `heap-probe.cjs`. Older ones are from threads that were terminated. */
+/** Sums the reports of `heap-probe.mjs`. Older ones are from threads that were terminated. */
 export function heapMiBOf(pid: number, dir: string, ageMsMax: number): number {
   const files = readdirSync(dir).filter((name) => name.startsWith(`${pid}-`) && name.endsWith('.bytes'));
   const bytesIn = (path: string): number => (Date.now() - statSync(path).mtimeMs > ageMsMax ? 0 : Number(readFileSync(path, 'utf8')));

@@ -98,7 +98,8 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
   });
 
   const fill = (text: string): string => text.replaceAll(/\{(\w+)\}/g, (_all, name: string) => places[name] ?? '');
-  async function expectLikePsql([url, outcome, variables = {}]: Case): Promise<void> {
+  /** @returns what differs between psql, Confman and the expected outcome; null if nothing */
+  async function difference([url, outcome, variables = {}]: Case): Promise<object | null> {
     const all = { HOME: dir, PGPASSWORD: STORE_PASSWORD, PGCONNECT_TIMEOUT: '60', ...variables };
     const env = Object.fromEntries(Object.entries(all).map(([name, value]) => [name, fill(value)]));
     // Before version 15, psql takes the home directory from the user database.
@@ -108,11 +109,13 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
       encoding: 'utf8',
     });
     const theirs = psql.status === 0 ? psql.stdout.trim() : 'fails';
-    expect(theirs.split(' ')[0], psql.stderr).toBe(outcome);
-    expect(await confman(fill(url), env).catch(() => 'fails')).toBe(theirs);
+    const ours = await confman(fill(url), env).catch(() => 'fails');
+    return ours === theirs && theirs.startsWith(outcome) ? null : { url, outcome, ours, theirs, stderr: psql.stderr };
   }
 
-  test.for(WITH_TLS)('like psql: %s %s %j', (each) => expectLikePsql(each));
+  test.for(WITH_TLS)('like psql: %s %s %j', async (each) => {
+    expect(await difference(each)).toBeNull();
+  });
 
   test('like psql if the server requires TLS', async () => {
     const rules = server.sql('SHOW hba_file');
@@ -122,13 +125,13 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
       await server.boot();
     };
     await restart('hostssl');
-    for (const each of TLS_ONLY) await expectLikePsql(each);
+    for (const each of TLS_ONLY) expect(await difference(each)).toBeNull();
     await restart('host');
   });
 
   test('like psql if the server has no TLS', async () => {
     server.set('ssl', 'off');
     await until('TLS is off', () => server.sql('SHOW ssl') === 'off');
-    for (const each of WITHOUT_TLS) await expectLikePsql(each);
+    for (const each of WITHOUT_TLS) expect(await difference(each)).toBeNull();
   });
 });

@@ -1,8 +1,8 @@
 // Preloaded into every thread of a node under soak. Regularly collects garbage, and writes the thread's live heap and buffers to a file.
-const { renameSync, rmSync, writeFileSync } = require('node:fs');
-const { join } = require('node:path');
-const { getHeapStatistics } = require('node:v8');
-const { threadId } = require('node:worker_threads');
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
+import { threadId } from 'node:worker_threads';
 
 const file = join(process.env['SOAK_HEAP_DIR'] ?? '', `${process.pid}-${threadId}`);
 setInterval(() => {
