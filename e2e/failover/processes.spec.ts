@@ -129,7 +129,7 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
   // Its disk is lost: it is awaited under its own name, and comes back.
   await processes.node(id).kill();
   await processes.node(id).wipe();
-  await expect(cluster.verdict('Degraded')).toContainText(`Node ${id} does not answer`, LONG);
+  await expect(cluster.verdict('Degraded')).toContainText(`Node ${id} does not respond`, LONG);
   await cluster.replaceNode(id).click();
   await expect(cluster.dialog.getByRole('radio', { name: /^The same node with an empty disk/ })).toBeChecked();
   await expect(cluster.dialog).toContainText('Never start the node with its old disk again');
