@@ -32,6 +32,8 @@ test.each(['shop', '/'])('the policy of %s can be changed by field, replaced and
   await confman(`policy set ${path} secret=a,b own=@own.yaml colour=`);
   const expected = [{ protected: true, label: '2026', secret: ['a', 'b'], own: ['url'] }];
   expect((await confman(`policy set ${path} protected=false --dry-run`)).stdout).toContain('weaker:');
+  const replaced = await confman(`policy set ${path} --file -`, { stdin: 'secret: [a, "!c"]' });
+  expect(replaced.stderr).toMatch(/no confirmation any more.*b is no longer masked.*c is no longer masked.*nothing was saved/s);
   expect((await confman(`policy set ${path} protcted=true`)).stderr).toContain('protcted');
   expect(await policies()).toEqual(expected);
   const { stdout } = await confman(`policy get ${path}`);

@@ -1,7 +1,8 @@
 /** Checks that everything which the documents say about the source tree is true. */
+import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readTree } from './source-tree.ts';
+import { readTree, ROOT } from './source-tree.ts';
 
 const tree = readTree();
 const documents = [...tree].filter(([path]) => path.endsWith('.md'));
@@ -14,8 +15,7 @@ function textOf(path: string): string {
 }
 
 function isThere(path: string): boolean {
-  const clean = path.replace(/\/$/, '');
-  return clean === '.' || tree.has(clean) || clean === 'LICENSE' || [...tree.keys()].some((file) => file.startsWith(`${clean}/`));
+  return existsSync(posix.join(ROOT, path));
 }
 
 /** Yields the lines outside fenced and indented code. */

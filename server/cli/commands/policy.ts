@@ -57,9 +57,19 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     for (const assignment of assignments) policy = await assign(run, policy, assignment);
     const condition = own === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(own.revision) };
     const options = { ...write, ...condition, dryRun: flagOption(run, 'dryRun'), confirm: flagOption(run, 'yes') || undefined };
-    const { data } = await client.policies.put(path, { message: textOption(run, 'message'), ...policy }, options);
+    const body = { message: textOption(run, 'message'), ...policy };
+    if (whole !== undefined && !options.dryRun && options.confirm !== true)
+      await confirmWeaker(run, (await client.policies.put(path, body, { ...options, dryRun: true })).data);
+    const { data } = await client.policies.put(path, body, options);
     await print(run.io, output, data, () => changeText(data, 'saved'));
   });
+}
+
+/** A file drops every field that it omits, which is easy to overlook. */
+async function confirmWeaker({ io }: Run, { weaker }: PolicyChange): Promise<void> {
+  const warning = `the file replaces the whole policy, and weakens it:\n${weaker.map((line) => `  ${line}\n`).join('')}`;
+  if (weaker.length === 0 || (await confirm(io, `${warning}Save it?`))) return;
+  throw new CommandError(`${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`);
 }
 
 export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {

@@ -92,9 +92,16 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
   ];
   if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
   weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
+  weaker.push(...unmasked(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
   const known = before.except ?? [];
   const excepted = protects(before) && protects(after) ? (after.except ?? []).filter((one) => !known.includes(one)) : [];
   return [...weaker, ...excepted.map((one) => `${one} is no longer protected by the policy of ${where}`)];
+}
+
+/** Secret patterns that a change removes, or newly exempts. */
+function unmasked({ secret: before = [] }: PolicyContent, { secret: after = [] }: PolicyContent): readonly string[] {
+  const exempted = after.filter((one) => one.startsWith('!') && !before.includes(one)).map((one) => one.slice(1));
+  return [...before.filter((one) => !one.startsWith('!') && !after.includes(one)), ...exempted];
 }
 
 /** Whether a policy has anything that `except` exempts from. */
