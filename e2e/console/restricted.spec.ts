@@ -33,7 +33,7 @@ test('no page loads a restricted value, and Reveal fetches one', async ({ as, ap
     paths.request({ namespace: prod, number: 1 }),
     paths.entry(prod, 'pin'),
   ]) {
-    await page.goto(new URL(path, page.url()).href);
+    await page.goto(path);
     await expect(page.getByRole('main'), path).toContainText(path === paths.text(prod) ? '••••' : 'Restricted');
     expect(await page.content(), path).not.toContain(MARKER);
   }

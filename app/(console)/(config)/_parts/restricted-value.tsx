@@ -9,6 +9,7 @@ import { RestrictedTag } from '@/components/restricted/restricted-tag.tsx';
 import { Button } from '@/components/ui/button.tsx';
 import { copyText } from '@/components/ui/copy-text.ts';
 import { Notice } from '@/components/ui/notice.tsx';
+import { useHydrated } from '@/components/ui/use-hydrated.ts';
 import type { RevisionName } from '@/lib/contract/restricted.ts';
 import { mayReveal } from '@/lib/contract/restricted.ts';
 
@@ -24,6 +25,7 @@ export function RestrictedValue({ of: { namespace, key, revision }, children }: 
   const { reader, session } = useConsole();
   const [value, setValue] = useState<string | null>(null);
   const [error, setError] = useState<string | null>(null);
+  const hydrated = useHydrated();
   const isPermitted = mayReveal(session.grants, namespace);
   const toggle = async (): Promise<void> => {
     setError(null);
@@ -45,7 +47,7 @@ export function RestrictedValue({ of: { namespace, key, revision }, children }: 
         </div>
         {value === null ? null : <Button onClick={() => void copyText(value)}>{words.copy}</Button>}
         {isPermitted ? (
-          <Button onClick={() => void toggle()}>
+          <Button disabled={!hydrated} onClick={() => void toggle()}>
             {value === null ? <Eye aria-hidden /> : <EyeOff aria-hidden />}
             {value === null ? words.reveal : words.hide}
           </Button>

@@ -10,6 +10,7 @@ import type { StoredContent } from '@/components/change/edit.ts';
 import { storedOf } from '@/components/change/edit.ts';
 import { Button } from '@/components/ui/button.tsx';
 import { Field, TextArea } from '@/components/ui/field.tsx';
+import { useHydrated } from '@/components/ui/use-hydrated.ts';
 import type { Entry } from '@/lib/contract/model.ts';
 
 /** Takes the place of the editor: a restricted value is revealed on request, and replaced without being read. */
@@ -18,6 +19,7 @@ export function RestrictedEntry({ entry, writes }: { readonly entry: Entry; read
   // The replacement is bound to the version at which the user began it.
   const [before, setBefore] = useState<StoredContent | null>(null);
   const [value, setValue] = useState('');
+  const hydrated = useHydrated();
   const close = (): void => {
     setBefore(null);
     setValue('');
@@ -26,7 +28,11 @@ export function RestrictedEntry({ entry, writes }: { readonly entry: Entry; read
   return (
     <>
       <RestrictedValue key={entry.revision} of={entry}>
-        {writes && before === null ? <Button onClick={() => setBefore(storedOf(entry))}>{words.replace}</Button> : null}
+        {writes && before === null ? (
+          <Button disabled={!hydrated} onClick={() => setBefore(storedOf(entry))}>
+            {words.replace}
+          </Button>
+        ) : null}
       </RestrictedValue>
       {before === null ? null : (
         <div className="flex shrink-0 flex-col gap-3 rounded-lg border bg-surface p-4">
