@@ -20,7 +20,7 @@ const NEXT = `
   }
   writeFileSync('building', String(process.pid));
   if (existsSync('slow')) setInterval(() => {}, 1000);
-  else { mkdirSync('.next', { recursive: true }); writeFileSync('.next/BUILD_ID', 'built'); }`;
+  else { mkdirSync('.next/server', { recursive: true }); writeFileSync('.next/BUILD_ID', 'built'); }`;
 
 let checkout = '';
 /** Process id of the build that was killed. */
