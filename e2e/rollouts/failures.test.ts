@@ -1,6 +1,6 @@
 /** Rollouts while the cluster fails. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { test } from 'vitest';
+import { afterAll, beforeAll, test } from 'vitest';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
@@ -13,8 +13,15 @@ import { Fleet } from './fleet.ts';
 /** Longer than an instance may be silent, so that lost reports would roll back. */
 const BAKE_S = 35;
 
+// Creating the log has a short timeout, so it must not compete with the start of all clusters.
+let store: PostgresPair;
+beforeAll(async () => {
+  store = await PostgresPair.start('synchronous', 'confman');
+});
+afterAll(async () => store.remove());
+
 /** Each fault resolves with the earliest time from which the bake may count, if that is not its original start. */
-const FAULTS: Readonly<Record<string, (cluster: RealCluster, store: PostgresPair | null) => Promise<number | null>>> = {
+const FAULTS: Readonly<Record<string, (cluster: RealCluster) => Promise<number | null>>> = {
   'the death of the leader': async (cluster) => {
     await (await cluster.leader()).kill();
     return performance.now();
@@ -33,10 +40,10 @@ const FAULTS: Readonly<Record<string, (cluster: RealCluster, store: PostgresPair
     for (const node of followers) node.start();
     return performance.now();
   },
-  'a PostgreSQL failover': async (_, store) => {
+  'a PostgreSQL failover': async () => {
     const backMs = performance.now() + BAKE_S * 1000;
-    await store?.failOver(async () => delay(BAKE_S * 1000));
-    await store?.restore();
+    await store.failOver(async () => delay(BAKE_S * 1000));
+    await store.restore();
     return backMs;
   },
 };
@@ -44,9 +51,10 @@ const FAULTS: Readonly<Record<string, (cluster: RealCluster, store: PostgresPair
 test.concurrent.for(Object.entries(FAULTS))(
   '%s causes no rollback, and shortens no bake',
   async ([name, fault], { expect, onTestFinished }) => {
-    const store = name.includes('PostgreSQL') ? await PostgresPair.start('synchronous', 'confman') : null;
-    onTestFinished(async () => store?.remove());
-    const cluster = await RealCluster.start({ proxied: name.includes('partition'), log: store?.url });
+    const cluster = await RealCluster.start({
+      proxied: name.includes('partition'),
+      log: name.includes('PostgreSQL') ? store.url : undefined,
+    });
     onTestFinished(async () => cluster.stop());
     const fleet = await Fleet.open(cluster, onTestFinished);
     fleet.run(2);
@@ -54,7 +62,7 @@ test.concurrent.for(Object.entries(FAULTS))(
     const startedMs = performance.now();
     await fleet.start('better', { stages: [100], bake: `${BAKE_S}s` });
     await fleet.until(({ bakeRemainingMs }) => bakeRemainingMs !== null);
-    const fromMs = (await fault(cluster, store)) ?? startedMs;
+    const fromMs = (await fault(cluster)) ?? startedMs;
     expect([(await fleet.until()).status, fleet.starts]).toEqual(['published', ['good better', 'good better']]);
     expect(performance.now() - fromMs).toBeGreaterThan(BAKE_S * 1000);
   },
