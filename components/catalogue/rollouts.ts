@@ -7,6 +7,7 @@ export const rolloutsText = {
   notStarted: 'The rollout has not started',
   audience: (instances: number, others: number) =>
     `${counted(instances, 'instance')} can take part in a rollout. ${counted(others, 'other reader')} would get the change at its end.`,
+  plan: (stages: readonly number[], bake: string) => `Stages: ${stages.join('%, ')}%. Bake time per stage: ${bake}.`,
   required: 'A policy requires a rollout for this namespace.',
   afterApproval: 'It starts once the request is approved.',
   inProgress: (number: number) => `A new value is being rolled out in request #${number}`,

@@ -11,6 +11,7 @@ export const serviceText = {
   differences: 'Only differences',
   environments: 'Environments',
   upTo: (n: number) => `Up to ${n} at a time`,
+  needsApproval: 'Changes need approval',
   readOnly: 'Read-only',
   states: { different: 'Values differ', type: 'Types differ', own: 'Environment-specific' },
   renamed: (key: string) => `Same value as ${key}`,

@@ -11,7 +11,7 @@ export const settingsText = {
   trustedHint: 'API keys and workload rules whose requests need no extra approval.',
   emergency: 'Administrators may publish in an emergency',
   except: 'Exempt paths',
-  exceptHint: 'Paths below without this protection, approval and schemas, separated by commas.',
+  exceptHint: 'Environments without this protection, approval and schemas, for example dev, staging.',
   schemas: 'Schemas',
   schema: (n: number) => `Schema ${n}`,
   add: 'Add schema',
@@ -26,7 +26,7 @@ export const settingsText = {
   noEntry: (key: string) => `There is no entry ${key} here to derive a schema from`,
   notJson: (reason: string) => `A schema is not valid JSON: ${reason}`,
   findings: 'Check this before saving',
-  couldApprove: (n: number) => `${count(n, 'user', 'users')} could approve`,
+  couldApprove: (n: number) => `${count(n, 'user', 'users')} could approve. The author of a request does not count`,
   weaker: (what: string) => `Weaker: ${what}`,
   mismatches: (n: number, complete: boolean) =>
     `${complete ? '' : 'At least '}${count(n, 'stored entry does', 'stored entries do')} not match. Such entries stay readable, but their next write must match`,

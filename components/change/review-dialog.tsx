@@ -166,9 +166,9 @@ function rolloutOffer(
   const [preview] = rollouts.values();
   if (preview === undefined || batches !== 1 || deletes !== undefined || (preview.instances === 0 && !preview.required))
     return { audience: null, isOptional: false, isRequired: false };
-  const { required, instances, otherReaders } = preview;
+  const { required, instances, otherReaders, plan } = preview;
   return {
-    audience: `${required ? rolloutsText.required : ''} ${rolloutsText.audience(instances, otherReaders)}`,
+    audience: `${required ? rolloutsText.required : ''} ${rolloutsText.audience(instances, otherReaders)} ${rolloutsText.plan(plan.stages, plan.bake)}`,
     isOptional: !required && !locked,
     isRequired: required,
   };

@@ -8,14 +8,14 @@ const TONES = { draft: 'neutral', open: 'accent', published: 'ok', closed: 'neut
 
 /** The state of a change request, and what is remarkable about it. */
 export function RequestBadges({
-  request: { state, approved, outOfDate, emergency, rollout },
+  request: { state, approved, reviews, outOfDate, emergency, rollout },
 }: {
   readonly request: RequestSummary;
 }): ReactElement {
   return (
     <>
       <Badge tone={TONES[state]}>{requestsText.states[state]}</Badge>
-      {approved ? <Badge tone="ok">{requestsText.approved}</Badge> : null}
+      {approved && reviews.length > 0 ? <Badge tone="ok">{requestsText.approved}</Badge> : null}
       {state === 'open' && outOfDate.length > 0 ? <Badge tone="warn">{requestsText.outOfDate}</Badge> : null}
       {state === 'open' && rollout !== undefined ? (
         <Badge tone={rollout.state === 'running' ? 'accent' : 'warn'}>{rolloutsText.states[rollout.state]}</Badge>

@@ -34,6 +34,8 @@ export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): 
         return (
           <fieldset key={at} aria-label={words.schema(at + 1)} className="flex min-w-0 flex-wrap items-center gap-2">
             <TextInput
+              // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has just added this rule
+              autoFocus={rule.keys === ''}
               required
               aria-label={words.keys}
               placeholder={words.keys}

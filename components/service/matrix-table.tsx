@@ -1,6 +1,6 @@
 'use client';
 
-import { ArrowRight, ChevronRight, EqualNot, Lock, Pin, TriangleAlert } from 'lucide-react';
+import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Lock, Pin, TriangleAlert } from 'lucide-react';
 import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
 import type { ComparedRow } from '../../lib/contract/schemas/compare.ts';
@@ -9,7 +9,7 @@ import { MATRIX_STEP } from '../../lib/queries/matrix.ts';
 import { text } from '../catalogue.ts';
 import { entryText } from '../catalogue/entry.ts';
 import { serviceText } from '../catalogue/service.ts';
-import { EnvironmentBadge } from '../config/environment.tsx';
+import { EnvironmentBadge, useNeedsApproval } from '../config/environment.tsx';
 import { leafOf } from '../config/stages.ts';
 import type { CellEditing, CellValue } from '../config/value-cell.tsx';
 import { ValueCell } from '../config/value-cell.tsx';
@@ -149,6 +149,7 @@ function ColumnHead({
   next,
   writes,
 }: Pick<MatrixTableProps, 'writes'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
+  const needsApproval = useNeedsApproval()(namespace);
   const promote = serviceText.promote(leafOf(namespace), leafOf(next ?? ''));
   return (
     <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1')}>
@@ -157,6 +158,7 @@ function ColumnHead({
           {leafOf(namespace)}
         </Link>
         <EnvironmentBadge namespace={namespace} />
+        {needsApproval ? <Sign Icon={GitPullRequest} label={serviceText.needsApproval} /> : null}
         {writes(namespace) ? null : <Sign Icon={Lock} label={serviceText.readOnly} />}
         {next === undefined || !writes(next) ? null : (
           <Link

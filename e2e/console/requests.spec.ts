@@ -26,6 +26,7 @@ test('two invited users require approval, then propose, comment, approve, publis
   const ben = await invited(api, await as('viewer'), 'editor', namespace);
   await ana.button('Settings').click();
   await ana.page.getByLabel('Require approval').check();
+  await ana.page.getByLabel('Exempt paths').fill('dev');
   await ana.button('Save').click();
   await expect(ana.page.getByText(/\d+ users could approve/)).toBeVisible();
   await ana.button('Confirm and save').click();
@@ -92,7 +93,8 @@ test('schemas from the form preview their mismatches, offer allowed values, and 
   const rule = page.getByRole('group', { name: /^Schema \d/ }).last();
   const add = async (key: string): Promise<void> => {
     await page.getByRole('button', { name: 'Add schema' }).click();
-    await rule.getByLabel('Key or pattern').fill(key);
+    await expect(rule.getByLabel('Key or pattern')).toBeFocused();
+    await page.keyboard.insertText(key);
   };
   await add('pool');
   await rule.getByLabel('Maximum').fill('100');

@@ -32,6 +32,9 @@ test('rolls a value out, warns on its entry, rolls back by hand, and names the i
     await page.getByLabel('Stages').fill('20, 100');
     await page.keyboard.press('Enter');
     await expect(page.getByRole('list', { name: 'Instances' })).toContainText('Rejected: invalid value');
+    await expect(request.main).not.toContainText('Approved');
+    await request.button('Publish anyway').click();
+    await expect(entry.review).toContainText('with no automatic rollback');
     expect(await api.values(namespace)).toEqual({ region: 'eu' });
   } finally {
     for (const view of views) view.close();

@@ -21,6 +21,7 @@ export class RequestPage {
   /** Opens the only request that waits for this user. */
   async openFromInbox(title: string): Promise<void> {
     await this.page.getByRole('link', { name: /^Requests ?1 waiting for you/ }).click();
+    await expect(this.page).toHaveURL(/\/requests$/);
     await this.main.getByRole('link', { name: title }).click();
   }
 }
@@ -35,6 +36,7 @@ export async function publishAndRevert(author: RequestPage, approver: RequestPag
   await expect(author.main).toContainText('requires 1 more approval');
   await expect(author.button('Approve').or(author.button('Publish'))).toHaveCount(0);
 
+  await expect(approver.page.getByRole('navigation', { name: 'Open change requests' })).toContainText('prod #1 Larger pool');
   await approver.openFromInbox('Larger pool');
   await expect(approver.main).toContainText('20 → 40');
   await approver.page.getByRole('textbox', { name: 'Comment' }).fill('Is <b>40</b> enough?');

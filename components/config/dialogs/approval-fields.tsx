@@ -2,6 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { useState } from 'react';
+import { isWithin } from '../../../lib/contract/names.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { settingsText } from '../../catalogue/settings.ts';
 import { Field, fieldText, TextInput } from '../../ui/field.tsx';
@@ -10,7 +11,7 @@ import { CheckField } from '../../ui/form-fields.tsx';
 const words = settingsText;
 
 /** The part of a policy that these fields describe. */
-export function approvalOf(form: FormData, before: Policy): Policy {
+export function approvalOf(form: FormData, before: Policy, path: string): Policy {
   const list = (name: string): string[] | undefined => {
     const names = fieldText(form, name)
       .split(',')
@@ -18,11 +19,12 @@ export function approvalOf(form: FormData, before: Policy): Policy {
       .filter(Boolean);
     return names.length === 0 ? undefined : names;
   };
-  if (!form.has('approvals')) return { review: undefined, except: list('except') };
+  const except = list('except')?.map((name) => (isWithin(name, path) ? name : `${path}/${name}`));
+  if (!form.has('approvals')) return { review: undefined, except };
   return {
     review: { ...before.review, approvals: Number(form.get('approvals')), approvers: list('approvers'), trustedProposers: list('trusted') },
     emergency: form.has('emergency') ? undefined : false,
-    except: list('except'),
+    except,
   };
 }
 

@@ -63,7 +63,7 @@ export function PolicyDialog({
     const form = new FormData(event.currentTarget);
     try {
       const schemas = rules.length === 0 ? undefined : rules.map((rule) => ({ keys: rule.keys.trim(), schema: schemaOf(rule) }));
-      onSubmit({ ...policy, ...generalOf(form), ...approvalOf(form, policy), schemas });
+      onSubmit({ ...policy, ...generalOf(form), ...approvalOf(form, policy, path), schemas });
     } catch (cause) {
       setFault(settingsText.notJson((cause as Error).message));
     }
@@ -91,6 +91,7 @@ export function PolicyDialog({
         <DialogBody className="grid grid-cols-1 gap-x-8 gap-y-4 sm:grid-cols-2">
           <GeneralFields policy={policy} first={first} />
           <ApprovalFields policy={policy} />
+          <PatternFields policy={policy} />
           <SchemaFields
             rules={rules}
             onChange={(next) => {
@@ -177,6 +178,13 @@ function GeneralFields({ policy, first }: { readonly policy: Policy; readonly fi
         </label>
         <p className="text-xs text-ink-faint">{words.protectedHint}</p>
       </div>
+    </div>
+  );
+}
+
+function PatternFields({ policy }: { readonly policy: Policy }): ReactElement {
+  return (
+    <div className="grid gap-4 border-t pt-3 sm:col-span-2 sm:grid-cols-3">
       <Field label={words.own} hint={words.ownHint}>
         {(control) => (
           <TextArea {...control} name="own" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.own?.join('\n')} />

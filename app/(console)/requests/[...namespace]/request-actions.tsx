@@ -24,7 +24,7 @@ import { StartRolloutDialog } from './request-rollout.tsx';
 
 const words = requestsText;
 
-type Publication = 'publish' | 'whenApproved' | 'publishEmergency';
+type Publication = 'publish' | 'publishAnyway' | 'whenApproved' | 'publishEmergency';
 
 /** One sentence on what a change request still needs, and the steps that change its state. */
 export function RequestActions(props: RequestProps): ReactElement {
@@ -36,16 +36,18 @@ export function RequestActions(props: RequestProps): ReactElement {
   const blocked = state === 'open' && request.outOfDate.length + request.schemaErrors.length > 0;
   const preview = useRolloutPreviews([namespace]).get(namespace);
   const [starting, setStarting] = useState<RolloutPreview | undefined>();
+  const rolledBack = request.rollout?.state === 'rolled-back';
   const ways = waysToPublish(request, blocked, preview);
   const publish = (how: Publication) => (): void =>
-    guarded || how === 'publishEmergency'
+    guarded || rolledBack || how === 'publishEmergency'
       ? setAsking(how)
       : run(async (api) => api.publish(request, { iteration, whenApproved: how === 'whenApproved' }));
   const step = (method: 'close' | 'reopen' | 'revert' | 'acknowledge' | 'cancelAutoPublish') => (): void =>
     run(async (api) => api[method](request, { iteration }));
   const buttons: readonly (readonly [shown: boolean, label: string, onClick: () => void, look?: ButtonProps['look']])[] = [
-    [ways.now, words.publish, publish('publish'), 'primary'],
+    [ways.now && !rolledBack, words.publish, publish('publish'), 'primary'],
     [ways.gradually, rolloutsText.start, () => setStarting(preview)],
+    [ways.now && rolledBack, words.publishAnyway, publish('publishAnyway'), 'danger'],
     [state === 'draft', words.ready, () => run(async (api) => api.edit(request, { iteration, draft: false })), 'primary'],
     [allowed.includes('acknowledge'), words.acknowledge, step('acknowledge'), 'primary'],
     [ways.later, words.whenApproved, publish('whenApproved')],
@@ -104,7 +106,7 @@ function lookOf({ state, approved, emergency, rollout }: ChangeRequest): NoticeP
   return approved || state === 'published' ? 'ok' : 'info';
 }
 
-/** Asks for the reason of an emergency, and for the name of a protected namespace in which keys are deleted. */
+/** Confirms a risky publication: an emergency, one after a rollback, or deletions in a protected namespace. */
 function PublishDialog({
   how,
   guarded,
@@ -120,6 +122,7 @@ function PublishDialog({
     );
   return (
     <StepDialog {...props} title={words[how]} lead={urgent ? words.emergencyLead : undefined} submit={words[how]} call={call}>
+      {request.rollout?.state === 'rolled-back' ? <Notice look="warn" title={words.afterRollback} /> : null}
       {urgent ? <RequiredField label={words.reason} name="reason" /> : null}
       {guarded ? (
         <RequiredField label={changeText.confirm(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />

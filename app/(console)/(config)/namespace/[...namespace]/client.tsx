@@ -30,6 +30,7 @@ import type { Entry } from '@/lib/contract/model.ts';
 import { entriesQuery } from '@/lib/queries/entries.ts';
 import { namespaceQuery } from '@/lib/queries/namespaces.ts';
 import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
+import { RequestsBar } from '../../_parts/requests-bar.tsx';
 import { RowMenu } from '../../_parts/row-menu.tsx';
 import { useCellEditing } from '../../_parts/use-cell-editing.tsx';
 import { useWork } from '../../_parts/use-work.tsx';
@@ -144,6 +145,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
       ) : state.failure === null ? (
         <EntriesTableSkeleton />
       ) : null}
+      <RequestsBar namespaces={[namespace]} />
       {controls}
       {dialog}
       <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />

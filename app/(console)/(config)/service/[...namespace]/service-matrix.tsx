@@ -26,6 +26,7 @@ import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import type { Matrix } from '@/lib/queries/matrix.ts';
 import { matrixQuery } from '@/lib/queries/matrix.ts';
 import { ClientsLink } from '../../_parts/clients.tsx';
+import { RequestsBar } from '../../_parts/requests-bar.tsx';
 import { RowMenu } from '../../_parts/row-menu.tsx';
 import { useCellEditing } from '../../_parts/use-cell-editing.tsx';
 import { VersionLine } from '../../_parts/version-line.tsx';
@@ -128,6 +129,7 @@ export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixPr
       ) : (
         <EmptyState title={serviceText.empty} lead={serviceText.emptyHint} />
       )}
+      <RequestsBar namespaces={environments} />
       {controls}
       <VersionLine read={matrix?.meta} namespaces={columns}>
         <span className="flex flex-wrap gap-x-4">
