@@ -63,7 +63,7 @@ const RolloutInstance = z
     name: z.string(),
     caller: z.string().meta({ description: 'Name of its API key or workload' }),
     stage: z.int(),
-    status: InstanceStatus.meta({ description: '`selected`: no report is known, as for most instances once the rollout has ended' }),
+    status: InstanceStatus.meta({ description: '`selected`: no report is known, as for most instances after a rollback' }),
     reason: z.enum(REJECTION_REASONS).nullable(),
   })
   .meta({ id: 'RolloutInstance' });

@@ -55,6 +55,11 @@ async function open(
     const options = { ...write, confirm: confirmOption(run, namespace) };
     return (await client.changeRequests.publish(data, { iteration: data.iteration, emergency, whenApproved, rollout }, options)).data;
   } catch (cause) {
+    // Every attempt opens a request of its own, so one whose rollout was refused would only pile up.
+    if (rollout !== undefined && isConfmanError(cause) && cause.status >= 400 && cause.status < 500) {
+      const closed = await client.changeRequests.close(data, {}, write).catch(() => null);
+      if (closed !== null) throw cause;
+    }
     const next = `change request ${data.number} was opened: see confman requests show ${namespace} ${data.number}`;
     throw new CommandError(`${explain(cause)}\n${next}`, exitCodeOf(cause), { cause });
   }

@@ -6,12 +6,14 @@ import { printable } from '../text-table.ts';
 const BAR_CHARS = 20;
 const ERASE_LINE = '\r\u001B[K';
 
-/** One line for each stage that has added instances. */
-export function stageLines({ stages, total }: Rollout): readonly string[] {
+/** One line for each stage that has begun or was skipped. */
+export function stageLines({ stages, total, state }: Rollout): readonly string[] {
+  const last = state === 'published' ? stages.length : stages.findLastIndex(({ selected }) => selected > 0);
   let reached = 0;
   return stages.flatMap(({ selected }, at) => {
     reached += selected;
-    return selected === 0 ? [] : `stage ${at + 1} of ${stages.length}: ${reached} of ${total} ${total === 1 ? 'instance' : 'instances'}`;
+    if (selected === 0) return at < last ? `stage ${at + 1} of ${stages.length}: skipped, because it adds no instance` : [];
+    return `stage ${at + 1} of ${stages.length}: ${reached} of ${total} ${total === 1 ? 'instance' : 'instances'}`;
   });
 }
 

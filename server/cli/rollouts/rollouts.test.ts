@@ -34,6 +34,12 @@ test.each([
   ]);
 });
 
+test('a refused rollout leaves no open request', async () => {
+  const r = await prepared();
+  const { code, stderr } = await cli(r, 'put NS a 2 --rollout');
+  expect([code, stderr, (await r.n.show('ann', 2)).state]).toEqual([4, expect.stringContaining('no-instances'), 'closed']);
+});
+
 test('starts, pauses, resumes, advances and watches', async () => {
   const r = await prepared();
   const instance = await r.connect();
@@ -49,7 +55,7 @@ test('starts, pauses, resumes, advances and watches', async () => {
   const { publishedVersion } = await r.until({ state: 'published' }, 'accepted');
   expect(await cli(r, 'rollout status NS --watch')).toMatchObject({
     code: 0,
-    stdout: `stage 1 of 4: 1 of 1 instance\npublished, version ${publishedVersion}\n`,
+    stdout: `stage 1 of 4: 1 of 1 instance\n${[2, 3, 4].map((stage) => `stage ${stage} of 4: skipped, because it adds no instance\n`).join('')}published, version ${publishedVersion}\n`,
   });
 
   const written: unknown[] = [];

@@ -27,7 +27,7 @@ test('publishes one revision after the last stage, and sends the change before i
   await r.until({ status: 'waiting for 1 instance to accept' });
   expect(await r.n.entries()).toEqual(['a=0@1']);
   expect((await r.n.bed.api.get('/metrics')).text).toContain('confman_rollouts{state="running"} 1');
-  const { stages, publishedVersion } = await r.until({ state: 'published' }, 'accepted');
+  const { stages, publishedVersion } = await r.until({ state: 'published', counts: { accepted: 3 } }, 'accepted');
   expect([stages.map(({ selected }) => selected), await r.n.entries()]).toEqual([[1, 0, 1, 1], ['a=1@2']]);
   expect([await r.next(first), await r.next(first), await r.next(first)]).toMatchObject([
     { changes: [{ revision: 1 }] },

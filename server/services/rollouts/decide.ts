@@ -65,7 +65,9 @@ export interface Timers {
   readonly countableMs: number;
 }
 
-export type Decision = Extract<RolloutStep, { kind: 'rollout-stage' | 'rollout-control' }> | { readonly kind: 'publish' };
+export type Decision =
+  | Extract<RolloutStep, { kind: 'rollout-stage' | 'rollout-control' }>
+  | { readonly kind: 'publish'; readonly silent: readonly string[] };
 
 export function decide(before: Timers | null, seen: Observation): readonly [Timers, Decision | null] {
   const timers = observe(before?.id === seen.head.id && seen.nowMs - before.observedMs <= GAP_MS ? before : null, seen);
@@ -164,7 +166,7 @@ function withoutInstances({ head, instances, connected }: Observation): Decision
   const isUnaffected = connected.length > 0 && connected.every(({ instance }) => instances.get(instance)?.status === 'unaffected');
   if (!isUnaffected) return stop(head, 'pause', 'no-instances', 'no affected instance is connected');
   return head.advanced
-    ? { kind: 'publish' }
+    ? { kind: 'publish', silent: [] }
     : stop(head, 'pause', 'unaffected', 'no instance uses the changed keys; advance publishes them');
 }
 
@@ -193,5 +195,5 @@ function progress(timers: Timers, seen: Observation): Decision | null {
   if (active === 0) return withoutInstances(seen);
   if (!isBaked(timers, seen)) return null;
   const next = plan.stages.findIndex((_, at) => at >= head.stage && quotaOf(at + 1) > active) + 1;
-  return next === 0 ? { kind: 'publish' } : select(next, quotaOf(next));
+  return next === 0 ? { kind: 'publish', silent: [...timers.silent] } : select(next, quotaOf(next));
 }

@@ -126,7 +126,11 @@ export class RolloutDriver {
     const name = { namespace, number };
     const body =
       decision.kind === 'publish'
-        ? { ...publishBody(this.#services, name, iteration, null), rollout: { id: head.id, sequence: head.sequence } }
+        ? {
+            ...publishBody(this.#services, name, iteration, null),
+            rollout: { id: head.id, sequence: head.sequence },
+            silent: decision.silent,
+          }
         : stepBody(name, iteration, decision);
     await submit(this.#services, driverCall(this.#stopping, decision.kind === 'publish' ? head.by : null, namespace), body, 'open');
   }

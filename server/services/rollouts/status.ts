@@ -42,14 +42,15 @@ export async function previewRollout(services: Services, call: Call, namespace: 
   return { ...read, data: { ...none, instances: connected.length, otherReaders, latest } };
 }
 
-function describeInstances({ cause }: RolloutHead, rows: readonly InstanceRow[], census: Census | null): RolloutInstance[] {
-  const failing = new Set(census?.progress?.silent ?? cause?.blamed);
+function describeInstances({ cause, silent }: RolloutHead, rows: readonly InstanceRow[], census: Census | null): RolloutInstance[] {
+  const failing = new Set(census?.progress?.silent ?? silent ?? cause?.blamed);
+  const otherwise = silent === undefined ? 'selected' : 'accepted';
   const failure = cause?.code === 'timeout' ? 'applying' : 'silent';
   return rows
     .map(({ instance: id, status, ...row }): RolloutInstance => ({
       id,
       ...row,
-      status: status ?? (failing.has(id) ? failure : (census?.reports.get(id)?.status ?? 'selected')),
+      status: status ?? (failing.has(id) ? failure : (census?.reports.get(id)?.status ?? otherwise)),
     }))
     .toSorted((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status) || a.stage - b.stage || (a.name + a.id < b.name + b.id ? -1 : 1));
 }

@@ -71,7 +71,7 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
   const published = { at: { group: context.group, ...context.position }, by: actorOf(context), revisions, emergency, acknowledgedBy: null };
   const action = emergency === null ? 'request.published' : 'request.emergency';
   if (isRolling(head)) context.audit({ action: 'rollout.published', namespace, message: `#${number}` });
-  const ended = isRolling(head) ? changed(context, head, { state: 'published', cause: null }) : head;
+  const ended = isRolling(head) ? changed(context, head, { state: 'published', cause: null, silent: body.silent }) : head;
   return recordStep(
     context,
     { ...ended, state: 'published', whenApproved: null, published },

@@ -78,6 +78,8 @@ export const PUBLISH_FIELDS = {
   blind: added(4, list(text)),
   /** The rollout that this publication completes. */
   rollout: added(4, BASIS),
+  /** With `rollout`: the selected instances that were silent at its end. */
+  silent: added(4, list(text)),
 };
 export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;
 

@@ -78,6 +78,8 @@ export interface RolloutHead {
   readonly leftInStage: number;
   /** Whether a user has ended the bake of this stage. */
   readonly advanced: boolean;
+  /** Set once the last stage has passed. All other instances without a final report had accepted. */
+  readonly silent?: readonly string[] | undefined;
   readonly cause: { readonly code: RolloutCause; readonly text: string; readonly blamed: readonly string[] } | null;
 }
 

@@ -195,6 +195,7 @@ export const LEVEL_4_SAMPLES: readonly CommandBody[] = [
   ...STEPS.map((step): CommandBody => ({ type: 'step-change', ...REQUEST, step })),
   { type: 'publish-change', ...REQUEST, approvals: ['p1'], emergency: 'why', createNamespace: true },
   { type: 'publish-change', ...REQUEST, approvals: [], emergency: null, createNamespace: true, rollout: BASIS },
+  { type: 'publish-change', ...REQUEST, approvals: [], emergency: null, createNamespace: true, rollout: BASIS, silent: ['i'] },
   { type: 'invite-user', person: 'p2', username: 'zoe', name: 'Zoë', groups: ['dev'], tokenHash: 'ab', reset: false },
   { type: 'local-sign-in', person: 'p2', secretIndex: 7, passwordHash: 'cd' },
   { type: 'record-webhook', name: 'ci', revision: 2, progress: '{}' },
