@@ -46,7 +46,9 @@ export class PrimaryConnection {
   #isClosed = false;
 
   constructor(options: ConnectionOptions) {
-    this.#probes = options.urls.flatMap((url) => parsePostgresUrl(url, options.env)).map((target) => new ServerProbe(target, options));
+    this.#probes = options.urls
+      .flatMap((url) => parsePostgresUrl(url, options.env))
+      .map((target, _at, all) => new ServerProbe(target, options, all.length === 1));
     this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   }
 

@@ -25,13 +25,17 @@ const WAITING_MS = 15_000;
 export class ServerProbe {
   readonly #target: PostgresTarget;
   readonly #options: SessionOptions;
+  /** Age at which a session on a standby is replaced. An open one sees a promotion without a login. */
+  readonly #standbyMs: number;
   readonly #running = new Set<Session>();
   #idle: Session | null = null;
   #idleTimer: NodeJS.Timeout | undefined;
   #startedMs = 0;
   #last: { readonly startedMs: number; readonly endedMs: number; readonly result: PrimaryReport | string } | null = null;
 
-  constructor(target: PostgresTarget, options: SessionOptions) {
+  /** @param isOnly whether this is the only address, which then has to move for a failover */
+  constructor(target: PostgresTarget, options: SessionOptions, isOnly: boolean) {
+    this.#standbyMs = isOnly ? IDLE_MS : WAITING_MS;
     this.#target = target;
     this.#options = options;
   }
@@ -80,7 +84,7 @@ export class ServerProbe {
     this.take()?.end('superseded');
     // An old session would keep reporting on a server to which the address no longer leads.
     const ageMs = performance.now() - session.createdMs;
-    if (typeof result === 'string' ? ageMs >= IDLE_MS : result.wait !== null && ageMs >= WAITING_MS) return session.end('expired');
+    if (typeof result === 'string' ? ageMs >= this.#standbyMs : result.wait !== null && ageMs >= WAITING_MS) return session.end('expired');
     this.#idle = session;
     this.#idleTimer = setTimeout(() => this.take()?.end('idle'), IDLE_MS).unref();
   }
