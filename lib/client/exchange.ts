@@ -13,6 +13,7 @@ import { absencePath, dropWritten } from './cache.ts';
 import { ConfmanError, errorOfAnswer, isAbsence } from './errors.ts';
 import { attemptOnce, openStream } from './http.ts';
 import { metaOfKept } from './meta.ts';
+import { openDownload } from './open-download.ts';
 import { acceptsCached, headersOf } from './request.ts';
 import { Session } from './session.ts';
 import type { ProblemCode } from '../contract/problems.ts';
@@ -218,7 +219,7 @@ export class Exchange {
     return this.#attemptsOf(
       request,
       deadline,
-      async (attempt) => ({ ...(await openStream(this.#parts, attempt)), endpoint: attempt.endpoint }),
+      async (attempt) => openDownload(this.#parts, attempt, this.timeouts.attemptMs),
       (error, { endpoint }) => {
         failed.add(endpoint);
         noQuorum ||= error.code === 'read-index-timeout';
