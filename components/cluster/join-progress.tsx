@@ -20,10 +20,11 @@ export interface JoinProgressProps {
   readonly door: string;
   /** Name of the command that starts Confman. */
   readonly program: string;
+  readonly peerTls: boolean | undefined;
 }
 
 /** Shows the progress of a newly added node step by step. Until it has started, it also shows the command that starts it. */
-export function JoinProgress({ joining, door, program }: JoinProgressProps): ReactElement {
+export function JoinProgress({ joining, door, program, peerTls }: JoinProgressProps): ReactElement {
   const { node, step, behind, peer, url } = joining;
   const at = reached[step];
   const { steps } = said;
@@ -42,7 +43,7 @@ export function JoinProgress({ joining, door, program }: JoinProgressProps): Rea
           </Step>
         ))}
       </ol>
-      {step === 'awaited' && peer !== null ? <Command command={joinCommand({ id: node, peer, url }, door, program)} /> : null}
+      {step === 'awaited' && peer !== null ? <Command command={joinCommand({ id: node, peer, url }, door, program, peerTls)} /> : null}
     </div>
   );
 }

@@ -86,6 +86,8 @@ export interface ClusterStatus {
     readonly reasons: readonly Reason[];
     /** Number of further nodes that may fail before writes stop. */
     readonly canLose: number;
+    /** Whether the nodes use mTLS among themselves. */
+    readonly peerTls?: boolean | undefined;
     /** The store that keeps the log; null if it has not answered yet. Absent if the nodes keep the log themselves. */
     readonly store?: LogStore | null | undefined;
   };

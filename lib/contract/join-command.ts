@@ -6,10 +6,17 @@ import type { AddMemberRequest } from './schemas/cluster.ts';
  *
  * @param door base URL of a node that is a member
  * @param program name of the Confman executable on that machine
+ * @param peerTls whether the members use mTLS, which is independent of TLS on the public port
  */
-export function joinCommand({ id, peer, url }: Pick<AddMemberRequest, 'id' | 'peer' | 'url'>, door: string, program: string): string {
+export function joinCommand(
+  { id, peer, url }: Pick<AddMemberRequest, 'id' | 'peer' | 'url'>,
+  door: string,
+  program: string,
+  peerTls = false,
+): string {
   const { host, hostname, port, protocol } = new URL(url);
   const listen = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
-  const secure = protocol === 'https:' ? ' --tls-cert FILE --tls-key FILE --peer-tls-cert FILE --peer-tls-key FILE --peer-tls-ca FILE' : '';
-  return `${program} node --id ${id} --data DIR --listen ${listen} --peer-listen ${peer}${secure} --join ${door}`;
+  const secure = protocol === 'https:' ? ' --tls-cert FILE --tls-key FILE' : '';
+  const mutual = peerTls ? ' --peer-tls-cert FILE --peer-tls-key FILE --peer-tls-ca FILE' : '';
+  return `${program} node --id ${id} --data DIR --listen ${listen} --peer-listen ${peer}${secure}${mutual} --join ${door}`;
 }

@@ -126,7 +126,7 @@ function noting(fetch: Fetch, endpoints: readonly string[], met: Map<string, str
 
 async function report(notice: Notice, io: Io): Promise<void> {
   if (notice.type === 'version-dropped' || notice.type === 'version-conflict') await io.stderr.write(`confman: ${notice.message}\n`);
-  if (notice.type === 'retry' && notice.attempt === 3 && io.stderr.isTerminal)
+  if (notice.type === 'retry' && notice.attempt === 2 && io.stderr.isTerminal)
     await io.stderr.write(`confman: still trying (${notice.code})\n`);
 }
 

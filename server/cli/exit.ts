@@ -76,9 +76,15 @@ export function explain(error: unknown): string {
   }
   if (error.code === 'write-outcome-unknown') lines.push('  the write may have been committed: read before you retry');
   if (error.code === 'read-index-timeout') lines.push('  --consistency eventual takes what one node has, which may lack the newest writes');
+  if (error.code === 'unreachable') lines.push(...tlsHints(error.message));
   if (error.code === 'unauthenticated')
     lines.push('  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a valid token with --token-file');
   return lines.join('\n');
+}
+
+function tlsHints(message: string): readonly string[] {
+  if (/self.signed|unable to (?:verify|get)/i.test(message)) return ['  name the CA of the certificate with --ca FILE or CONFMAN_CA'];
+  return /^http:.*socket hang up/.test(message) ? ['  if the node uses TLS, the endpoint has to begin with https://'] : [];
 }
 
 /** Names the flag where the API's message names its query parameter. */

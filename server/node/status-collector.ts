@@ -88,7 +88,15 @@ export class StatusCollector {
           });
         }),
     );
-    return assembleStatus({ self, cluster, members, groups: this.#groups(), known, electionTimeoutMs, store: this.#options.store?.() });
+    return assembleStatus({
+      self,
+      cluster: { ...cluster, peerTls: transport.usesTls === true },
+      members,
+      groups: this.#groups(),
+      known,
+      electionTimeoutMs,
+      store: this.#options.store?.(),
+    });
   }
 
   /** All groups of the cluster, with or without a replica on this node. */

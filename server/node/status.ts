@@ -49,7 +49,7 @@ export interface KnownReport {
 
 export interface StatusInput {
   readonly self: string;
-  readonly cluster: { readonly id: string; readonly lineage: string; readonly name: string };
+  readonly cluster: Pick<ClusterStatus['cluster'], 'id' | 'lineage' | 'name' | 'peerTls'>;
   readonly members: readonly MemberInfo[];
   readonly groups: readonly string[];
   readonly known: ReadonlyMap<string, KnownReport>;
@@ -69,8 +69,11 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   ];
   // Reasons that only inform do not change the verdict.
   const news = [...nodes.flatMap((node) => joiningReasons(node, groups)), ...groups.flatMap(changeReasons), ...(store?.warnings ?? [])];
-  const live = nodes.filter(({ state }) => state === 'live').length;
-  const canLose = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, live - 1);
+  const cannotWrite = new Set(
+    reasons.filter(({ code }) => /^(?:store-|storage-full|replica-quarantined)/.test(code)).map(({ node }) => node),
+  );
+  const writers = nodes.filter(({ id, state }) => state === 'live' && !cannotWrite.has(id)).length;
+  const canLose = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, writers - 1);
   const writable = store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable;
   const verdict: Verdict =
     !writable || reasons.some((reason) => stopsWrites(reason, groups)) ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
@@ -82,7 +85,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
       level,
       verdict,
       reasons: [...reasons, ...news],
-      canLose: Number.isFinite(canLose) ? canLose : 0,
+      canLose: Number.isFinite(canLose) && (store === undefined || verdict !== 'unavailable') ? canLose : 0,
       ...(store === undefined ? {} : { store: store.facts }),
     },
     node: input.self,
@@ -205,7 +208,7 @@ function joiningReasons({ id, state, replaces, version }: NodeRow, groups: reado
         code: 'member-awaited',
         node: id,
         text: `Node ${id} was added${place}, and has not joined yet.`,
-        help: 'Start it with --join and an empty data directory, or remove it.',
+        help: 'Start it with --join and an empty data directory, or remove it. If it is running, check its log: cluster secret and peer TLS must match the other nodes.',
       },
     ];
   return [

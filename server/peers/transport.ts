@@ -147,6 +147,10 @@ class TcpPeerTransport implements PeerTransport {
     }
   }
 
+  get usesTls(): boolean {
+    return this.#tls !== null;
+  }
+
   reloadTls(tls: PeerTls): void {
     checkTls(tls);
     assert(this.#tls !== null, 'TLS between peers is turned on at the start, or not at all');

@@ -288,6 +288,7 @@ export interface PeerTransport {
    * @throws if they do not fit together; the old ones stay then
    */
   reloadTls(tls: PeerTls): void;
+  readonly usesTls?: boolean;
 }
 
 /** Settings, handlers and sources of a transport. */

@@ -121,7 +121,13 @@ export class LogReports {
     const isInContact = this.#isInContact();
     return healthChecks(this.#facts()).map((check) =>
       check.name === 'leader'
-        ? { name: 'log', ok: isInContact, detail: isInContact ? 'the store responds' : 'the store does not respond' }
+        ? {
+            name: 'log',
+            ok: isInContact,
+            detail: isInContact
+              ? 'the store responds'
+              : `the store is unavailable (${this.#parts.health.fault(false)?.code}); the status has the cause`,
+          }
         : check,
     );
   }

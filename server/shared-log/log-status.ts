@@ -85,7 +85,7 @@ export function logReasons(node: string, { serving, wentBack }: LogReplica, faul
 const STORE_FAULTS: Readonly<Record<StoreFault['code'], { readonly what: string; readonly help: string }>> = {
   'store-unreachable': {
     what: 'The log store is unavailable to',
-    help: 'Check the store, the network and the credentials. Writes and linearizable reads resume by themselves; until then other reads may be stale.',
+    help: 'Check the store, the network and the credentials. A changed log-password needs a restart of the node; otherwise it reconnects by itself. Until then its reads may be stale.',
   },
   'store-standby-missing': {
     what: 'PostgreSQL cannot confirm the commits of',

@@ -62,6 +62,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       >
         <DialogBody className="flex flex-col gap-3">
           <JoinProgress
+            peerTls={status.cluster.peerTls}
             joining={
               added ?? {
                 node: add.data.data.id,

@@ -166,7 +166,12 @@ function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly 
     <>
       {joiningNodes(status).map((joining) => (
         <Panel key={joining.node} title={membersText.joining.title(joining.node, joining.replaces)}>
-          <JoinProgress joining={joining} door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''} program={command} />
+          <JoinProgress
+            peerTls={status.cluster.peerTls}
+            joining={joining}
+            door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
+            program={command}
+          />
           {joining.behind === 0 ? <p className="mt-3 text-xs text-ink-faint">{membersText.joining.reserve}</p> : null}
         </Panel>
       ))}

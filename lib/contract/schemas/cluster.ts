@@ -74,6 +74,7 @@ export const ClusterStatus = z
       verdict: z.enum(['healthy', 'degraded', 'unavailable']),
       reasons: z.array(Reason),
       canLose: count,
+      peerTls: z.boolean().optional(),
       store: LogStore.nullable()
         .optional()
         .meta({ description: 'The store that keeps the log instead of the nodes; absent when they keep it themselves' }),

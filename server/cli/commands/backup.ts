@@ -57,7 +57,7 @@ export async function verifyBackup(run: Run, [file = '']: readonly string[]): Pr
 
 function describe(header: BackupHeader, version: string | null): string {
   const [first] = header.groups;
-  return `${sizeOf(header)} bytes of ${header.clusterName} (${header.clusterId}), version ${version ?? `${first?.term}:${first?.index}`}, made by ${header.node}`;
+  return `${sizeOf(header)} bytes of state from ${header.clusterName} (${header.clusterId}), version ${version ?? `${first?.term}:${first?.index}`}, made by ${header.node}`;
 }
 
 /** Writes a backup to standard output. What was written cannot be taken back, so the exit code tells whether it is complete. */

@@ -42,7 +42,7 @@ function roleOf({ groups }: ClusterStatus, { id, replaces, state }: NodeRow): st
     const replica = group.members.find(({ node }) => node === id);
     if (replica === undefined) return [];
     const role = replica.role === 'leader' || !replica.voter ? replica.role : 'voter';
-    return [{ group: group.id, role }];
+    return [{ group: group.id, role: role === 'leader' && replica.ageMs > 0 ? 'was leader' : role }];
   });
   const [first] = roles;
   const same = roles.every(({ role }) => role === first?.role);
@@ -89,7 +89,9 @@ export async function replaceMember(run: Run, [id = '']: readonly string[]): Pro
   });
 }
 
-async function add(run: Run, { client, write, output, endpoints }: Connection, body: AddMemberRequest): Promise<void> {
+async function add(run: Run, connection: Connection, body: AddMemberRequest): Promise<void> {
+  const { client, write, output, endpoints } = connection;
+  const { peerTls } = (await readStatus({ ...connection, read: { ...write, minVersion: undefined } })).cluster;
   const { data } = await client.cluster.addMember(body, write);
   await print(run.io, output, data, () => {
     const done =
@@ -100,9 +102,9 @@ async function add(run: Run, { client, write, output, endpoints }: Connection, b
           : `${data.id} is added as a learner, version ${data.version}; it takes the place of ${data.replaces} when it has caught up.`;
     return [
       done,
-      'Start it with an empty data directory and the cluster-secret of the other nodes:',
+      'Start it with an empty data directory and the secret of the other nodes (CONFMAN_CLUSTER_SECRET or --cluster-secret-file):',
       '',
-      `  ${joinCommand(body, endpoints[0] ?? '', COMMAND)}`,
+      `  ${joinCommand(body, endpoints[0] ?? '', COMMAND, peerTls)}`,
       '',
       `It becomes a voter by itself. To see how far it is: ${COMMAND} members`,
       '',

@@ -36,9 +36,9 @@ export async function groups(run: Run): Promise<undefined> {
 function describe(data: ClusterStatus): string {
   const { cluster } = data;
   const lines = [`${cluster.name} (${cluster.id}) is ${cluster.verdict}; tolerates ${nodeFailures(cluster.canLose)}`];
-  for (const { text, help, node, group } of cluster.reasons) {
+  for (const { code, text, help, node, group } of cluster.reasons) {
     const where = [node, group].filter((part) => part !== undefined).join(' ');
-    lines.push(`  ! ${where === '' ? '' : `${where}: `}${text} ${help}`);
+    lines.push(`  ! ${where === '' ? '' : `${where}: `}${text} ${help} (${code})`);
   }
   if (cluster.store !== undefined) lines.push(`  ${storeLine(cluster.store)}`);
   const [nodes, replicas] = [nodeTable(data), groupTable(data.groups)];
@@ -50,7 +50,9 @@ function storeLine(store: LogStore | null): string {
   const { name, replicated, from, snapshotIndex } = store;
   const safety = replicated
     ? 'acknowledged writes are on two machines'
-    : 'it has no synchronous standby of its own, so a failover may lose the newest writes';
+    : name.startsWith('etcd')
+      ? 'it has a single member, so acknowledged writes are on one machine'
+      : 'it has no synchronous standby of its own, so a failover may lose the newest writes';
   const copy = snapshotIndex === null ? '' : `, with a snapshot at ${snapshotIndex}`;
   return `${name} keeps the log, from ${from} on${copy}; ${safety}.`;
 }
@@ -79,7 +81,7 @@ function groupTable(all: readonly GroupStatus[]): Table {
       replicas.map(({ node, role, voter, term, commitIndex, appliedIndex, lagEntries, ageMs }) => [
         id,
         node,
-        role,
+        ageMs > 0 ? `was ${role}` : role,
         voter ? 'yes' : 'no',
         String(term),
         String(commitIndex),

@@ -55,7 +55,10 @@ export class GrpcEndpoint {
     } catch (error) {
       if (error instanceof RefusedCallError) throw error;
       // Other errors count as no answer: a session that is just ending, an unreadable certificate, an incomplete answer.
-      throw new UnansweredCallError(`${this.#url.host}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+      const hint = /self.signed|unable to (?:verify|get)/i.test(String(error)) ? '; name the CA with ca=FILE in the URL' : '';
+      throw new UnansweredCallError(`${this.#url.host}: ${error instanceof Error ? error.message : String(error)}${hint}`, {
+        cause: error,
+      });
     }
   }
 

@@ -54,6 +54,7 @@ export class Session {
       } catch (error) {
         this.#link?.socket.destroy();
         faults.add(messageOf(error));
+        if (/self.signed|unable to (?:verify|get)/i.test(messageOf(error))) faults.add('name the CA with sslrootcert=FILE in the URL');
         if (this.#ended !== null) break;
       }
     }

@@ -64,11 +64,17 @@ class World {
 
   async status({ node }: LogSimNode): Promise<{
     readonly verdict: ClusterStatus['cluster']['verdict'];
+    readonly canLose: number;
     readonly reasons: readonly string[];
     readonly nodes: readonly string[];
   }> {
     const [{ cluster, nodes }] = await Promise.all([must(node, 'the node runs').status(), this.pass(1_000)]);
-    return { verdict: cluster.verdict, reasons: cluster.reasons.map(({ code }) => code), nodes: nodes.map(({ id }) => id) };
+    return {
+      verdict: cluster.verdict,
+      canLose: cluster.canLose,
+      reasons: cluster.reasons.map(({ code }) => code),
+      nodes: nodes.map(({ id }) => id),
+    };
   }
 
   async write(through: LogSimNode): Promise<string> {
@@ -119,8 +125,10 @@ test('another node takes over from a writer that alone has lost the store', asyn
   const world = new World();
   const [one, two] = [await world.add('n1'), await world.add('n2')];
   expect(one.node?.replica?.writes).toBe(true);
+  expect((await world.status(two)).canLose).toBe(1);
   world.stores.cut.add('n1');
   await world.pass(3_000);
+  expect(await world.status(two)).toMatchObject({ verdict: 'degraded', canLose: 0 });
   expect(await world.write(two)).toBe('applied');
 });
 
