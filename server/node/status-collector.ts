@@ -70,6 +70,8 @@ export class StatusCollector {
   async #collect(): Promise<ClusterStatus> {
     const { self, host, cluster, electionTimeoutMs, runtime, transport } = this.#options;
     const members = host.members();
+    // Read together with this node's reasons, so that they explain the verdict even if the store fails while peers are asked.
+    const store = this.#options.store?.();
     const known = new Map<string, KnownReport>([[self, { report: this.report(), ageMs: 0, lastContactMs: 0 }]]);
     await Promise.all(
       members
@@ -95,7 +97,7 @@ export class StatusCollector {
       groups: this.#groups(),
       known,
       electionTimeoutMs,
-      store: this.#options.store?.(),
+      store,
     });
   }
 

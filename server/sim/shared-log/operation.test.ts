@@ -132,6 +132,16 @@ test('another node takes over from a writer that alone has lost the store', asyn
   expect(await world.write(two)).toBe('applied');
 });
 
+test('the verdict has a reason even if the store is lost while a silent peer is asked', async () => {
+  const world = new World();
+  const [one, two] = [await world.add('n1'), await world.add('n2')];
+  world.stores.cut.add('n1');
+  await world.pass(700 - (one.node?.replica?.contactMs() ?? 0));
+  two.pause();
+  const { verdict, reasons } = await world.status(one);
+  expect(reasons.includes('store-unreachable')).toBe(verdict === 'unavailable');
+});
+
 test('a writer with a full disk hands over to a node with space', async () => {
   const world = new World();
   const [one, two, three] = [await world.add('n1'), await world.add('n2'), await world.add('n3')];
