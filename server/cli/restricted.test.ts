@@ -56,7 +56,7 @@ test('apply writes a value that it cannot compare', async () => {
 });
 
 test('a view keeps its values when a key becomes restricted, or drops the key if it omits them', async () => {
-  cli.api.put('app', 'pin', 'old');
+  await confman('put app pin old');
   const client = createClient({ endpoints: [cli.api.url], key: (await keyWith('')).env.CONFMAN_KEY });
   const [strict, omitting] = [await client.subscribe('app'), await client.subscribe('app', { restricted: 'omit' })];
   for (const view of [strict, omitting]) onTestFinished(() => view.close());
