@@ -31,6 +31,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
 
   await health.health();
   await health.readiness();
+  await health.readability();
   await metrics.metrics();
   await api.openapi();
   await api.putNamespace(namespace, { description: 'made by a generated client' });
@@ -55,6 +56,25 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.getNamespace(namespace);
   await api.listAudit();
   await api.listNamespaceAudit(namespace);
+  await api.checkSchemas(namespace);
+
+  const request = String((await api.createChangeRequest(namespace, { title: 'a', operations: [{ op: 'put', key: 'r', value: 'v' }] })).data.number);
+  const { iteration } = (await api.editChangeRequest(namespace, request, { iteration: 1, title: 'b' })).data;
+  await api.commentOnChangeRequest(namespace, request, { iteration, text: 'why' });
+  await refused(api.reviewChangeRequest(namespace, request, { iteration, verdict: 'approve' }));
+  await refused(api.dismissReview(namespace, request, { iteration, reviewer: 'nobody', reason: 'away' }));
+  await api.closeChangeRequest(namespace, request, {});
+  await refused(api.cancelAutoPublish(namespace, request, {}));
+  await api.reopenChangeRequest(namespace, request, {});
+  await api.previewRollout(namespace);
+  await refused(api.getRollout(namespace, request));
+  await refused(api.controlRollout(namespace, request, { id: '1.1', action: 'pause' }));
+  await api.publishChangeRequest(namespace, request, { iteration });
+  await refused(api.acknowledgeEmergency(namespace, request, {}));
+  await api.getChangeRequest(namespace, request);
+  await api.revertChangeRequest(namespace, request, {});
+  await api.listChangeRequests(namespace);
+  await api.listAllChangeRequests();
   await api.deleteNamespace(namespace);
   await cut((signal) => api.watch({}, { signal }));
   await cut((signal) => api.events({ topics: 'changes' }, { signal }));
@@ -71,6 +91,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   const kept = (await api.getAccessRule(namespace)).data.rule;
   if (kept.issuer !== rule.issuer) throw new Error('the rule is another one');
   await api.listAccessRules();
+  await api.accessRuleHistory(namespace);
   const tried = (await api.tryAccess({ issuer: rule.issuer, claims: { groups: [namespace] } })).data;
   if (tried.rules.join() !== namespace) throw new Error('the rule does not fit');
   await api.deleteAccessRule(namespace);
@@ -80,6 +101,13 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.rotateWebhookSecret(namespace);
   await api.deleteWebhook(namespace);
   await refused(api.testWebhook(namespace));
+  await api.inviteUser({ username: 'generated' });
+  await api.listUsers();
+  await api.resetUser('generated', {});
+  await refused(api.signInWithPassword({ username: 'generated', password: 'not set yet' }));
+  await api.removeUser('generated');
+  await refused(api.removeAccess('nobody'));
+  await api.createSignInLink();
   await api.listPeople();
   await refused(api.endSessions('nobody'));
   await refused(api.listOwnKeys());
