@@ -61,8 +61,10 @@ test('installs a copy in a follower that was away for too long, and lets waiting
   ).toBe(200);
   await follower.kill();
   await givenUp(leader, follower);
+  // The follower may have entries after `early`, such as the one that raises the command level.
+  const missed = await cluster.put(leader, NAMESPACE, 'missed', 'v');
   const last = await writeMuch(leader, 'first');
-  await behindTheLog(leader, early.index);
+  await behindTheLog(leader, missed.index);
 
   follower.start();
   await until('it listens', () => follower.logged('listening').length > 0);
