@@ -13,5 +13,5 @@ export function PlainValue({ value, type }: { readonly value: string; readonly t
 
 /** Stands for a value that cannot be seen, because it is empty or has only white space. */
 export function BlankValue({ value }: { readonly value: string }): ReactElement {
-  return <span className="font-sans text-xs text-ink-faint">{value === '' ? text.table.emptyValue : text.table.blankValue}</span>;
+  return <span className="font-sans text-xs text-ink-faint italic">{value === '' ? text.table.emptyValue : text.table.blankValue}</span>;
 }

@@ -34,6 +34,7 @@ export async function publishAndRevert(author: RequestPage, approver: RequestPag
   await service.dialog.getByRole('textbox').fill('Larger pool');
   await author.button('Propose').click();
   await expect(author.main).toContainText('requires 1 more approval');
+  await expect(author.main).toContainText('another user has to approve it');
   await expect(author.button('Approve').or(author.button('Publish'))).toHaveCount(0);
 
   await expect(approver.page.getByRole('navigation', { name: 'Open change requests' })).toContainText('prod #1 Larger pool');
@@ -48,6 +49,7 @@ export async function publishAndRevert(author: RequestPage, approver: RequestPag
   expect(await pool()).toBe('20');
   await author.button('Publish').click();
   await expect.poll(pool).toBe('40');
+  await expect(author.page.getByTestId('freshness')).toContainText('Includes your change');
 
   await author.button('Revert').click();
   await author.button('Publish when approved').click();

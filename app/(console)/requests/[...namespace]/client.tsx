@@ -24,13 +24,14 @@ import type { RequestName } from '@/lib/client/resources/change-requests.ts';
 import { COMMENT_CHARS_MAX, TITLE_CHARS_MAX } from '@/lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestReview } from '@/lib/contract/schemas/change-requests.ts';
 import { requestQuery } from '@/lib/queries/requests.ts';
+import { VersionLine } from '../../(config)/_parts/version-line.tsx';
 import { RequestActions } from './request-actions.tsx';
 import { RequestChanges } from './request-changes.tsx';
 import { RequestFacts } from './request-facts.tsx';
+import { RequestRollout } from './request-rollout.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
-import { RequestRollout } from './request-rollout.tsx';
 
 const words = requestsText;
 
@@ -46,7 +47,16 @@ export function RequestPage(name: RequestName): ReactElement {
         {query.isError ? null : <SkeletonLines lines={6} />}
       </Page>
     );
-  return <LoadedRequest request={query.data.data} notices={notices} />;
+  return (
+    <>
+      <LoadedRequest request={query.data.data} notices={notices} />
+      <footer>
+        <VersionLine read={query.data.meta} namespaces={[name.namespace]}>
+          {false}
+        </VersionLine>
+      </footer>
+    </>
+  );
 }
 
 function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; readonly notices: ReactNode }): ReactElement {
@@ -142,6 +152,7 @@ function CommentBox(props: RequestProps): ReactElement {
   const { actor } = useConsole().session;
   const { error, run } = useRequestStep(props);
   const [typed, setTyped] = useState('');
+  const wrote = request.steps.some((step) => (step.kind === 'create' || step.kind === 'edit') && step.actor.id === actor.id);
   const mine = request.reviews.find(({ reviewer }) => reviewer.id === actor.id)?.verdict;
   const review = (verdict: RequestReview['verdict']): void =>
     run(
@@ -160,7 +171,9 @@ function CommentBox(props: RequestProps): ReactElement {
       />
       <StepError error={error} />
       <div className="flex flex-wrap items-center justify-end gap-2">
-        {request.state === 'open' && actor.kind !== 'person' ? <p className="mr-auto text-xs text-ink-soft">{words.usersOnly}</p> : null}
+        {request.state === 'open' && request.requirements.length > 0 && (wrote || actor.kind !== 'person') ? (
+          <p className="mr-auto text-xs text-ink-soft">{wrote ? words.ownRequest : words.usersOnly}</p>
+        ) : null}
         <Button
           disabled={typed.trim() === ''}
           onClick={() =>
