@@ -254,6 +254,25 @@ describe('changes of a namespace that has moved', () => {
     stream.close();
   });
 
+  test.each(['current', 'behind'])('are not skipped by the bookmark of a node whose registry is %s', async (registry) => {
+    for (const id of ['a', 'b']) await bed().group(id);
+    await bed().routed('ta', 'a');
+    const { token } = await put('first');
+    hold(registry === 'behind', 'n3', ['default']);
+    await bed().routed('ta', 'b');
+    await put('second');
+    await put('third');
+    const stream = await watch(`&since=${encodeURIComponent(token)}`);
+    hold(false);
+    const bookmark = await stream.next(({ event }) => event === 'bookmark');
+    const next = await stream.next(() => true);
+    stream.close();
+    const resumed = await watch(`&since=${encodeURIComponent(bookmark?.id ?? '')}`);
+    await put('fourth');
+    expect([next?.event, ...(await valuesUpTo(resumed, 'fourth'))]).toEqual(['change', 'second', 'third', 'fourth']);
+    resumed.close();
+  });
+
   test('are whole from a version on that was given before the move', async () => {
     for (const id of ['a', 'b']) await bed().group(id);
     await bed().routed('ta', 'a');

@@ -42,6 +42,7 @@ export class ChangeFeed {
   readonly #moved: MovedChanges;
   /** Whether the positions are where the stream starts, by all moves up to then. */
   #hasBegun = false;
+  readonly #isResumed: boolean;
   readonly #listening = new Map<string, () => void>();
   /** Index up to which a group has no more changes, if that is beyond the last change that was sent. Other groups may wait for it. */
   readonly #reached = new Map<string, number>();
@@ -60,6 +61,7 @@ export class ChangeFeed {
     this.#services = services;
     this.#query = query;
     this.#positions = new Map(start);
+    this.#isResumed = [...start.values()].some(({ askedFrom }) => askedFrom !== null);
     this.#alarm = alarm;
     this.#call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
     this.#moved = new MovedChanges(services, this.#call, start);
@@ -108,19 +110,26 @@ export class ChangeFeed {
     return open.map(({ id }) => id);
   }
 
+  /** Whether `token` may be sent. Until the moves after a resumed stream's start are known, it could skip changes in the receiving group. */
+  async hasToken(): Promise<boolean> {
+    return this.#hasBegun || !this.#isResumed || this.#begin();
+  }
+
+  /** False while the registry here is behind. Its next change wakes the consumer. */
+  async #begin(): Promise<boolean> {
+    const start = await this.#moved.begin();
+    for (const [group, position] of start ?? []) this.#positions.set(group, position);
+    this.#hasBegun = start !== null;
+    return this.#hasBegun;
+  }
+
   /** Reads one page of every group. */
   async *next(scope: Scope): AsyncGenerator<FeedItem> {
     this.#listen();
     this.behind = false;
     this.#waits = false;
     this.#advanced = false;
-    if (!this.#hasBegun) {
-      const start = await this.#moved.begin();
-      // The registry here is behind. Its next change wakes the consumer.
-      if (start === null) return;
-      for (const [group, position] of start) this.#positions.set(group, position);
-      this.#hasBegun = true;
-    }
+    if (!this.#hasBegun && !(await this.#begin())) return;
     for (const group of [...this.#ending(), ...this.#services.map.groups]) yield* this.#page(group, scope);
     if (this.#waits && this.#advanced) this.behind = true;
   }

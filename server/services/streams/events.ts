@@ -126,7 +126,7 @@ async function* consoleEvents(
   const moves = topics.has('moves') ? new MovesFollower(services, call) : null;
   const readers = topics.has('readers') ? new ReadersFollower(services, stream.readers, call, alarm) : null;
   try {
-    yield { event: 'bookmark', id: feed.token, data: { version: feed.version } };
+    if (!topics.has('changes') || (await feed.hasToken())) yield { event: 'bookmark', id: feed.token, data: { version: feed.version } };
     if (gap) yield { event: 'compacted', data: { oldest: feed.version, token: feed.token } };
     while (!signal.aborted) {
       const caller = authenticator.refresh(call.principal);

@@ -117,6 +117,10 @@ async function* changeEvents(
   // The second bookmark is due as soon as the stream has caught up.
   let saidAtMs = -Infinity;
   try {
+    while (!(await feed.hasToken())) {
+      await alarm.sleep(REMOTE_POLL_MS, signal);
+      if (signal.aborted) return;
+    }
     yield bookmark();
     while (!signal.aborted) {
       if (offers !== null) await offers.read();
