@@ -21,6 +21,7 @@ class Instance {
   readonly #headers: Record<string, string>;
   #timer: NodeJS.Timeout | undefined;
   rollout: string | null = null;
+  accepted: string | null = null;
   withdrawnMs = 0;
 
   constructor(url: string, pool: Pool, key: string, name: string) {
@@ -50,6 +51,7 @@ class Instance {
     const { rollout } = this;
     const repeat = async (): Promise<void> => {
       await this.report('accepted');
+      this.accepted = rollout;
       if (this.rollout === rollout) this.#reportIn(REPORT_MS);
     };
     this.#timer = setTimeout(() => void repeat(), ms).unref();
@@ -90,12 +92,13 @@ async function measure(cluster: RealCluster, count: number): Promise<object> {
   for (let round = 0; round < ROUNDS; round++) {
     await requests.publish(request, { iteration: 1, rollout: { stages: [100], bake: 'manual' } });
     await until('all have the candidate', () => fleet.every(({ rollout }) => rollout !== null));
-    await until('all have accepted', async () => (await requests.rollout(request)).data.counts.accepted === count);
+    await until('all have accepted', () => fleet.every(({ rollout, accepted }) => rollout !== null && accepted === rollout));
     rollingMb = Math.max(rollingMb, memoryMb(cluster));
     const rejectedMs = performance.now();
     await fleet[0]?.report('rejected', direct);
     await until('all have dropped it', () => fleet.every(({ rollout }) => rollout === null));
     rollbackMs.push(Math.round(Math.max(...fleet.map(({ withdrawnMs }) => withdrawnMs)) - rejectedMs));
+    process.stderr.write(`${count} instances: rolled back in ${rollbackMs.at(-1)} ms; ${idleMb}, ${connectedMb} and ${rollingMb} MB\n`);
   }
   const { version } = (await requests.publish(request, { iteration: 1, rollout: { bake: '1s' } })).data;
   const published = await until('it is published', async () => (await requests.get(request)).data.publishedVersion);
@@ -112,7 +115,7 @@ async function measure(cluster: RealCluster, count: number): Promise<object> {
   };
 }
 
-for (const count of [1000, 10_000]) {
+for (const count of process.argv.length > 2 ? process.argv.slice(2).map(Number) : [1000, 10_000]) {
   const cluster = await RealCluster.start();
   try {
     process.stdout.write(`${JSON.stringify(await measure(cluster, count))}\n`);
