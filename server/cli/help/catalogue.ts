@@ -59,10 +59,10 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   Rollouts: {
     'rollout start': ['write', 'shop/prod 1', 'shop/prod 1 --stages 10,100 --bake 5m'],
     'rollout status': ['read', 'shop/prod', 'shop/prod --watch'],
-    'rollout pause': ['write', 'shop/prod'],
-    'rollout resume': ['write', 'shop/prod'],
-    'rollout advance': ['write', 'shop/prod'],
-    'rollout rollback': ['write', 'shop/prod'],
+    'rollout pause': ['write', 'shop/prod 1', 'shop/prod'],
+    'rollout resume': ['write', 'shop/prod 1', 'shop/prod'],
+    'rollout advance': ['write', 'shop/prod 1', 'shop/prod'],
+    'rollout rollback': ['write', 'shop/prod 1', 'shop/prod'],
   },
   'Files and git': {
     import: ['read', 'config --dry-run', '--from env .env -n shop/dev --infer-types'],

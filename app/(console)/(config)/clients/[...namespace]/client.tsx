@@ -23,6 +23,7 @@ import { formatBareToken, parseToken } from '@/lib/contract/token.ts';
 import { readersQuery } from '@/lib/queries/readers.ts';
 import { useClients } from '../../_parts/clients.tsx';
 import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
+import { RequestsBar } from '../../_parts/requests-bar.tsx';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad' } as const;
 
@@ -71,6 +72,7 @@ export function ClientsPage({ namespace }: { readonly namespace: string }): Reac
           </Table>
         </div>
       )}
+      <RequestsBar namespaces={[namespace]} />
     </>
   );
 }
