@@ -66,7 +66,7 @@ export const workText = {
       done: `${to} created`,
     }),
     forbidden: (namespace: string) => `You do not have permission to create ${namespace}`,
-    underReview: 'A namespace cannot be renamed from or to a path that requires approval. Duplicate it instead.',
+    underReview: 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.',
     kept: (namespace: string) => `${namespace} was not deleted, because it got new keys during the rename`,
   },
 

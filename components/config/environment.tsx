@@ -6,6 +6,7 @@ import { createContext, useCallback, useContext, useMemo } from 'react';
 import { matchesPattern } from '../../lib/contract/patterns.ts';
 import type { PolicyContent, PolicyInForce, SchemaRule } from '../../lib/contract/policy.ts';
 import { policyInForce, reviewInForce, schemasInForce } from '../../lib/contract/policy.ts';
+import { rolloutInForce } from '../../lib/contract/rollouts.ts';
 import { text } from '../catalogue.ts';
 import { cx } from '../ui/cx.ts';
 
@@ -39,6 +40,12 @@ export function usePolicyOf(): (namespace: string) => PolicyInForce {
 export function useNeedsApproval(): (namespace: string) => boolean {
   const policies = useContext(Context);
   return (namespace) => reviewInForce(namespace, (path) => policies.get(path)).review.length > 0;
+}
+
+/** Returns a function that tells whether a namespace changes only through rollouts. */
+export function useNeedsRollout(): (namespace: string) => boolean {
+  const policies = useContext(Context);
+  return (namespace) => rolloutInForce(namespace, (path) => policies.get(path)).requiredBy !== null;
 }
 
 /** Returns the schemas that the values of a key must match. */

@@ -13,7 +13,7 @@ import { restrictedText } from '@/components/catalogue/restricted.ts';
 import { workText } from '@/components/catalogue/config-work.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { storedOf } from '@/components/change/edit.ts';
-import { useNeedsApproval, usePolicyOf } from '@/components/config/environment.tsx';
+import { useNeedsApproval, useNeedsRollout, usePolicyOf } from '@/components/config/environment.tsx';
 import { paths } from '@/components/paths.ts';
 import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
 import { toast } from '@/components/ui/toast.ts';
@@ -49,7 +49,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     entries: await client.config.list(namespace, { limit: 1000, restricted: 'omit' }).all(),
   }));
   // The source must not be deleted while its copy is only proposed.
-  const underReview = [namespace, target].some(useNeedsApproval()) && rename;
+  const underReview = [useNeedsApproval(), useNeedsRollout()].some((needs) => needs(namespace) || needs(target)) && rename;
   const fault =
     (underReview ? words.underReview : namespaceFault(target)) ??
     (data?.taken.includes(target) === true
@@ -85,8 +85,10 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     const carried = rename ? data.policy.own?.policy : null;
     if (!carried && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
     await updatePolicy(reader, target, (policy) => ({
-      ...policy,
       ...carried,
+      // The target's own policy may already protect namespaces below it.
+      ...policy,
+      ...(policy.schemas && carried?.schemas ? { schemas: [...policy.schemas, ...carried.schemas] } : {}),
       except: policy.except,
       own: [...new Set([...(policy.own ?? []), ...lost('own')])],
       secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
