@@ -52,7 +52,8 @@ test('a new restriction covers cached reads, and cannot be undone further down',
   expectProblem(await api.get(`${below.path}/config`, shop.as('vic')), 'reveal-required');
   expectProblem(await api.put(`${below.path}/policy`, { restricted: ['!**'] }), 'invalid-body');
   await shop.setPolicy({});
-  expect(await audited(shop, 'policy.weakened')).toHaveLength(1);
+  // One event for the unmasking below, and one for lifting the restriction.
+  expect(await audited(shop, 'policy.weakened')).toHaveLength(2);
   expect((await api.get(`${below.path}/config`, shop.as('vic'))).text).toContain(VALUE);
 });
 

@@ -30,7 +30,8 @@ const PROBES: Readonly<Record<string, readonly Probe[]>> = {
   restoreEntry: [[403, '', { revision: 1 }]],
   listReaders: [[200, 'namespace=NS&key=password']],
   putPolicy: [
-    [200, 'dryRun=true', { restricted: ['**password'], schemas: [{ keys: '**', schema: { maxLength: 1 } }] }],
+    [200, 'dryRun=true', { restricted: ['**password'] }],
+    [403, '', { restricted: ['**password'], schemas: [{ keys: '**', schema: { maxLength: 1 } }] }],
     [403, '', {}],
   ],
   deletePolicy: [[403], [403, 'dryRun=true']],

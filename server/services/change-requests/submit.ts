@@ -21,7 +21,9 @@ export function driverCall(stopping: AbortSignal, actor: Participant | null, con
   const call = systemCall(stopping);
   return {
     ...call,
-    principal: actor === null ? call.principal : { ...call.principal, keyId: actor.id, name: actor.name },
+    // An editor cannot reveal, so errors that are recorded in the request describe no restricted value.
+    principal:
+      actor === null ? call.principal : { ...call.principal, keyId: actor.id, name: actor.name, grants: [{ role: 'editor', scope: null }] },
     write: { idempotencyKey: null, resource: 'auto-publish', bodyHash: '', forward: 'always', clock: null, confirmed },
   };
 }

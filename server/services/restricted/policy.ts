@@ -1,4 +1,5 @@
-/** Checks changes to the `restricted` patterns of a policy. */
+/** Checks changes to a policy that concern restricted values. */
+import { isDeepStrictEqual } from 'node:util';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { grantsReveal } from '../../../lib/contract/restricted.ts';
 import { AccessRule } from '../../../lib/contract/schemas/people.ts';
@@ -19,9 +20,21 @@ export function restrictedOnlyBy({ restricted = [] }: PolicyContent, other: Poli
 }
 
 /** @param stored the current policy as JSON. @throws ServiceError `reveal-required` */
-export function requireMayLift(call: Call, path: string, stored: string | null | undefined, after: PolicyContent | null): void {
-  const lifted = restrictedOnlyBy(JSON.parse(stored ?? '{}') as PolicyContent, after);
-  if (lifted.length === 0 || canReveal(call, path)) return;
+export function requireMayChange(
+  { rules }: Pick<Services, 'rules'>,
+  call: Call,
+  path: string,
+  stored: string | null | undefined,
+  after: PolicyContent | null,
+): void {
+  if (canReveal(call, path)) return;
+  const before = JSON.parse(stored ?? '{}') as PolicyContent;
+  // Whether a proposed value matches a schema of one's choice would disclose it piece by piece.
+  const hasRestrictions = rules.restrictions.some((one) => one.path === '' || overlap(one.path, path) !== null);
+  if (hasRestrictions && !isDeepStrictEqual(before.schemas ?? [], after?.schemas ?? []))
+    throw new ServiceError('reveal-required', `${path} has restricted keys: changing its schemas needs the reveal permission`);
+  const lifted = restrictedOnlyBy(before, after);
+  if (lifted.length === 0) return;
   throw new ServiceError(
     'reveal-required',
     `removing ${lifted.join(', ')} from the restricted keys needs the reveal permission in ${path}`,

@@ -21,7 +21,7 @@ import { lintSchemas, weakenedSchemas } from '../schemas/policy-schemas.ts';
 import { impactOf } from '../schemas/stored-entries.ts';
 import { changeDocument, readDocument, requireDocuments } from './documents.ts';
 import { weakenedRollout } from '../rollouts/policy.ts';
-import { lostAccessWarnings, requireMayLift, restrictedOnlyBy } from '../restricted/policy.ts';
+import { lostAccessWarnings, requireMayChange, restrictedOnlyBy } from '../restricted/policy.ts';
 
 const KIND = 'policy';
 
@@ -193,7 +193,7 @@ export async function putPolicy(services: Services, call: WriteCall, input: PutP
   let weaker: readonly string[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, (current) => {
     const judged = judge(services, shortage, input, current);
-    requireMayLift(call, path, current?.content, judged.content);
+    requireMayChange(services, call, path, current?.content, judged.content);
     ({ weaker } = judged);
     const content = judged.content === null ? null : JSON.stringify(judged.content);
     return { content, message: body?.message ?? '', weakens: weaker.length > 0, restricts: restricts(body) || undefined };
@@ -210,7 +210,7 @@ export async function dryRunPolicy(services: Services, call: WriteCall, input: P
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const { weaker, content } = judge(services, null, input, document?.content === null ? null : document);
-  requireMayLift(call, path, document?.content, content);
+  requireMayChange(services, call, path, document?.content, content);
   const mismatches = await impactOf(services, call, path, content ?? {});
   const revision = (document?.revision ?? 0) + 1;
   return {
