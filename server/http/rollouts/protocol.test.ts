@@ -141,6 +141,17 @@ test('an advance right after a resume is not lost', async () => {
   expect(await r.n.entries()).toEqual(['a=1@2']);
 });
 
+test('an advance is validated again if the bake becomes required on its way', async () => {
+  const [r] = await offered({ bake: '1h' });
+  const engine = r.n.bed.apis.cluster.engine('n1');
+  const propose = engine.propose.bind(engine);
+  vi.spyOn(engine, 'propose').mockImplementationOnce(async (...args) => {
+    await r.n.setPolicy({ rollout: { required: true, bake: '1h' } });
+    return propose(...args);
+  });
+  expect(await r.control('advance')).toBe('rollout-required');
+});
+
 test('starts once approved, and pauses when the approval is withdrawn', async () => {
   const r = await prepared({ review: { approvals: 1 } });
   const instance = await r.connect();

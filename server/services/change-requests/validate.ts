@@ -8,8 +8,8 @@ import { ServiceError } from '../errors.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals, policyName } from './approvals.ts';
 import { notFound, outOfDate } from './errors.ts';
-import { requirePlan, rolloutRequired } from '../rollouts/policy.ts';
-import type { Plan } from '../../../lib/contract/rollouts.ts';
+import { checkAdvance, requirePlan, rolloutRequired } from '../rollouts/policy.ts';
+import { type Plan, isActive } from '../../../lib/contract/rollouts.ts';
 import { canReveal, withRestricted } from '../restricted/permission.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
 import { blindPuts } from '../restricted/writes.ts';
@@ -48,6 +48,13 @@ function planOf(body: StepBody | PublishBody, { rollout }: RequestHead): Plan | 
   return 'plan' in body.step ? body.step.plan : undefined;
 }
 
+/** An advance has a text only in an emergency. */
+async function validateAdvance(services: Services, call: Call, { namespace, number, step }: StepBody): Promise<void> {
+  if (step.kind !== 'rollout-control' || step.action !== 'advance') return;
+  const { data } = await services.reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'head' }, linearizable(call));
+  if (data?.rollout !== undefined && isActive(data.rollout.state)) checkAdvance(services, namespace, data.rollout, step.text !== '');
+}
+
 function withApprovals(body: StepBody | PublishBody, approvals: readonly string[]): CommandBody {
   if (body.type === 'publish-change') return { ...body, approvals };
   return body.step.kind === 'rollout-start' ? { ...body, step: { ...body.step, approvals } } : body;
@@ -74,6 +81,7 @@ export async function validateRequestCommand(
 ): Promise<{ readonly body: CommandBody; readonly deletions: number }> {
   const { namespace, number, iteration } = body;
   if (body.type === 'step-change' && !PUBLISHING.has(body.step.kind)) {
+    await validateAdvance(services, call, body);
     if ('changes' in body.step) await checkSchemas(services, namespace, body.step.changes, 'operations');
     return { body, deletions: 0 };
   }

@@ -10,7 +10,7 @@ import {
 import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
 import type { RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/judge.ts';
-import type { RolloutHead, StepBody } from '../../state/types.ts';
+import type { StepBody } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { ReadResult, WriteCall } from '../call.ts';
@@ -84,17 +84,6 @@ export async function dryRunRollout(
   return { ...read, data: { ...read.data, plan: toPlan(plan) } };
 }
 
-function checkAdvance({ rules }: Services, namespace: string, { plan, cause }: RolloutHead, isEmergency: boolean): void {
-  if (rules.rollout(namespace).requiredBy === null || plan.bake === 'manual' || cause?.code === 'unaffected') return;
-  if (!rules.review(namespace).emergency)
-    throw new ServiceError('rollout-required', `the policies of ${namespace} require the full bake time, even in an emergency`);
-  if (!isEmergency)
-    throw new ServiceError(
-      'rollout-required',
-      `a policy of ${namespace} requires the full bake time: an administrator can end it with an emergency reason`,
-    );
-}
-
 export async function controlRollout(
   services: Services,
   call: WriteCall,
@@ -114,8 +103,7 @@ export async function controlRollout(
     blamed: [],
   } as const;
   if (action !== 'advance') return submit(services, call, stepBody(name, iteration, step), right);
-  if (rollout !== undefined && isActive(rollout.state)) checkAdvance(services, name.namespace, rollout, emergency !== undefined);
-  // The check holds only for the state that was read.
+  // The validation of an advance holds only for one state of the rollout.
   const advance = { ...step, sequence: rollout?.sequence ?? 0, text: emergency === undefined ? '' : `emergency: ${emergency}` };
   return submit(services, call, stepBody(name, iteration, advance), right);
 }

@@ -4,6 +4,7 @@ import { type Plan, completePlan, isSamePlan } from '../../../lib/contract/rollo
 import { policyName } from '../change-requests/approvals.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
+import type { RolloutHead } from '../../state/types.ts';
 
 export function rolloutRequired(path: string, namespace: string): ServiceError {
   return new ServiceError(
@@ -21,6 +22,17 @@ export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: strin
     throw new ServiceError(
       'rollout-required',
       `${policyName(requiredBy)} prescribes another rollout plan: start the rollout without a plan of your own`,
+    );
+}
+
+export function checkAdvance({ rules }: Services, namespace: string, { plan, cause }: RolloutHead, isEmergency: boolean): void {
+  if (rules.rollout(namespace).requiredBy === null || plan.bake === 'manual' || cause?.code === 'unaffected') return;
+  if (!rules.review(namespace).emergency)
+    throw new ServiceError('rollout-required', `the policies of ${namespace} require the full bake time, even in an emergency`);
+  if (!isEmergency)
+    throw new ServiceError(
+      'rollout-required',
+      `a policy of ${namespace} requires the full bake time: an administrator can end it with an emergency reason`,
     );
 }
 
