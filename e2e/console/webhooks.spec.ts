@@ -4,6 +4,9 @@ import { expect, test } from '../support/fixtures.ts';
 import { expectUsableEverywhere } from '../support/looks.ts';
 import { uniqueName } from '../support/names.ts';
 
+// The test submits an invalid URL on purpose.
+test.use({ tolerated: /status of 400/ });
+
 let receiver: WebhookReceiver;
 test.beforeAll(async () => {
   receiver = await WebhookReceiver.start();
