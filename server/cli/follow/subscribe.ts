@@ -55,7 +55,7 @@ export function logStatus(view: View, closed: AbortSignal, onNotice: (text: stri
     if (closed.aborted || statusOf(view) === logged) return;
     logged = statusOf(view);
     if (view.error === null) onNotice(`${namespace}: receiving updates again`);
-    else onNotice(`${namespace}: receiving no updates, the current values stay in use: ${explain(view.error)}`);
+    else onNotice(`${namespace}: receiving no updates, the current values stay in use: ${reasonOf(view.error)}`);
   };
   view.onStatus(() => {
     if (view.error === null) log();
@@ -64,6 +64,11 @@ export function logStatus(view: View, closed: AbortSignal, onNotice: (text: stri
   if (view.error === null) return;
   const { fromCache, confirmedAtMs } = view.snapshot();
   onNotice(
-    `${namespace}: using the ${fromCache ? 'last known good ' : ''}values of ${new Date(confirmedAtMs).toISOString()}: ${explain(view.error)}`,
+    `${namespace}: using the ${fromCache ? 'last known good ' : ''}values of ${new Date(confirmedAtMs).toISOString()}: ${reasonOf(view.error)}`,
   );
+}
+
+/** An outage is logged in one line, without the hints for a first connection. */
+function reasonOf(error: unknown): string {
+  return explain(error).replace(/\n.*/s, '');
 }
