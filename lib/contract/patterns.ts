@@ -24,6 +24,8 @@ function tokensOf(pattern: string): readonly Token[] {
 /** Whether the pattern matches the whole text. */
 export function matchesPattern(pattern: string, text: string): boolean {
   if (!pattern.includes('*')) return pattern === text;
+  // Every write is compared with the patterns of all schemas, and most differ at one end.
+  if (!text.startsWith(pattern.slice(0, pattern.indexOf('*'))) || !text.endsWith(pattern.slice(pattern.lastIndexOf('*') + 1))) return false;
   const tokens = tokensOf(pattern);
   // Positions after wildcards are added as well, because a wildcard may match an empty text.
   const skip = (reached: Set<number>, at: number): void => {

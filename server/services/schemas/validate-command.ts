@@ -27,6 +27,7 @@ export async function validateCommand(
 async function validatePuts(services: Services, call: WriteCall, body: Body<'write'>, pointerTo: PointerTo): Promise<CommandBody> {
   const { namespace } = body;
   const rules = services.rules.schemas(namespace);
+  if (body.operations.every(({ key }) => rulesOfKey(rules, key).length === 0)) return body;
   const typed = async (operation: Operation, at: number): Promise<readonly [Operation, TypedValue | null]> => {
     if (operation.op !== 'put' || rulesOfKey(rules, operation.key).length === 0) return [operation, null];
     const { key, value } = operation;
