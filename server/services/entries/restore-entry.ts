@@ -1,6 +1,7 @@
 /** Writes the value of an old revision as a new revision. This also brings a deleted key back. */
 import type { RestoreRequest, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
 import type { CommandBody, Precondition } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
 import type { WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { requireNamespace } from '../guards.ts';
@@ -42,7 +43,7 @@ async function bringNamespaceBack(
   const { reads } = services;
   // A version precondition cannot hold in a deleted namespace: the restore itself will be refused.
   if (precondition.ifMatch !== undefined) return;
-  const latest: WriteCall = { ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } };
+  const latest = linearizable(call);
   if ((await reads.read(namespace, { type: 'namespace', namespace }, latest)).data !== null) return;
   // The namespace is not created for a revision that cannot be restored.
   const old = await reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(latest, 'omit'));

@@ -9,6 +9,7 @@ import type { SignInSecrets, Vouched } from '../../auth/provider.ts';
 import type { RuleTable } from '../../auth/rule-table.ts';
 import { sessionCookieName } from '../../auth/session-cookie.ts';
 import type { SessionSealer } from '../../auth/session-cookie.ts';
+import { linearizable } from '../access/linearizable.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand } from '../access/write.ts';
 import { clusterIdOf } from '../access-keys/session.ts';
@@ -145,7 +146,7 @@ export async function finishSignIn(
   const refusal = (): ServiceError | null => (tools.rules.grants(issuer, claims).length === 0 ? new NoAccess(vouched) : oversized(claims));
   if (refusal() !== null) {
     // This node may be behind, and know neither the newest rule nor the user.
-    const latest = { ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } } as const;
+    const latest = linearizable(call);
     const known = (await services.reads.ofCluster({ type: 'person', id }, latest)).data;
     const error = refusal();
     // The claims of an earlier sign-in would keep the user's sessions and personal access tokens working. Strangers are not stored.

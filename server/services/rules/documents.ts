@@ -3,6 +3,7 @@
  * epoch has changed when the command is applied, the state machine refuses it and the change is judged again.
  */
 import type { DocumentKind, DocumentRow } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
@@ -91,7 +92,7 @@ export async function changeDocument(
 ): Promise<WriteResult<DocumentChanged>> {
   await requireDocuments(services, call);
   const deadlineMs = writeDeadline(services, call);
-  const latest: Call = { ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } };
+  const latest = linearizable(call);
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, document } = (await readDocument(services, latest, kind, name)).data;
     const change = judge(document?.content === null ? null : document);

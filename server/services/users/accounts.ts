@@ -14,6 +14,7 @@ import type { Grant } from '../../auth/principal.ts';
 import { hashSecret, mintSecret } from '../../auth/secret.ts';
 import { subjectId } from '../../auth/subject-id.ts';
 import type { LocalUserRow, UserCommandBody } from '../../state/users/types.ts';
+import { linearizable } from '../access/linearizable.ts';
 import { requireMayIssue } from '../access-keys/issuing.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { refusalOf } from '../access/refusals.ts';
@@ -29,9 +30,6 @@ import { requireDocuments, tellEpoch } from '../rules/documents.ts';
 const INVITATION_MS = 24 * 3_600_000;
 
 export const localUserId = (username: string): string => subjectId('person', LOCAL_ISSUER, username);
-
-/** The call as a linearizable read on this node. */
-export const latest = (call: Call): Call => ({ ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } });
 
 export function requireLocalUsers({ accessRules }: Services): void {
   if (!accessRules.localUsers) throw new ServiceError('forbidden', 'local users are disabled: set local-users to true on every node');
@@ -115,7 +113,7 @@ export async function inviteUser(
   const { username, role, namespaces } = body;
   const name = `user-${username}`;
   const taken =
-    role === undefined ? undefined : (await listAccessRules(services, latest(call))).data.items.find((one) => one.name === name);
+    role === undefined ? undefined : (await listAccessRules(services, linearizable(call))).data.items.find((one) => one.name === name);
   if (taken !== undefined && namedUser(taken, localUserId(username)) === null)
     throw new ServiceError(
       'version-conflict',
@@ -144,7 +142,7 @@ export async function removeUser(services: Services, call: WriteCall, id: string
   if (id === call.principal.keyId) throw new ServiceError('forbidden', 'you cannot remove yourself: ask another administrator');
   let last: WriteResult<unknown> = await write(services, call, { type: 'remove-user', person: id }, true);
   const remainingRules: string[] = [];
-  for (const document of (await listAccessRules(services, latest(call))).data.items) {
+  for (const document of (await listAccessRules(services, linearizable(call))).data.items) {
     const username = namedUser(document, id);
     if (username === null) continue;
     // The removal stands even if the rule cannot be deleted, for example because a policy names it.

@@ -7,6 +7,7 @@ import { summaryOf } from '../../auth/principal.ts';
 import { hashSecret, sameHash } from '../../auth/secret.ts';
 import { SignInLimit } from '../../auth/sign-in-limit.ts';
 import type { LocalUserRow } from '../../state/users/types.ts';
+import { linearizable } from '../access/linearizable.ts';
 import { whoAmI } from '../access-keys/session.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand } from '../access/write.ts';
@@ -14,7 +15,7 @@ import type { WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { type CookieChange, type PeopleTools, sessionCookie } from '../people/sign-in.ts';
-import { grantsOfUser, latest, localUserId, requireLocalUsers, stateOf } from './accounts.ts';
+import { grantsOfUser, localUserId, requireLocalUsers, stateOf } from './accounts.ts';
 
 const SALT_BYTES = 16;
 
@@ -91,7 +92,7 @@ export class PasswordSignIn {
 
   async #verify(call: WriteCall, person: string, { password, invitation }: PasswordSignInRequest): Promise<LocalUserRow | null> {
     const { reads, sources } = this.#services;
-    const { data: user } = await reads.ofCluster({ type: 'localUser', person }, latest(call));
+    const { data: user } = await reads.ofCluster({ type: 'localUser', person }, linearizable(call));
     const stored =
       user !== null && stateOf(user, sources.nowMs()) === (invitation === undefined ? 'active' : 'invited') ? user.secretHash : null;
     const isRight =

@@ -4,6 +4,7 @@ import { formatVersion } from '../../../lib/contract/token.ts';
 import { WEBHOOK_TOPICS } from '../../../lib/contract/webhooks.ts';
 import { historyOf } from '../../consistency/judge.ts';
 import type { DocumentRow } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -32,7 +33,6 @@ function existing<T>(name: string, found: T | null | undefined): T {
   return found;
 }
 
-const latest = (call: Call): Call => ({ ...call, consistency: { ...call.consistency, mode: 'linearizable', onTimeout: 'fail' } });
 const drawId = ({ sources }: Services): string => Buffer.from(sources.randomBytes(16)).toString('hex');
 const drawSecret = ({ sources }: Services): string => SECRET_PREFIX + Buffer.from(sources.randomBytes(32)).toString('base64');
 const invalidUrl = (detail: string): ServiceError => new ServiceError('invalid-body', detail, { errors: [{ pointer: '/url', detail }] });
@@ -98,7 +98,7 @@ async function change(
   // The secret is read back, so that a retry with an idempotency key gets the one that was stored.
   const { revision } = written.data;
   const query = { type: 'documentHistory', kind: 'webhook', name, beforeRevision: revision + 1, rowsMax: 2 } as const;
-  const [secret = null, before] = (await services.reads.ofCluster(query, latest(call))).data.rows.map((row) => storedOf(row)?.secret);
+  const [secret = null, before] = (await services.reads.ofCluster(query, linearizable(call))).data.rows.map((row) => storedOf(row)?.secret);
   return {
     ...written,
     data: { name, revision, version: formatVersion(CLUSTER_GROUP, written.position), secret: secret === before ? null : secret },
@@ -125,7 +125,7 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   const fault = body.url === undefined ? null : urlFault(body.url, settings.webhookAllow);
   if (fault !== null) throw invalidUrl(fault);
   await requireDocuments(services, call, REVIEW_LEVEL);
-  const known = storedOf((await readDocument(services, latest(call), 'webhook', target.name)).data.document);
+  const known = storedOf((await readDocument(services, linearizable(call), 'webhook', target.name)).data.document);
   const start = known === null ? await ends(services, call) : null;
   const history = historyOf(engine, CLUSTER_GROUP);
   const create = (): StoredWebhook => {
@@ -164,7 +164,7 @@ export function pauseAfterFailures(services: Services, call: WriteCall, target: 
 /** Sends a test message from this node, even if the webhook is paused. */
 export async function testWebhook(services: Services, call: Call, name: string, origin: string): Promise<WebhookDelivery> {
   requireCluster(call.principal);
-  const hook = existing(name, storedOf((await readDocument(services, latest(call), 'webhook', name)).data.document));
+  const hook = existing(name, storedOf((await readDocument(services, linearizable(call), 'webhook', name)).data.document));
   const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
   const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.nowMs()), data };
   return deliver(services, hook, message, call.gone());
