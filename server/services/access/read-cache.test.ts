@@ -19,7 +19,7 @@ class Replica {
   machine = SqliteStateMachine.open(':memory:', { create: GENESIS, endedAtOnceMax: 1 });
   /** The state that this thread reads. After a snapshot it is the previous one, until `reopen`. */
   reader = this.machine.reader();
-  view = { group: 'default', condition: 'ok' as const, appliedIndex: 0, commonIndex: 0 };
+  view = { group: 'default', condition: 'ok' as const, appliedIndex: 0 };
   /** Functions that deliver the results of unfinished scans. */
   readonly scans: (() => void)[] = [];
   misses = 0;
@@ -35,7 +35,7 @@ class Replica {
   }
 
   publish(): void {
-    this.view = { ...this.view, appliedIndex: this.machine.applied().index, commonIndex: this.machine.commonIndex() };
+    this.view = { ...this.view, appliedIndex: this.machine.applied().index };
   }
 
   identity = () => this.reader.identity();
@@ -66,6 +66,8 @@ const otherCommands = fc.tuple(namespace, key).chain(([name, one]) => {
     { type: 'delete-namespace', namespace: name },
     { type: 'put-namespace', namespace: name, description: 'd', owner: null },
     { type: 'restore', namespace: name, key: one, revision: 1, message: '' },
+    EXPIRE_NOTHING,
+    { ...EXPIRE_NOTHING, revisionsPerKey: 1 },
     { type: 'sweep-deletions', rowsMax: 1 },
     { ...EXPIRE_NOTHING, revisionsPerKey: 1, auditBeforeMs: 2 * START_MS },
     { type: 'fence-range', move, range },
@@ -148,6 +150,25 @@ test('a write invalidates only the entries that it changed', () => {
   values();
   replica.run(write('a', [put('x', '2')]));
   expect([values(), replica.misses]).toEqual([['2', '1', undefined], KEYS.length + 1]);
+});
+
+test.each<CommandBody>([
+  { ...EXPIRE_NOTHING, revisionsPerKey: 1 },
+  { type: 'touch-keys', uses: [] },
+  { type: 'restore', namespace: 'a', key: 'y', revision: 1, message: '' },
+  { type: 'guard', epoch: 7, restricts: true },
+  {
+    type: 'audit-reads',
+    reads: [{ action: 'secret.revealed', actor: { keyId: 'k', name: 'k' }, namespace: 'a', key: 'x', revision: 2, message: '' }],
+  },
+])('an unchanged entry stays cached across $type, with the current position and read guard', (command) => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica);
+  for (const value of ['1', '2']) replica.run(write('a', [put('x', value), put('y', value)]));
+  cache.read(replica.view, entry('a', 'x'));
+  replica.run(command);
+  expect(cache.read(replica.view, entry('a', 'x'))).toMatchObject(replica.reader.read(entry('a', 'x')));
+  expect(replica.misses).toBe(1);
 });
 
 test('a full cache evicts cold entries, keeps hot ones, and admits new hot ones', () => {

@@ -2,8 +2,8 @@
  * The read cache of one thread: single entries and whole namespaces, for every caller. It lies below authorization and the consistency
  * checks, and returns what the state would return at the position that it reports (docs/internals/adr/0043).
  *
- * Each lookup first catches up with the applied index. A `write` command invalidates the entries that its audit events name. Every other
- * command, a snapshot, and any doubt invalidate the whole group, so a new command needs to know nothing of this cache.
+ * Each lookup first catches up with the applied index. It invalidates the entries that the new audit events name. A move, the deletion
+ * of a namespace, a snapshot, and any doubt invalidate the whole group.
  */
 import { LRUCache } from 'lru-cache';
 import type { LogPosition } from '../../../lib/contract/model.ts';
@@ -23,7 +23,7 @@ const ADMIT_EVERY = 16;
 
 export type CachedAnswer<N extends QueryName> = ReadAnswer<N> & { readonly rendered?: Rendered | undefined };
 type Source = Pick<Engine, 'identity' | 'read' | 'scan'>;
-type View = Pick<GroupView, 'group' | 'appliedIndex' | 'commonIndex' | 'condition'>;
+type View = Pick<GroupView, 'group' | 'appliedIndex' | 'condition'>;
 
 interface Item extends Rendered {
   readonly group: string;
@@ -39,6 +39,8 @@ interface Checked {
   readonly index: number;
   /** Null if the term is unknown, which is only so directly after the group was cleared. */
   readonly position: LogPosition | null;
+  /** The read guard at that position or later. Policies raise it without changing an entry. */
+  readonly guard: number | undefined;
 }
 
 /** @param key empty for the list of the namespace. No name contains NUL */
@@ -52,9 +54,11 @@ function bytesOf({ namespace, key, message, updatedBy, description = '', value =
   return ROW_BYTES + 2 * width * (namespace.length + key.length + message.length + updatedBy.length + description.length + value.length);
 }
 
-function answerOf<N extends QueryName>(item: Item, answer: ReadAnswer<QueryName>, checked: LogPosition | null): CachedAnswer<N> {
+function answerOf<N extends QueryName>(item: Item, answer: ReadAnswer<QueryName>, checked: Checked | null): CachedAnswer<N> {
   const { applied, data, ownershipIndex, guard } = answer as ReadAnswer<N>;
-  return { applied: checked === null || applied.index > checked.index ? applied : checked, data, ownershipIndex, guard, rendered: item };
+  if (checked === null || checked.position === null || applied.index >= checked.index)
+    return { applied, data, ownershipIndex, guard, rendered: item };
+  return { applied: checked.position, data, ownershipIndex, guard: data === null ? guard : checked.guard, rendered: item };
 }
 
 export class ReadCache {
@@ -73,10 +77,10 @@ export class ReadCache {
     const { group } = view;
     if (query.type !== 'entry' || view.condition !== 'ok') return this.#engine.read(group, query);
     const { namespace, key } = query as Query<'entry'>;
-    const { position } = this.#catchUp(view);
+    const checked = this.#catchUp(view);
     const name = nameOf(group, namespace, key);
     const found = this.#items.get(name);
-    if (found?.variant === '' && found.answer !== null) return answerOf(found, found.answer, position);
+    if (found?.variant === '' && found.answer !== null) return answerOf(found, found.answer, checked);
     const answer = this.#engine.read(group, query);
     const row = answer.data as EntryRow | null;
     return this.#store(view, name, '', answer, row === null ? ROW_BYTES : bytesOf(row));
@@ -89,10 +93,10 @@ export class ReadCache {
     if (query.type !== 'entries' || view.condition !== 'ok') return this.#engine.scan(group, query);
     const { namespace, values, after, asOf } = query as Query<'entries'>;
     if (!values || after !== null || asOf !== null) return this.#engine.scan(group, query);
-    const { position } = this.#catchUp(view);
+    const checked = this.#catchUp(view);
     const [name, variant] = [nameOf(group, namespace, ''), JSON.stringify(query)];
     const found = this.#items.get(name);
-    if (found?.variant === variant && found.answer !== null) return answerOf(found, found.answer, position);
+    if (found?.variant === variant && found.answer !== null) return answerOf(found, found.answer, checked);
     // Changes that are invalidated during the scan remove this placeholder, and the result is then not stored.
     const pending = found?.answer === null ? found : { group, variant, answer: null, json: null };
     this.#items.set(name, pending, { size: ROW_BYTES + 2 * variant.length });
@@ -121,29 +125,25 @@ export class ReadCache {
     return answerOf(item, answer, null);
   }
 
-  #catchUp({ group, appliedIndex: index, commonIndex }: View): Checked {
+  #catchUp({ group, appliedIndex: index }: View): Checked {
     const before = this.#checked.get(group);
     const identity = this.#engine.identity(group);
     const isSameState = before !== undefined && before.identity === identity;
     if (isSameState && before.index === index) return before;
-    const isOnlyWrites = isSameState && before.index < index && commonIndex <= before.index;
-    const position = isOnlyWrites ? this.#invalidate(group, before.index, index) : null;
+    const touched =
+      isSameState && before.index < index
+        ? this.#engine.read(group, { type: 'touched', afterIndex: before.index, toIndex: index, rowsMax: TOUCHED_MAX })
+        : null;
+    const position = touched?.data?.position ?? null;
     if (position === null) this.#clear(group);
-    const checked = { identity, index, position };
-    this.#checked.set(group, checked);
-    return checked;
-  }
-
-  /** Removes what the writes in a range of the log have changed. @returns the end of the range; null if its changes are not known */
-  #invalidate(group: string, afterIndex: number, toIndex: number): LogPosition | null {
-    const touched = this.#engine.read(group, { type: 'touched', afterIndex, toIndex, rowsMax: TOUCHED_MAX }).data;
-    if (touched === null) return null;
-    for (const { namespace, key } of touched.rows) {
-      if (namespace === null) return null;
+    for (const { namespace, key } of touched?.data?.rows ?? []) {
+      if (namespace === null) continue;
       this.#items.delete(nameOf(group, namespace, ''));
       if (key !== null) this.#items.delete(nameOf(group, namespace, key));
     }
-    return touched.position;
+    const checked = { identity, index, position, guard: touched?.guard };
+    this.#checked.set(group, checked);
+    return checked;
   }
 
   #clear(group: string): void {

@@ -1,4 +1,7 @@
-/** Lists what a range of the log has changed, by its audit events. The read cache invalidates by it. */
+/**
+ * Lists what a range of the log has changed, by its audit events. The read cache invalidates by it. Moves and deletions of namespaces change
+ * entries without naming them, so a range with one of these has no list.
+ */
 import { and, gte, lt, sql } from 'drizzle-orm';
 import type { Connection } from '../database.ts';
 import { DirectSelect, namesOf } from '../direct.ts';
@@ -13,13 +16,14 @@ export function prepareTouched(
   { sqlite, db }: Connection,
   terms: TermTable,
 ): (query: Query<'touched'>, moment: Moment) => AnswerOf<'touched'> {
-  const fields = { namespace: audit.namespace, key: audit.key };
+  const fields = { action: audit.action, namespace: audit.namespace, key: audit.key };
   const inRange = and(gte(audit.id, p('from')), lt(audit.id, p('below')));
   const select = new DirectSelect(sqlite, db.select(fields).from(audit).where(inRange).limit(p('rows')), namesOf(fields));
-  return ({ afterIndex, toIndex, rowsMax }, { applied, auditFloorIndex }) => {
+  return ({ afterIndex, toIndex, rowsMax }, { applied, auditFloorIndex, ownershipIndex }) => {
     const term = terms.termAt(toIndex);
-    if (toIndex > applied.index || afterIndex < auditFloorIndex || term === 'below-floor') return null;
+    if (toIndex > applied.index || afterIndex < Math.max(auditFloorIndex, ownershipIndex) || term === 'below-floor') return null;
     const rows = select.all({ from: (afterIndex + 1) * AUDIT_ORDINALS, below: (toIndex + 1) * AUDIT_ORDINALS, rows: rowsMax + 1 });
-    return rows.length > rowsMax ? null : { position: { term, index: toIndex }, rows };
+    if (rows.length > rowsMax || rows.some(({ action }) => action === 'namespace.deleted')) return null;
+    return { position: { term, index: toIndex }, rows: rows.filter(({ action }) => action !== 'secret.revealed') };
   };
 }
