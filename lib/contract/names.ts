@@ -13,7 +13,9 @@ export const KEY_CHARS_MAX = 256;
  */
 export const FIRST_KEY_ID = 'admin';
 
-const SEGMENT = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
+const SEGMENT_SOURCE = '[A-Za-z0-9][A-Za-z0-9._-]{0,62}';
+const SEGMENT = new RegExp(`^${SEGMENT_SOURCE}$`);
+const NAMESPACE = new RegExp(`^${SEGMENT_SOURCE}(?:/${SEGMENT_SOURCE}){0,${NAMESPACE_SEGMENTS_MAX - 1}}$`);
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 // Matches keys that contain only letters, digits and common punctuation. Nearly all keys do, and they can skip the slower checks.
@@ -36,6 +38,7 @@ export type NameFault = string | null;
 
 /** Checks a namespace, a path of 1 to 8 segments such as `teams/payments/prod`. */
 export function namespaceFault(name: string): NameFault {
+  if (NAMESPACE.test(name)) return null;
   if (name.length === 0) return 'a namespace may not be empty';
   const segments = name.split('/');
   if (segments.length > NAMESPACE_SEGMENTS_MAX)

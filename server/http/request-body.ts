@@ -31,7 +31,11 @@ export function parseJson(bytes: Buffer): unknown {
  * @throws ServiceError `invalid-body` with a JSON Pointer for each fault
  */
 export function checkBody<T>(schema: z.ZodType<T>, value: unknown): T {
-  const parsed = schema.safeParse(value, { error: ({ input }) => (input === undefined ? 'it is missing' : undefined) });
+  // Options slow down every parse, and only errors need them.
+  const plain = schema.safeParse(value);
+  const parsed = plain.success
+    ? plain
+    : schema.safeParse(value, { error: ({ input }) => (input === undefined ? 'it is missing' : undefined) });
   if (parsed.success) return parsed.data;
   const errors = parsed.error.issues.flatMap(issueErrors).slice(0, ERRORS_MAX);
   const [first] = errors;

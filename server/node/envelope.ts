@@ -1,18 +1,22 @@
 /** Bodies of requests between nodes: a JSON header with a binary tail, as `[u32 header length][header][tail]`. */
 
 const HEADER_BYTES_MAX = 1024 * 1024;
+const NO_TAIL = new Uint8Array(0);
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 export interface Envelope {
   readonly header: unknown;
   readonly tail: Uint8Array;
 }
 
-export function packEnvelope(header: unknown, tail: Uint8Array = new Uint8Array(0)): Uint8Array {
-  const text = new TextEncoder().encode(JSON.stringify(header));
-  const out = new Uint8Array(4 + text.byteLength + tail.byteLength);
-  new DataView(out.buffer).setUint32(0, text.byteLength);
-  out.set(text, 4);
-  out.set(tail, 4 + text.byteLength);
+/** The result may share its memory with other buffers. */
+export function packEnvelope(header: unknown, tail: Uint8Array = NO_TAIL): Uint8Array {
+  const text = JSON.stringify(header);
+  const length = Buffer.byteLength(text);
+  const out = Buffer.allocUnsafe(4 + length + tail.byteLength);
+  out.writeUInt32BE(length);
+  out.write(text, 4);
+  out.set(tail, 4 + length);
   return out;
 }
 
@@ -22,6 +26,6 @@ export function unpackEnvelope(bytes: Uint8Array): Envelope {
   const length = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0);
   if (length > HEADER_BYTES_MAX || 4 + length > bytes.byteLength)
     throw new RangeError(`an envelope header of ${length} bytes does not fit`);
-  const header: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes.subarray(4, 4 + length)));
+  const header: unknown = JSON.parse(UTF8.decode(bytes.subarray(4, 4 + length)));
   return { header, tail: bytes.subarray(4 + length) };
 }

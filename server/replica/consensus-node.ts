@@ -220,11 +220,10 @@ export class ConsensusNode implements NodeServices {
     if (forming !== null) return Promise.resolve(forming);
     const { stage, clusterId } = this.#current();
     const { name, peerAddress: peer, url, initialMembers, runtime, relayServer } = this.#options;
-    const formState = { stage, clusterId, listHash: initialClusterHash(initialMembers), member: { name, peer, url } };
     return answerPeer(
       {
         node: this,
-        formState,
+        formState: () => ({ stage, clusterId, listHash: initialClusterHash(initialMembers), member: { name, peer, url } }),
         report: () => this.#serving?.status.report() ?? null,
         runtime,
         relayServer,

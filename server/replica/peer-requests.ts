@@ -15,7 +15,7 @@ import { METHOD_TRANSFER } from './cluster/transfer.ts';
 
 export interface PeerRequestContext {
   readonly node: Pick<NodeServices, 'propose' | 'transfer'>;
-  readonly formState: FormState;
+  readonly formState: () => FormState;
   readonly report: () => NodeReport | null;
   /** Comparisons of states; null if this node makes none. */
   readonly comparisons: Pick<Comparisons, 'answer'> | null;
@@ -42,7 +42,7 @@ export async function answerPeer(
     throw new PeerReplyError('not-a-member', `${from} asks for ${method}, but has not joined yet`);
   switch (method) {
     case METHOD_FORM_STATE:
-      return packEnvelope(context.formState);
+      return packEnvelope(context.formState());
     case METHOD_PROPOSE:
       return proposeForwarded(context.node, context.runtime, body, timeoutMs);
     case METHOD_STATUS:

@@ -13,7 +13,7 @@ export type BoardRole = (typeof ROLES)[number];
 /** Offsets in a slot of fields that need 64 bits. */
 const LONG = { term: 0, commit: 1, applied: 2, common: 3, contactAt: 4 } as const;
 /** Offsets in a slot of fields that fit in 32 bits, which are cheaper to read. */
-const SHORT = { role: 0, condition: 1, leader: 2, generation: 3, level: 4 } as const;
+const SHORT = { role: 0, condition: 1, leader: 2, generation: 3, level: 4, sequence: 5 } as const;
 
 /** Most threads that can wait for applied indexes. */
 export const CLIENTS_MAX = 8;
@@ -47,6 +47,8 @@ export class Board {
   readonly #shorts: Int32Array;
   /** Last row written to each slot. Most fields stay the same, and comparing them is cheaper than storing them. */
   readonly #written = new Map<number, BoardRow>();
+  /** Last row read from each slot. It is valid while the slot's sequence number stays the same, which is odd during a write (a seqlock). */
+  readonly #cached: ({ readonly sequence: number; readonly row: BoardRow } | undefined)[] = [];
 
   constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(GROUPS_MAX * (LONGS * 8 + SHORTS * 4))) {
     this.buffer = buffer;
@@ -87,6 +89,15 @@ export class Board {
   }
 
   read(slot: number): BoardRow {
+    const sequence = this.#short(slot, SHORT.sequence);
+    const cached = this.#cached[slot];
+    if (cached?.sequence === sequence) return cached.row;
+    const row = this.#load(slot);
+    if (sequence % 2 === 0) this.#cached[slot] = { sequence, row };
+    return row;
+  }
+
+  #load(slot: number): BoardRow {
     const [leader, contactAt] = [this.#short(slot, SHORT.leader), this.#long(slot, LONG.contactAt)];
     return {
       term: this.#long(slot, LONG.term),
@@ -106,6 +117,7 @@ export class Board {
   write(slot: number, row: BoardRow): boolean {
     const last = this.#written.get(slot);
     this.#written.set(slot, row);
+    Atomics.add(this.#shorts, slot * SHORTS + SHORT.sequence, 1);
     if (last?.term !== row.term) this.#storeLong(slot, LONG.term, row.term);
     if (last?.commitIndex !== row.commitIndex) this.#storeLong(slot, LONG.commit, row.commitIndex);
     if (last?.role !== row.role) this.#storeShort(slot, SHORT.role, ROLES.indexOf(row.role));
@@ -116,9 +128,10 @@ export class Board {
     if (last?.level !== row.level) this.#storeShort(slot, SHORT.level, row.level);
     // The common index is stored before the applied index, so a thread that sees the new applied index also sees this.
     if (last?.commonIndex !== row.commonIndex) this.#storeLong(slot, LONG.common, row.commonIndex);
-    if (last?.appliedIndex === row.appliedIndex) return false;
-    this.#storeLong(slot, LONG.applied, row.appliedIndex);
-    return true;
+    const hasApplied = last?.appliedIndex !== row.appliedIndex;
+    if (hasApplied) this.#storeLong(slot, LONG.applied, row.appliedIndex);
+    Atomics.add(this.#shorts, slot * SHORTS + SHORT.sequence, 1);
+    return hasApplied;
   }
 
   /**

@@ -40,7 +40,9 @@ export function prepareMoment({ sqlite, db }: Connection, kept: KeptRanges, endi
   };
   const select = new DirectSelect(sqlite, db.select(fields).from(meta), namesOf(fields));
   return () => {
-    const { term, index, deletionsIndex, ...floors } = must(select.get({}), 'a state has its meta row');
-    return { applied: { term, index }, ...floors, ownership: kept.at(floors.ownershipIndex), deletions: ending.at(deletionsIndex) };
+    const row = must(select.get({}), 'a state has its meta row');
+    const { term, index, auditFloorIndex, historyFloorIndex, ownershipIndex, readGuard, changeFloor } = row;
+    const [ownership, deletions] = [kept.at(ownershipIndex), ending.at(row.deletionsIndex)];
+    return { applied: { term, index }, auditFloorIndex, historyFloorIndex, ownershipIndex, readGuard, changeFloor, ownership, deletions };
   };
 }
