@@ -13,6 +13,7 @@ type Command =
   | { readonly type: 'compact'; readonly group: number; readonly keep: number }
   | { readonly type: 'run'; readonly steps: number }
   | { readonly type: 'finish' }
+  | { readonly type: 'scrub' }
   | { readonly type: 'close' }
   | { readonly type: 'fail'; readonly what: 'write' | 'sync'; readonly after: number }
   | { readonly type: 'crash'; readonly mode: CrashMode; readonly seed: number };
@@ -45,6 +46,7 @@ const command = fc.oneof(
   { weight: 3, arbitrary: fc.record({ type: fc.constant('compact' as const), group: fc.nat(2), keep: fc.nat(8) }) },
   { weight: 3, arbitrary: fc.record({ type: fc.constant('run' as const), steps: fc.integer({ min: 1, max: 4 }) }) },
   { weight: 5, arbitrary: fc.constant({ type: 'finish' as const }) },
+  { weight: 1, arbitrary: fc.constant({ type: 'scrub' as const }) },
   { weight: 1, arbitrary: fc.constant({ type: 'close' as const }) },
   {
     weight: 1,
@@ -108,6 +110,8 @@ function runCommand(world: World, c: Command): void {
       world.scheduler.run();
       expect(world.busy).toBe(false);
       return;
+    case 'scrub':
+      return world.store.scrub();
     case 'close':
       if (world.faulty || world.busy) return;
       world.store.close();

@@ -25,7 +25,7 @@ export class GroupState implements GroupLog {
   writtenBase = 0;
   /** Index of the newest durable base. Records of entries up to it are no longer needed on disk. */
   durableBase = 0;
-  /** Whether recovery lowered the commit index to the last entry, and no record says so yet. */
+  /** Whether the next append has to write the hard state, as it does after recovery has lowered the commit index. */
   commitUnwritten = false;
 
   constructor(group: string, cache: EntryCache, read: ReadEntries) {

@@ -12,8 +12,8 @@ const SEGMENTS_MIN = 3;
 
 /**
  * Moves live entries out of the oldest segment. Segments can only be removed in their order, so one quiet group would otherwise keep the
- * space of all others. It also finds the entries that have been replaced since. It runs only while at least half of the bytes in full
- * segments are dead, so it never writes more than it frees.
+ * space of all others. It also finds the entries that have been replaced since. Except in a scrub, it runs only while at least half of the
+ * bytes in full segments are dead, so it never writes more than it frees.
  */
 export class Relocation {
   readonly #groups: GroupTable;
@@ -29,14 +29,14 @@ export class Relocation {
 
   /** Decides whether to empty the oldest segment. The owner calls this whenever the set of segments has changed. */
   plan(): void {
-    const { live, current } = this.#segments;
+    const { live, current, isOldestScrubbed } = this.#segments;
     const oldest = must(live[0], 'a log without a segment');
-    if (this.#from !== null || live.length < SEGMENTS_MIN || oldest === current) return;
+    if (this.#from !== null || oldest === current) return;
     let written = 0;
     for (const segment of live) written += segment.end;
     let alive = 0;
     for (const group of this.#groups.numbered()) alive += group.index.recordBytes;
-    if (alive * 2 > written) return;
+    if (!isOldestScrubbed && (live.length < SEGMENTS_MIN || alive * 2 > written)) return;
     this.#from = oldest;
     this.#next.clear();
   }

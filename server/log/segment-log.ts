@@ -6,20 +6,12 @@ import { EntryCache } from './entry-cache.ts';
 import { readEntries } from './entry-reader.ts';
 import type { GroupState } from './group-log.ts';
 import { GroupTable } from './group-table.ts';
-import {
-  emptyRecordHeader,
-  FLAG_CONF_CHANGE,
-  FLAG_HAS_VOTE,
-  FLAG_NEW_GROUP,
-  KIND,
-  RECORD_BODY_BYTES_MAX,
-  recordBytes,
-  RecordBuffer,
-} from './record.ts';
+import { emptyRecordHeader, FLAG_CONF_CHANGE, FLAG_HAS_VOTE, FLAG_NEW_GROUP, KIND, recordBytes, RecordBuffer } from './record.ts';
 import { Relocation } from './relocation.ts';
 import { recover, type Recovered } from './recovery.ts';
 import { noteEntry, type Segment, SegmentSet } from './segment-set.ts';
 import { LogCorruptionError, LogWriteError, type AppendOptions, type GroupLog, type GroupWrite, type LogStore } from './types.ts';
+import { checkWrites, committedBelow } from './check-writes.ts';
 
 export interface SegmentLogOptions {
   /** Bytes per segment file. A single larger record gets a larger segment. */
@@ -63,6 +55,7 @@ export class SegmentLog implements LogStore {
   #syncedThrough: number;
   #closedCleanly: boolean;
   #busy = false;
+  #wantsScrub = false;
   #closed = false;
   #failure: Error | null = null;
   /** Size of the torn tail that opening cut, for the node's own log. */
@@ -112,13 +105,15 @@ export class SegmentLog implements LogStore {
     assert(!this.#busy, 'append while another one is under way');
     const refused = this.#failure;
     if (refused !== null) return this.#device.schedule(() => failed(refused));
-    this.#check(writes);
+    checkWrites(writes, this.#groups);
     this.#busy = true;
     try {
-      let mustSync = options?.sync !== false;
+      const { isScrubbing } = this;
+      if (isScrubbing) this.#continueScrub();
+      let mustSync = isScrubbing || options?.sync !== false;
       for (const group of this.#groups.numbered()) this.#putUnwritten(group);
       // Entries are moved first, while the file still holds every entry that the index names.
-      if (writes.length > 0) this.#relocation.step((group, entry) => this.#putCopy(group, entry));
+      if (writes.length > 0 || isScrubbing) this.#relocation.step((group, entry) => this.#putCopy(group, entry));
       for (const write of writes) mustSync = this.#putWrite(write) || mustSync;
       this.#flush();
       if (mustSync && this.#dirty.size > 0) return this.#sync(done, failed);
@@ -142,6 +137,14 @@ export class SegmentLog implements LogStore {
     state.compactTo({ index: to, term, confState });
   }
 
+  scrub(): void {
+    this.#wantsScrub = true;
+  }
+
+  get isScrubbing(): boolean {
+    return this.#wantsScrub || this.#segments.isScrubbing;
+  }
+
   sizeBytes(): number {
     return this.#segments.sizeBytes();
   }
@@ -157,14 +160,17 @@ export class SegmentLog implements LogStore {
     }
   }
 
-  /** Checks a batch before anything is changed. If a group occurs several times, each of its writes follows the one before. */
-  #check(writes: readonly GroupWrite[]): void {
-    const ranges = new Map<string, Range>();
-    for (const write of writes) {
-      const group = this.#groups.byName(write.group);
-      const before = ranges.get(write.group) ?? { base: group.base().index, last: group.lastIndex(), commit: group.hardState().commit };
-      ranges.set(write.group, checkWrite(write, before));
+  /** Does a scrub's share of an append. Each such append is synced, because only then can a segment be removed. */
+  #continueScrub(): void {
+    if (this.#wantsScrub) {
+      this.#wantsScrub = false;
+      if (this.#segments.current.hasBody) this.#roll();
+      this.#segments.scrub();
+      // A record after the restated groups proves to recovery that they are complete.
+      for (const group of this.#groups.numbered()) group.commitUnwritten = true;
     }
+    this.#relocation.plan();
+    this.#dirty.add(this.#segments.current);
   }
 
   /** Writes the records of one group. Returns whether they have to be synced. */
@@ -363,38 +369,4 @@ function recoverOrClose(device: LogDevice, groups: GroupTable): Recovered {
     device.close();
     throw error;
   }
-}
-
-/** Stored entries of a group before or after a write. */
-interface Range {
-  readonly base: number;
-  readonly last: number;
-  readonly commit: number;
-}
-
-/**
- * The hard state that is written before entries. If these replace stored ones, its commit index stays below them. Otherwise a write that is
- * torn off here would leave old entries which the new commit index calls committed.
- */
-function committedBelow(hardState: HardState, first: Entry | undefined, last: number): HardState {
-  if (first === undefined || first.index > last) return hardState;
-  return { ...hardState, commit: Math.min(hardState.commit, first.index - 1) };
-}
-
-/** @throws InvariantError if the write cannot follow a log with this range */
-function checkWrite({ entries, snapshot, hardState, group }: GroupWrite, before: Range): Range {
-  const base = snapshot?.index ?? before.base;
-  const last = snapshot?.index ?? before.last;
-  assert(base >= before.base, () => `snapshot of ${group} at ${base} lies below its base ${before.base}`);
-  let next = entries?.[0]?.index ?? last + 1;
-  assert(next > base, () => `entry ${next} of ${group} lies at or below its base ${base}`);
-  assert(next <= last + 1, () => `entry ${next} of ${group} leaves a gap behind ${last}`);
-  for (const entry of entries ?? []) {
-    assert(entry.index === next, () => `entries of ${group} are not contiguous at ${next}`);
-    assert(entry.data.length <= RECORD_BODY_BYTES_MAX, () => `entry ${next} of ${group} is too large`);
-    next += 1;
-  }
-  const commit = Math.max(before.commit, hardState?.commit ?? 0, base);
-  assert(commit < next, () => `${group} commits ${commit} and would end at ${next - 1}`);
-  return { base, last: next - 1, commit };
 }

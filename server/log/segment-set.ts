@@ -51,6 +51,10 @@ export class SegmentSet {
   #temporaryCount = 0;
   #preparingBytes = 0;
   #closed = false;
+  /** Segments below this number are deleted instead of reused, and their live entries are moved whatever it costs. */
+  #scrubBelow = 0;
+  /** Whether the file that is being prepared may still have entries from before a scrub. */
+  #isRefilling = false;
 
   constructor(device: LogDevice, options: SegmentSetOptions, live: Segment[], spare: Segment | null) {
     this.#device = device;
@@ -61,6 +65,22 @@ export class SegmentSet {
 
   get isPreparing(): boolean {
     return this.#preparing;
+  }
+
+  get isOldestScrubbed(): boolean {
+    return (this.live[0]?.number ?? 0) < this.#scrubBelow;
+  }
+
+  get isScrubbing(): boolean {
+    return this.isOldestScrubbed || (this.#isRefilling && this.#preparing);
+  }
+
+  /** Marks all segments before the current one for deletion, and deletes those that wait for reuse. */
+  scrub(): void {
+    this.#scrubBelow = this.current.number;
+    this.#isRefilling = true;
+    for (const { name } of this.#recycled.splice(0)) this.#device.remove(name);
+    this.#device.syncDirectory();
   }
 
   get current(): Segment {
@@ -92,6 +112,7 @@ export class SegmentSet {
   prepareSpare(): void {
     if (this.#preparing || this.#closed || this.#spare !== null) return;
     this.#preparing = true;
+    this.#isRefilling = false;
     const reused = this.#recycled.pop();
     const name = reused?.name ?? this.#temporaryName();
     let file: LogDeviceFile;
@@ -119,7 +140,7 @@ export class SegmentSet {
     this.live.shift();
     oldest.file.close();
     const name = segmentName(oldest.number);
-    if (this.#recycled.length < RECYCLED_MAX && oldest.end <= this.#options.segmentBytes) {
+    if (oldest.number >= this.#scrubBelow && this.#recycled.length < RECYCLED_MAX && oldest.end <= this.#options.segmentBytes) {
       const temporary = this.#temporaryName();
       this.#device.rename(name, temporary);
       this.#recycled.push({ name: temporary, size: Math.max(oldest.size, oldest.end) });

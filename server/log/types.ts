@@ -66,6 +66,12 @@ export interface LogStore {
    * is the state machine's own configuration, as of `to` or later. Disk space is freed later, segment by segment.
    */
   compact(group: string, to: number, confState: ConfState): void;
+  /**
+   * Begins to delete every file that holds an entry which is compacted or replaced by now. The work is done by the following appends, which
+   * may be empty, until `isScrubbing` is false.
+   */
+  scrub(): void;
+  readonly isScrubbing: boolean;
   /** Bytes on disk, for the status and the disk budget. */
   sizeBytes(): number;
   close(): void;

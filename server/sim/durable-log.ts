@@ -149,6 +149,14 @@ export class WatchedLogStore implements LogStore {
     this.#inner.compact(group, to, confState);
   }
 
+  scrub(): void {
+    this.#inner.scrub();
+  }
+
+  get isScrubbing(): boolean {
+    return this.#inner.isScrubbing;
+  }
+
   sizeBytes(): number {
     return this.#inner.sizeBytes();
   }

@@ -61,6 +61,13 @@ export class DiskQueue {
     });
   }
 
+  /** Scrubs the log. Other writes share its appends. */
+  async scrub(): Promise<void> {
+    this.#log.scrub();
+    while (this.#log.isScrubbing) await this.alone('', () => null);
+    this.start();
+  }
+
   /** Drops the queued writes of a closed group. */
   forget(group: string): void {
     this.#queued = this.#queued.filter((item) => item.group !== group);
@@ -78,7 +85,7 @@ export class DiskQueue {
       const write = single.write();
       if (write !== null) writes.push(write);
     }
-    if (writes.length === 0) {
+    if (writes.length === 0 && !this.#log.isScrubbing) {
       this.#confirm(items, singles);
       return;
     }

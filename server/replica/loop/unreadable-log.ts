@@ -2,6 +2,7 @@ import { type GroupLog, LogCorruptionError, type LogStore } from '../../log/type
 
 /** Replaces a damaged log and answers every question with the reason. The node can then start, quarantined, and report the damage. */
 export class UnreadableLog implements LogStore {
+  readonly isScrubbing = false;
   readonly #reason: string;
 
   constructor(reason: string) {
@@ -25,6 +26,10 @@ export class UnreadableLog implements LogStore {
   }
 
   compact(): void {
+    this.#fail();
+  }
+
+  scrub(): void {
     this.#fail();
   }
 
