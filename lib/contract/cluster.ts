@@ -1,4 +1,5 @@
 /** The answer of `GET /api/v1/cluster`. Types only. */
+import type { NodeEncryption } from './schemas/encryption.ts';
 
 export type Verdict = 'healthy' | 'degraded' | 'unavailable';
 
@@ -32,6 +33,8 @@ export interface NodeRow {
   readonly build?: string | undefined;
   /** Id of the member that this one replaces once it has caught up. */
   readonly replaces?: string | undefined;
+  /** Absent while the node has no encryption key and has never had to scrub. */
+  readonly encryption?: NodeEncryption | undefined;
 }
 
 export type ReplicaRole = 'leader' | 'follower' | 'candidate' | 'learner' | 'quarantined';

@@ -69,6 +69,8 @@ export interface Revision {
   readonly message: string;
   readonly time: string;
   readonly deleted: boolean;
+  /** Whether the value was erased by a purge. */
+  readonly purged?: boolean | undefined;
 }
 
 export const AUDIT_ACTIONS = [
@@ -138,6 +140,9 @@ export const AUDIT_ACTIONS = [
   'key.signed-in',
   'sign-in.refused',
   'secret.revealed',
+  'config.purged',
+  'encryption.key-activated',
+  'cluster.scrubbed',
   'backup.created',
 ] as const;
 export type AuditAction = (typeof AUDIT_ACTIONS)[number];

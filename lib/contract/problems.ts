@@ -49,6 +49,7 @@ export const PROBLEMS = {
   'person-not-found': kind(404, 'There is no such user'),
   'document-not-found': kind(404, 'There is no such rule'),
   'cursor-expired': kind(410, 'The cursor can no longer be honoured'),
+  'revision-purged': kind(410, 'The value of the revision was purged'),
   'history-expired': kind(410, 'The history no longer reaches back so far'),
 
   // Location of namespaces.
@@ -84,6 +85,9 @@ export const PROBLEMS = {
   'engine-unsupported': kind(501, 'This is not possible with an external log'),
   'quorum-at-risk': kind(409, 'The change would leave too few live voters'),
   'move-in-progress': kind(409, 'A move between groups is under way'),
+  'rewrite-in-progress': kind(409, 'Values are being re-encrypted or purged'),
+  'key-not-distributed': kind(409, 'Not every member has the encryption key'),
+  'revision-current': kind(409, 'The revision is the current value'),
   'group-exists': kind(409, 'A group with this name exists, or has existed'),
   'group-in-use': kind(409, 'The group is still in use'),
   'too-many-people': kind(409, 'The limit of users is reached'),
@@ -119,6 +123,7 @@ export const PROBLEMS = {
   // Present condition of the cluster.
   'version-not-reached': kind(503, 'This node has not applied the version in time', true),
   'rules-not-reached': kind(503, 'This node has not applied the latest policies in time', true),
+  'encryption-key-missing': kind(503, 'This node lacks an encryption key', true),
   'audit-unavailable': kind(503, 'The read of a restricted value could not be audited', true),
   'read-index-timeout': kind(503, 'The read was not confirmed in time', true),
   'too-many-waiters': kind(503, 'Too many reads are waiting on this node', true),
@@ -134,6 +139,7 @@ export const PROBLEMS = {
   'node-stopping': kind(503, 'This node is stopping', true),
   'too-busy': kind(503, 'The cluster accepts no more writes for now', true),
   'storage-full': kind(507, 'Storage is nearly full'),
+  'decryption-failed': kind(500, 'A stored value cannot be decrypted'),
   'internal-error': kind(500, 'Something went wrong on our side'),
 } as const satisfies Record<string, ProblemKind>;
 

@@ -1,4 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
 import { loadNodeSettings, loadNodeSettingsWithOrigins } from './load-node-settings.ts';
 import { nodeTable } from './node-table.ts';
 import { describeOrigin, SettingsError, variableName } from './sources.ts';
@@ -6,6 +9,9 @@ import type { NodeSettings } from './node-settings.ts';
 
 const three = 'n1=127.0.0.1:6101,n2=127.0.0.1:6201,n3=127.0.0.1:6301';
 const secret = 'a-secret-of-sufficient-length';
+const keyFile = join(mkdtempSync(join(tmpdir(), 'confman-keys-')), 'keys');
+writeFileSync(keyFile, Buffer.alloc(32).toString('base64'));
+afterAll(() => rmSync(dirname(keyFile), { recursive: true }));
 
 function load(argv: readonly string[], env: Record<string, string> = {}, files: Record<string, string> = {}): NodeSettings {
   return loadNodeSettings({ argv, env, cwd: '/work', readText: reader(files) });
@@ -219,6 +225,7 @@ const samples: Readonly<Record<string, string>> = {
   'peer-tls-cert': 'cert.pem',
   'peer-tls-key': 'key.pem',
   'peer-tls-ca': 'ca.pem',
+  'encryption-key-file': keyFile,
   'trusted-issuers': 'issuers.json',
   'oidc-issuer': 'https://login.example.com',
   'oidc-client-id': 'confman',

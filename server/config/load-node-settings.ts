@@ -12,6 +12,7 @@ import type { OidcSettings } from '../auth/oidc-settings.ts';
 import type { NodeSettings } from './node-settings.ts';
 import type { ReadText, Resolved } from './sources.ts';
 import type { Values } from './setting.ts';
+import { readKeyFile } from '../encryption/key-file.ts';
 
 export interface NodeSources {
   /** Command line without the program and the script. */
@@ -59,6 +60,7 @@ export function loadNodeSettingsWithOrigins(sources: NodeSources): LoadedNodeSet
     ...exposureFaults(values),
     ...tlsFaults(values),
     ...timingFaults(values),
+    ...keyFileFaults(values, sources.cwd ?? process.cwd()),
     ...identityFaults(values, (file) => readText(resolve(sources.cwd ?? process.cwd(), file))),
   ];
   if (faults.length > 0) throw new SettingsError(faults);
@@ -168,6 +170,15 @@ function identityFaults(values: NodeValues, readText: ReadText): readonly string
   }
 }
 
+function keyFileFaults({ 'encryption-key-file': file, data }: NodeValues, cwd: string): readonly string[] {
+  try {
+    if (file !== null) readKeyFile(resolve(cwd, file), resolve(cwd, data));
+    return [];
+  } catch (error) {
+    return [`encryption-key-file: ${error instanceof Error ? error.message : String(error)}`];
+  }
+}
+
 function oidcOf(values: NodeValues, absolute: (file: string) => string): OidcSettings | null {
   const { 'oidc-issuer': issuer, 'oidc-client-id': clientId, 'oidc-ca': ca } = values;
   if (issuer === null || clientId === null) return null;
@@ -211,6 +222,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
       peerCert === null || peerKey === null || peerCa === null
         ? null
         : { certFile: absolute(peerCert), keyFile: absolute(peerKey), caFile: absolute(peerCa) },
+    encryptionKeyFile: values['encryption-key-file'] === null ? null : absolute(values['encryption-key-file']),
     trustedIssuersFile: values['trusted-issuers'] === null ? null : absolute(values['trusted-issuers']),
     oidc: oidcOf(values, absolute),
     trustedProxies: values['trusted-proxies'],

@@ -44,6 +44,8 @@ export interface NodeSettings {
   /** Secrets that are accepted besides the cluster secret while that is rotated. */
   readonly acceptedSecrets: readonly string[];
   readonly adminKey: string | null;
+  /** Absolute path of the file with the encryption keys. */
+  readonly encryptionKeyFile: string | null;
   /** Absolute path of the file of trusted issuers. */
   readonly trustedIssuersFile: string | null;
   readonly oidc: OidcSettings | null;

@@ -197,6 +197,9 @@ export const nodeTable = {
     doc: 'A second cluster secret that this node accepts but does not use itself, for rotating the secret by rolling restart.',
   },
   'admin-key': adminKeySetting,
+  'encryption-key-file': file(
+    'Keys that encrypt values at rest, one per line. It must be outside the data directory, and is reloaded when it changes.',
+  ),
   'trusted-issuers': file('Issuers whose JWTs are accepted in place of an API key (JSON); reloaded when it changes.'),
   'trusted-proxies': list({
     placeholder: 'CIDR,…',

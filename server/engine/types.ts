@@ -10,6 +10,7 @@ import type { ClockValue } from '../clock/hlc.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 import type { Actor, Applied, Command, Query, QueryName, ReadAnswer, StateIdentity } from '../state/types.ts';
+import type { Keyring } from '../encryption/keyring.ts';
 
 /** A command without its level. The engine adds the level of the cluster. */
 export type ProposedCommand = Omit<Command, 'level'>;
@@ -38,6 +39,8 @@ export type ProposeOutcome =
   | { readonly kind: 'no-leader'; readonly waitedMs: number }
   /** This node is not the leader. Returned only with `forward: 'never'`. */
   | { readonly kind: 'not-leader'; readonly leader: { readonly node: string; readonly url: string } | null }
+  /** The command was not proposed, because an encryption key was activated after it was prepared, in this epoch of the rules. */
+  | { readonly kind: 'key-changed'; readonly epoch: number }
   /** Nobody knows whether the command was, or will be, carried out. */
   | { readonly kind: 'unknown'; readonly reason: 'leadership-lost' | 'connection-lost' | 'deadline' | 'stopping' }
   /** The command was certainly not carried out, because the node that had to propose it refused. */
@@ -177,6 +180,8 @@ export type BackupOutcome =
 export interface Engine {
   /** Name of this node, for example `n1`. */
   readonly nodeId: string;
+  /** The encryption keys of this node. Reads decrypt with them, and throw an `EncryptionError` if they cannot. */
+  readonly keyring: Keyring;
   /** Returns the groups with a replica on this node, sorted. */
   groups(): readonly string[];
   /** Whether the cluster can have only the main group. */

@@ -8,6 +8,7 @@ import type { StreamEvent } from '../services/streams/stream-event.ts';
 export interface WroteFacts {
   readonly group: string;
   readonly position: { readonly term: number; readonly index: number };
+  readonly also?: ReadFacts['also'];
   readonly replayed: boolean;
   readonly clock: string | null;
   readonly clockIgnored: boolean;
@@ -56,8 +57,8 @@ export function readAnswer(read: ReadResult<unknown>, headers: Readonly<Record<s
 
 /** Answer to a write: its data as JSON, `version` included. */
 export function wroteAnswer(result: WriteResult<unknown>, status = 200, headers: Readonly<Record<string, string>> | null = null): Answer {
-  const { group, position, replayed, clock, clockIgnored } = result;
-  return { status, body: jsonBody(result.data), headers, read: null, wrote: { group, position, replayed, clock, clockIgnored } };
+  const { group, position, also, replayed, clock, clockIgnored } = result;
+  return { status, body: jsonBody(result.data), headers, read: null, wrote: { group, position, also, replayed, clock, clockIgnored } };
 }
 
 /** Answer that depends on no group's state. */

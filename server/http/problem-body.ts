@@ -4,7 +4,7 @@ import type { ProblemCode } from '../../lib/contract/problems.ts';
 import type { Problem } from '../../lib/contract/schemas/problem.ts';
 import { ParameterFault } from '../consistency/request.ts';
 import { ReplicaUnavailableError } from '../engine/types.ts';
-import { ServiceError } from '../services/errors.ts';
+import { ServiceError, asServiceError } from '../services/errors.ts';
 import type { ProblemExtras } from '../services/errors.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json; charset=utf-8';
@@ -26,7 +26,8 @@ const FROM_FASTIFY: Readonly<Record<string, readonly [ProblemCode, string]>> = {
 
 /** Converts any failure to the error that the client gets. An unexpected one becomes `internal-error`, without any detail. */
 export function toServiceError(error: unknown): ServiceError {
-  if (error instanceof ServiceError) return error;
+  const problem = asServiceError(error);
+  if (problem !== null) return problem;
   if (error instanceof ParameterFault) return fromParameter(error);
   if (error instanceof ReplicaUnavailableError) {
     return new ServiceError(

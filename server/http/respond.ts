@@ -143,7 +143,7 @@ function isConstrained(call: Call | null, { read }: Pick<Answer, 'read'>): boole
 }
 
 function factsOf(api: ApiRuntime, caller: Caller, { read, wrote }: Pick<Answer, 'read' | 'wrote'>): AnswerFacts {
-  if (wrote !== null) return { group: wrote.group, position: wrote.position, mode: null, waitedMs: null };
+  if (wrote !== null) return { group: wrote.group, position: wrote.position, also: wrote.also, mode: null, waitedMs: null };
   if (read !== null) {
     const { group, applied: position, mode, waitedMs, also, replica } = read;
     return { group, position, mode, waitedMs, also, replica };

@@ -14,6 +14,7 @@ import { UnreadableLog } from '../replica/loop/unreadable-log.ts';
 import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, takeOrders, tell, transportOf } from './engine-thread.ts';
 import { findPeers } from './find-peers.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
+import { startScrubber } from './start-scrubber.ts';
 
 const data = workerData as ConsensusThreadData;
 const { settings, secret, seedKeyHash, version } = data;
@@ -59,6 +60,10 @@ async function start(): Promise<void> {
     },
     copyAhead,
     comparing,
+    encryption: startScrubber(data, files, () => engine, {
+      node: () => node.host && { groups: node.host, log: node.host.scrubbedLog },
+      status: () => node.status(),
+    }),
     runtime,
     log,
     storage,

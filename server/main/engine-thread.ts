@@ -74,6 +74,8 @@ export interface NodeFiles {
   readonly storage: FileStateStorage;
   readonly copyAhead: CopyAhead;
   readonly comparing: { readonly hashes: StateHashes; readonly everyMs: number };
+  /** Aborts when `close` is called. */
+  readonly closing: AbortSignal;
   /** Must be called only when nothing uses the states any more. */
   close(): Promise<void>;
 }
@@ -90,13 +92,16 @@ export function openFiles({ settings, copyScript }: Pick<ConsensusThreadData, 's
     prepare: (group: string) => hashing.prepare(storage.livePath(group)),
     markDiverged: (group: string, reason: string) => storage.markDiverged(group, reason),
   };
+  const closing = new AbortController();
   return {
     directory,
     disk,
     storage,
     copyAhead: copyAheadOn(threads, (group) => storage.livePath(group)),
     comparing: { hashes, everyMs: settings.compareIntervalMs },
+    closing: closing.signal,
     close: async () => {
+      closing.abort();
       // The side threads may have a state open, which must be closed before another process uses the directory.
       await threads.end();
       disk.stop();

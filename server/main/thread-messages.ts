@@ -10,6 +10,8 @@ export interface ConsensusThreadData {
   readonly seedKeyHash: string;
   readonly version: string;
   readonly copyScript: string;
+  /** Shared memory of the node's keyring. */
+  readonly keys: SharedArrayBuffer;
 }
 
 export type ToConsensus =
@@ -45,6 +47,8 @@ export interface WebThreadData {
   readonly enginePort: MessagePort;
   readonly scanPort: MessagePort;
   readonly init: EngineClientInit;
+  /** Shared memory of the node's keyring. */
+  readonly keys: SharedArrayBuffer;
 }
 
 export type FromWeb = { readonly type: 'listening' } | { readonly type: 'failed'; readonly message: string };

@@ -4,6 +4,8 @@ import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import type { NodeSettings } from '../config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
+import { Keyring } from '../encryption/keyring.ts';
+import { loadKeys } from './key-reload.ts';
 
 export interface ThreadsOptions {
   readonly settings: NodeSettings;
@@ -24,6 +26,8 @@ export interface ClientPorts {
   readonly enginePort: MessagePort;
   readonly scanPort: MessagePort;
   readonly init: EngineClientInit;
+  /** Shared memory of the node's keyring. */
+  readonly keys: SharedArrayBuffer;
 }
 
 const script = (name: string): URL => new URL(`./${name}.mjs`, import.meta.url);
@@ -33,6 +37,8 @@ export class NodeThreads {
   readonly #reader: Worker;
   readonly #options: ThreadsOptions;
   readonly #connecting = new Map<number, (init: EngineClientInit) => void>();
+  readonly #keyring = new Keyring();
+  readonly #stopReloading: () => void;
   #nextId = 1;
   #started: (() => void) | null = null;
   #stopped: (() => void) | null = null;
@@ -41,12 +47,16 @@ export class NodeThreads {
   constructor(options: ThreadsOptions) {
     this.#options = options;
     const { settings, secret, seedKeyHash, version } = options;
-    const data: ConsensusThreadData = { settings, secret, seedKeyHash, version, copyScript: fileURLToPath(script('copy-thread')) };
+    this.#stopReloading = loadKeys(settings, this.#keyring, (level, event, fields = {}) =>
+      options.onLog({ type: 'log', level, event, fields }),
+    );
+    const keys = this.#keyring.buffer;
+    const data: ConsensusThreadData = { settings, keys, secret, seedKeyHash, version, copyScript: fileURLToPath(script('copy-thread')) };
     this.#consensus = new Worker(script(settings.log.length > 0 ? 'log-thread' : 'consensus-thread'), {
       workerData: data,
       name: 'consensus',
     });
-    this.#reader = new Worker(script('reader-thread'), { name: 'reader' });
+    this.#reader = new Worker(script('reader-thread'), { name: 'reader', workerData: keys });
     this.#consensus.on('message', (message: FromConsensus) => this.#receive(message));
     for (const [name, worker] of [
       ['consensus', this.#consensus],
@@ -97,7 +107,7 @@ export class NodeThreads {
     const init = new Promise<EngineClientInit>((resolve) => this.#connecting.set(id, resolve));
     this.#send({ type: 'connect', id, port: engine.port2 }, [engine.port2]);
     this.#reader.postMessage({ type: 'serve', port: scan.port2 }, [scan.port2]);
-    return { enginePort: engine.port1, scanPort: scan.port1, init: await init };
+    return { enginePort: engine.port1, scanPort: scan.port1, init: await init, keys: this.#keyring.buffer };
   }
 
   #send(message: ToConsensus, transfer: readonly MessagePort[] = []): void {
@@ -111,6 +121,7 @@ export class NodeThreads {
   /** Hands leadership over, ends the consensus thread and waits for it. */
   async stop(graceMs: number): Promise<void> {
     this.#ending = true;
+    this.#stopReloading();
     const stopped = new Promise<void>((resolve) => {
       this.#stopped = resolve;
     });

@@ -36,7 +36,12 @@ beforeEach(async () => {
     secret: 's',
     version: '0',
     script: pathToFileURL(join(dir, 'thread.mjs')),
-    ports: async () => ({ enginePort: new MessageChannel().port1, scanPort: new MessageChannel().port1, init: {} as never }),
+    ports: async () => ({
+      enginePort: new MessageChannel().port1,
+      scanPort: new MessageChannel().port1,
+      init: {} as never,
+      keys: new SharedArrayBuffer(0),
+    }),
     onFailed: (message) => failures.push(message),
     onListening: (attempt) => attempts.push(attempt),
   });

@@ -11,7 +11,7 @@ import { lazyApi } from './lazy-api.ts';
 import { nodeLogger } from './logger.ts';
 import type { FromWeb, WebThreadData } from './thread-messages.ts';
 
-const { root, socketPath, settings, sessionSecret, version, enginePort, scanPort, init } = workerData as WebThreadData;
+const { root, socketPath, settings, sessionSecret, version, ...ports } = workerData as WebThreadData;
 
 function tell(message: FromWeb): void {
   parentPort?.postMessage(message);
@@ -22,7 +22,7 @@ function fail(error: unknown): void {
 }
 
 async function run(): Promise<void> {
-  const engine = engineOver({ enginePort, scanPort, init });
+  const engine = engineOver(ports);
   const load = async (): Promise<PageApi> => {
     const { createRelayHandler, nodeApi } = await import('./doors.ts');
     const api = nodeApi(engine, settings, sessionSecret, version, nodeLogger(settings), false);

@@ -8,6 +8,8 @@ import { encodeCommand } from '../state/codec.ts';
 import type { CommandBody } from '../state/types.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { Logger, Runtime } from './runtime.ts';
+import type { EncryptionReporter } from './node-encryption.ts';
+import { ENCRYPTION_LEVEL } from '../state/levels.ts';
 
 export interface MaintenanceOptions {
   readonly groups: Pick<NodeGroups, 'leads' | 'machine' | 'propose'>;
@@ -15,6 +17,7 @@ export interface MaintenanceOptions {
   readonly group: string;
   /** Hash of the first API key, for the main group; null for groups without keys. */
   readonly seedKeyHash: string | null;
+  readonly encryption?: EncryptionReporter | undefined;
   readonly retention: { readonly revisionsPerKey: number; readonly revisionsMs: number; readonly auditMs: number };
   /** Returns the highest level that all members know; null while that is unknown. */
   readonly commonLevel: () => number | null;
@@ -82,10 +85,13 @@ export class Maintenance {
    * Seeds a new group, which is one without any stamp in its log. If two leaders do so, the second command finds the key and does nothing.
    */
   #seedIfNew(): void {
-    const { groups, group, seedKeyHash } = this.#options;
+    const { groups, group, seedKeyHash, encryption, commonLevel } = this.#options;
     if (seedKeyHash === null || this.#seeding || !this.#leads() || groups.machine(group)?.lastStamp() !== null) return;
+    // Nobody can write before there is an API key, so a cluster whose seed activates an encryption key never stores plaintext.
+    const encryptionKeyId = encryption?.()?.keyIds[0];
+    if (encryptionKeyId !== undefined && (commonLevel() ?? 0) < ENCRYPTION_LEVEL) return;
     this.#seeding = true;
-    this.#propose({ type: 'seed', keyId: FIRST_KEY_ID, name: 'admin', secretHash: seedKeyHash }, () => {
+    this.#propose({ type: 'seed', keyId: FIRST_KEY_ID, name: 'admin', secretHash: seedKeyHash, encryptionKeyId }, () => {
       this.#seeding = false;
     });
   }
@@ -142,13 +148,22 @@ export class Maintenance {
 
   #propose(body: CommandBody, settle: (outcome: ProposeOutcome) => void): void {
     const { groups, group, runtime } = this.#options;
+    const raisesLevel = body.type === 'seed' && body.encryptionKeyId !== undefined;
     const bytes = encodeCommand({
-      level: groups.machine(group)?.level() ?? 1,
+      level: raisesLevel ? ENCRYPTION_LEVEL : (groups.machine(group)?.level() ?? 1),
       actor: { keyId: 'system', name: 'system' },
       requestId: `system-${body.type}`,
       idempotency: null,
       body,
     });
-    groups.propose(group, { bytes, deadlineMs: runtime.nowMs() + PROPOSE_MS, forward: 'never', frees: true, forwarded: true, settle });
+    groups.propose(group, {
+      bytes,
+      deadlineMs: runtime.nowMs() + PROPOSE_MS,
+      forward: 'never',
+      frees: true,
+      forwarded: true,
+      raisesLevel,
+      settle,
+    });
   }
 }

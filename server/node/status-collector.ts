@@ -8,6 +8,7 @@ import { programBuild } from './program-build.ts';
 import type { Runtime } from './runtime.ts';
 import { StallWatch } from './stall-watch.ts';
 import { assembleStatus, type KnownReport, type NodeReport, type ReplicaReport, type StatusInput } from './status.ts';
+import { type EncryptionReporter, encryptionReasons } from './node-encryption.ts';
 
 export const METHOD_STATUS = 'status';
 
@@ -26,6 +27,7 @@ export interface StatusCollectorOptions {
   readonly version: string;
   readonly startedMs: number;
   readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number };
+  readonly encryption?: EncryptionReporter | undefined;
   readonly reasons: () => NodeReport['reasons'];
   /** Returns the facts about the store, in clusters with a shared log. */
   readonly store?: (() => StatusInput['store']) | undefined;
@@ -122,6 +124,7 @@ export class StatusCollector {
     const { self, url, version, startedMs, runtime, host } = this.#options;
     const disk = this.#options.disk();
     const replicas = host.groups().map((group) => this.#options.replica(group));
+    const encryption = this.#options.encryption?.();
     return {
       node: {
         id: self,
@@ -131,11 +134,16 @@ export class StatusCollector {
         uptimeMs: Math.round(runtime.nowMs() - startedMs),
         dataBytes: disk.dataBytes,
         diskFreeBytes: disk.freeBytes,
+        ...(encryption === undefined ? {} : { encryption }),
       },
       joining: replicas.some(({ row }) => row.role === 'learner'),
       level: host.machine(DEFAULT_GROUP)?.level() ?? 0,
       replicas,
-      reasons: [...this.#options.reasons(), ...this.#stalls.reasons(self, replicas)],
+      reasons: [
+        ...this.#options.reasons(),
+        ...this.#stalls.reasons(self, replicas),
+        ...encryptionReasons(self, encryption, host.machine(DEFAULT_GROUP)?.encryption()),
+      ],
     };
   }
 }

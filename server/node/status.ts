@@ -115,7 +115,7 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
   const answered = report !== null && ageMs === 0;
   const state = stateOf(input, member, answered ? report : null, silentMs);
   const replaced = input.members.find(({ id }) => id === member.replaces);
-  const { version = null, build, uptimeMs = null, dataBytes = null, diskFreeBytes = null } = report?.node ?? {};
+  const { version = null, build, encryption, uptimeMs = null, dataBytes = null, diskFreeBytes = null } = report?.node ?? {};
   return {
     id: member.name,
     url: member.url,
@@ -129,6 +129,7 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
     peer: member.peer,
     incarnation: member.incarnation,
     ...(build === undefined ? {} : { build }),
+    ...(encryption === undefined ? {} : { encryption }),
     ...(replaced === undefined ? {} : { replaces: replaced.name }),
   };
 }

@@ -14,6 +14,7 @@ import type { FindPeers } from './cluster/joining.ts';
 import type { RelayServer } from '../node/relay.ts';
 import type { Logger, Runtime } from '../node/runtime.ts';
 import type { StateStorage } from '../node/copies/state-storage.ts';
+import type { EncryptionReporter } from '../node/node-encryption.ts';
 
 /** Surroundings of a node: the real ones on the consensus thread, or simulated ones. */
 export interface ConsensusNodeOptions {
@@ -46,6 +47,7 @@ export interface ConsensusNodeOptions {
   /** Free and used bytes of the disk, which the caller measures at intervals. */
   readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number; readonly full: boolean };
   readonly observer: HostObserver;
+  readonly encryption?: EncryptionReporter | undefined;
   readonly relayServer: RelayServer;
   /** Called with the reason when this node was removed from its cluster. The process must end and never use this data again. */
   readonly onRemoved: (reason: string) => void;

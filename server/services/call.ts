@@ -46,6 +46,8 @@ export interface WriteResult<T> {
   readonly data: T;
   readonly group: string;
   readonly position: LogPosition;
+  /** Positions in other groups that the write has changed. */
+  readonly also?: ReadFacts['also'];
   readonly replayed: boolean;
   /** Clock value of the command that this call proposed, for `X-Confman-Clock`. */
   readonly clock: string | null;

@@ -2,6 +2,7 @@
 import type { Problem, ProblemDetailError } from '../../lib/contract/schemas/problem.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 import type { ConsistencyMode, LogPosition } from '../../lib/contract/model.ts';
+import { EncryptionError } from '../encryption/envelope.ts';
 
 /** Fields that a code adds to the problem body. */
 export type ProblemExtras = Partial<
@@ -70,6 +71,15 @@ export class ServiceError extends Error {
     this.decidedAt = options.decidedAt ?? null;
     this.read = options.read ?? null;
   }
+}
+
+/** The problem that an error stands for, if it is one of a service or of the keyring; null for any other. */
+export function asServiceError(error: unknown): ServiceError | null {
+  if (error instanceof EncryptionError)
+    return new ServiceError(error.code, error.message, error.code === 'encryption-key-missing' ? { retryAfterMs: 250 } : {}, {
+      cause: error,
+    });
+  return error instanceof ServiceError ? error : null;
 }
 
 /** Sends the caller to the leader's public address (307). */

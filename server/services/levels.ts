@@ -13,6 +13,9 @@ export const PEOPLE_LEVEL = 3;
 /** Lowest level at which a cluster has descriptions of entries, change requests and local users. */
 export const REVIEW_LEVEL = 4;
 
+/** Lowest level at which values can be encrypted and purged. */
+export const ENCRYPTION_LEVEL = 5;
+
 /** The parts of `Services` that show whether a level is about to rise. */
 export interface Rising {
   readonly engine: {

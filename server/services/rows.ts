@@ -47,6 +47,7 @@ export function toRevision(group: string, row: RevisionRow): Revision {
     message: row.message,
     time: timeOf(row.timeMs),
     deleted: row.deleted,
+    ...(row.purged === true ? { purged: true } : {}),
     ...(row.restricted === true ? { restricted: true } : {}),
   };
 }

@@ -27,6 +27,8 @@ export interface ArchivedEvent {
     readonly deleted: boolean;
     readonly hash: number | null;
     readonly value: string | null;
+    /** The encrypted value in base64, in place of `value`. From level 5 on. */
+    readonly envelope?: string | undefined;
   } | null;
 }
 

@@ -20,6 +20,7 @@ export interface RegistryRecord extends Omit<Registry, 'ledger'> {
 export type RegistryRefusal =
   | 'epoch-changed'
   | 'move-in-progress'
+  | 'rewrite-in-progress'
   | 'group-exists'
   | 'group-not-found'
   | 'group-in-use'
@@ -227,4 +228,9 @@ export function abortMove(registry: RegistryRecord, id: string): RegistryChange 
   if (move?.phase !== 'announced') return noMove(id);
   if (move.abort) return { kind: 'same' };
   return changed(registry, { moves: registry.moves.map((one) => (one === move ? { ...one, abort: true } : one)) });
+}
+
+/** Whether rows are being copied between groups, by a move or by the removal of a group. */
+export function isMoving({ moves, groups }: Pick<RegistryRecord, 'moves' | 'groups'>): boolean {
+  return moves.some(({ phase }) => phase === 'announced') || groups.some(({ state }) => state === 'retiring');
 }

@@ -24,6 +24,8 @@ export interface RevisionImport {
   readonly message: string;
   readonly hash: number | null;
   readonly value: string | null;
+  /** The encrypted value in base64, in place of `value`. From level 5 on. */
+  readonly envelope?: string | undefined;
   /** Numbers of the changes that created the entry and last changed it. Only its newest revision has them, and only from level 3 on. */
   readonly changes: { readonly created: number; readonly last: number } | null;
 }
@@ -58,7 +60,7 @@ export interface RecordImport {
   readonly result: string;
 }
 
-export type Cell = string | number | null;
+export type Cell = string | number | null | { readonly base64: string };
 
 /** A row of any table that is declared to move with its namespace. From level 4 on. */
 export interface TableRowImport {
@@ -71,9 +73,14 @@ export interface TableRowImport {
 
 export type ImportRow = RevisionImport | NamespaceImport | RecordImport | TableRowImport;
 
-/** Size of the texts in a row. */
+function bytesOf(cell: Cell): number {
+  if (cell === null || typeof cell === 'number') return 0;
+  return typeof cell === 'string' ? Buffer.byteLength(cell) : Buffer.byteLength(cell.base64, 'base64');
+}
+
+/** Size of the texts and blobs in a row. */
 export function cellBytes({ cells }: TableRowImport): number {
-  return Object.values(cells).reduce<number>((bytes, cell) => bytes + (typeof cell === 'string' ? Buffer.byteLength(cell) : 0), 0);
+  return Object.values(cells).reduce<number>((bytes, cell) => bytes + bytesOf(cell), 0);
 }
 
 /** Progress of copying a range, as positions in the tables of the source group. */

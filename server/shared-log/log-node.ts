@@ -55,7 +55,7 @@ export class LogNode implements NodeServices {
   readonly #checkpointer: Checkpointer;
   readonly #comparisons: Comparisons | null;
   readonly #maintenance: Maintenance;
-  readonly #snapshots: Snapshots;
+  readonly snapshots: Snapshots;
   readonly #reports: LogReports;
   #isClosed = false;
 
@@ -117,12 +117,14 @@ export class LogNode implements NodeServices {
     });
     const parts = { self: name, host: this.#group, transport: this.#transport, runtime, logger };
     this.#comparisons = comparing === undefined ? null : new Comparisons({ ...parts, ...comparing });
-    this.#snapshots = new Snapshots({
+    this.snapshots = new Snapshots({
       ...options,
       self: peerId(name, incarnation),
       store: this.#finder.store,
       limits: options.snapshots ?? SNAPSHOT_LIMITS,
       machine: () => (this.#group.leads(DEFAULT_GROUP) ? this.#group.machine(DEFAULT_GROUP) : null),
+      compareNow: () => this.#comparisons?.soon(DEFAULT_GROUP, 0) === true,
+      proposeMarker: () => void this.#group.proposeMarker(DEFAULT_GROUP),
       verdict: () => this.#comparisons?.verdict(DEFAULT_GROUP) ?? null,
       members: () => (this.#neighbours.areAllKnown ? this.#neighbours.members : []),
     });
@@ -143,6 +145,7 @@ export class LogNode implements NodeServices {
       group: DEFAULT_GROUP,
       seedKeyHash,
       retention: options.retention,
+      encryption: options.encryption,
       commonLevel: () => commonToMembers(name, this.#neighbours.members, this.#transport),
       logger,
     });
@@ -164,11 +167,6 @@ export class LogNode implements NodeServices {
   /** Recent past of this node's replica; null if the group does not exist here. */
   journal(group: string): ReplicaJournal | null {
     return this.#group.of(group) === null ? null : this.#reports.journal.report();
-  }
-
-  /** Number of snapshots that this node has put into the store. */
-  get snapshotsMade(): number {
-    return this.#snapshots.made;
   }
 
   wallMs(): number {
@@ -251,7 +249,7 @@ export class LogNode implements NodeServices {
     if (replica.writes && this.#options.disk().full) this.#neighbours.offerWriting();
     this.#reports.tick();
     this.#maintenance.tick();
-    this.#snapshots.tick();
+    this.snapshots.tick();
     this.#comparisons?.tick();
     if (this.#group.noteLevel()) this.#options.observer.published(DEFAULT_GROUP);
     const { serving, machine, applying } = replica;
@@ -349,7 +347,7 @@ export class LogNode implements NodeServices {
   metrics(): string {
     return this.#reports.metrics({
       checkpoints: this.#checkpointer.completed,
-      snapshots: this.#snapshots.made,
+      snapshots: this.snapshots.made,
       loopLatenessMs: this.#lateness.quantiles(),
       clockIgnored: this.#clock.ignored,
       comparisons: this.#comparisons,

@@ -9,6 +9,7 @@ import type { Logger, Runtime } from '../node/runtime.ts';
 import type { PeerHandlers, PeerTransport } from '../peers/types.ts';
 import type { Packing, SnapshotLimits } from './snapshots.ts';
 import type { SharedLog } from './types.ts';
+import type { EncryptionReporter } from '../node/node-encryption.ts';
 
 /** Receives the events of a node. */
 export interface LogNodeObserver {
@@ -54,6 +55,7 @@ export interface LogNodeOptions {
   readonly drawId: () => string;
   readonly disk: () => { readonly freeBytes: number; readonly dataBytes: number; readonly full: boolean };
   readonly observer: LogNodeObserver;
+  readonly encryption?: EncryptionReporter | undefined;
   readonly relayServer: RelayServer;
   readonly checkpoints?: CheckpointLimits | undefined;
   readonly copyAhead?: CopyAhead | undefined;

@@ -10,6 +10,7 @@ import type { MemberInfo } from '../state/member-info.ts';
 import type { StateMachine } from '../state/types.ts';
 import { baseOf, surplus, trustedSnapshot } from './trimming.ts';
 import { type SharedLog, type SnapshotCard, StoreUnreachableError } from './types.ts';
+import type { ScrubbedLog } from '../node/copies/scrubber.ts';
 
 /** Compresses the parts of snapshots. */
 export interface Packing {
@@ -27,6 +28,9 @@ export interface SnapshotLimits {
 
 export const SNAPSHOT_LIMITS: SnapshotLimits = { logBytes: 64 * 1024 * 1024, ageMs: 24 * 3600 * 1000, lookMs: 10_000 };
 
+/** Time between two checks while a scrub waits for the store. */
+const SCRUB_LOOK_MS = 500;
+
 /** Size of a part before compression. */
 const PART_BYTES = 512 * 1024;
 
@@ -42,20 +46,26 @@ export interface SnapshotsOptions {
   /** Returns this node's state while the node writes; otherwise null. */
   readonly machine: () => StateMachine | null;
   readonly verdict: () => CompareVerdict | null;
+  /** Has the replicas compared at once. @returns false if comparisons are turned off */
+  readonly compareNow: () => boolean;
+  readonly proposeMarker: () => void;
   /** Returns all nodes; empty while they are unknown. */
   readonly members: () => readonly MemberInfo[];
   readonly logger: Logger;
 }
 
-export class Snapshots {
+export class Snapshots implements ScrubbedLog {
   readonly #options: SnapshotsOptions;
-  #nextMs: number;
+  #lookedMs: number;
   #isBusy = false;
   #made = 0;
+  /** Scrub index up to which the store was found clean. */
+  #scrubbed = 0;
+  #scrubAwaits = '';
 
   constructor(options: SnapshotsOptions) {
     this.#options = options;
-    this.#nextMs = options.runtime.nowMs() + options.limits.lookMs;
+    this.#lookedMs = options.runtime.nowMs();
   }
 
   get made(): number {
@@ -64,9 +74,49 @@ export class Snapshots {
 
   tick(): void {
     const { runtime, limits, machine } = this.#options;
-    if (this.#isBusy || runtime.nowMs() < this.#nextMs || machine() === null) return;
-    this.#nextMs = runtime.nowMs() + limits.lookMs;
+    const state = this.#isBusy ? null : machine();
+    if (state === null) return;
+    const isUrgent = state.encryption().scrubIndex > this.#scrubbed && this.#scrubAwaits === '';
+    if (runtime.nowMs() < this.#lookedMs + (isUrgent ? SCRUB_LOOK_MS : limits.lookMs)) return;
+    this.#lookedMs = runtime.nowMs();
     void this.#look();
+  }
+
+  /** Only observes the store: the node that writes does the work. */
+  async dropThrough(_group: string, index: number): Promise<string | null> {
+    try {
+      if (await this.#isCleanThrough(index)) return null;
+      return this.#scrubAwaits || 'the external log to be trimmed, which needs a new snapshot that a second node has confirmed';
+    } catch (error) {
+      if (error instanceof StoreUnreachableError) return 'the log store to respond';
+      throw error;
+    }
+  }
+
+  /** The files of the store are out of reach. */
+  erase(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async #isCleanThrough(index: number): Promise<boolean> {
+    const { store } = this.#options;
+    const [first] = await store.read(1, 1);
+    return first !== undefined && first.first > index && (await store.snapshots()).every(({ position }) => position.index >= index);
+  }
+
+  /** Takes the next step towards a snapshot after the scrub index, behind which the usual rule trims the log. */
+  async #scrub(newest: SnapshotCard | undefined, trusted: SnapshotCard | null): Promise<void> {
+    const { self, machine, members, compareNow, proposeMarker } = this.#options;
+    const { scrubIndex = 0 } = machine()?.encryption() ?? {};
+    this.#scrubAwaits = '';
+    if (scrubIndex <= this.#scrubbed) return;
+    const newestIndex = newest?.position.index ?? 0;
+    if (await this.#isCleanThrough(scrubIndex)) this.#scrubbed = scrubIndex;
+    else if (newestIndex > scrubIndex && newest?.maker === self && newest !== trusted && members().length !== 1) {
+      if (!compareNow()) this.#scrubAwaits = 'a comparison of the replicas, which compare-interval 0 turns off';
+    } else if ((machine()?.applied().index ?? 0) > Math.max(scrubIndex, newestIndex)) await this.#make();
+    // The last record always stays, so the log has to grow first.
+    else proposeMarker();
   }
 
   async #look(): Promise<void> {
@@ -79,7 +129,9 @@ export class Snapshots {
       if (trusted !== null) await store.trim(trusted.id);
       const [first] = await store.read(1, 1);
       for (const { id } of surplus(snapshots, first?.first ?? 1)) await store.dropSnapshot(id);
+      await this.#scrub(snapshots.at(-1), trusted);
     } catch (error) {
+      this.#scrubAwaits = 'a snapshot in the log store, whose last attempt failed';
       // The next check tries again. Until then the log keeps everything.
       logger(error instanceof StoreUnreachableError ? 'debug' : 'warn', 'snapshot-not-made', { error: String(error) });
     }

@@ -161,7 +161,7 @@ export class StoreWriter {
   #commands(): readonly { readonly proposal: Proposal; readonly data: Uint8Array }[] {
     const { proposals, machine, storageFull, runtime, stamper, store } = this.#options;
     const wallMs = runtime.wallMs();
-    return admitted(proposals.take(COMMANDS_MAX, Math.min(COMMAND_BYTES, store.recordBytesMax / 2)), machine.level(), storageFull())
+    return admitted(proposals.take(COMMANDS_MAX, Math.min(COMMAND_BYTES, store.recordBytesMax / 2)), machine, storageFull())
       .map((proposal) => ({ proposal, data: stamper.stamp(proposal.bytes, wallMs) }))
       .filter(({ proposal, data }) => {
         if (data.byteLength + RECORD_OVERHEAD_BYTES <= store.recordBytesMax) return true;

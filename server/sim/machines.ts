@@ -12,6 +12,7 @@ import { SqliteStateMachine } from '../state/sqlite-state-machine.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 import type { Applied, ApplyInput, Stamp, StateIdentity, StateMachine, StateReader } from '../state/types.ts';
 import { type ReferenceImage, ReferenceState } from './reference-state.ts';
+import { type EncryptionState, UNENCRYPTED } from '../state/encryption/types.ts';
 
 /** What a client saw of one key, and the very position of the state it was read from. */
 export interface Look {
@@ -65,6 +66,10 @@ class SqliteSimMachine implements SimMachine {
 
   serialize(): Uint8Array {
     return this.#inner.serialize();
+  }
+
+  encryption(): EncryptionState {
+    return this.#inner.encryption();
   }
 
   commonIndex(): number {
@@ -123,6 +128,7 @@ function imageBytes(image: Image): Uint8Array {
 }
 
 class ReferenceMachine implements SimMachine {
+  readonly encryption = (): EncryptionState => UNENCRYPTED;
   readonly path = null;
   readonly identity: StateIdentity;
   readonly #state: ReferenceState;

@@ -285,6 +285,10 @@ class WatchedMachine implements StateMachine {
     return this.inner.identity;
   }
 
+  encryption(): ReturnType<StateMachine['encryption']> {
+    return this.inner.encryption();
+  }
+
   commonIndex(): number {
     return this.inner.commonIndex();
   }

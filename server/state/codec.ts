@@ -6,7 +6,7 @@
  *     u16  stamp: counter
  *     u8   stamp: length of the node id, then the node id in UTF-8
  *     u32  length of the header, then the header: JSON in UTF-8, fields in fixed order
- *     ...  the values of the puts in UTF-8, one after the other; their lengths are in the header
+ *     ...  the values of the puts in UTF-8, or their envelopes, one after the other; their lengths are in the header
  *
  * Values are outside the JSON, so that a large value costs one copy and no scan. The stamp comes before everything that a proposer encodes,
  * so that the leader can set it without decoding the rest. `levels.ts` says what each level means.
@@ -18,6 +18,7 @@ import { packBody, unpackBody } from './commands/body.ts';
 import { MalformedCommandError, UnknownCommandError } from './errors.ts';
 import { COMMAND_LEVEL_MAX, PEOPLE_LEVEL } from './levels.ts';
 import type { Command, Stamp } from './types.ts';
+import type { ValueEncoding } from './commands/fields.ts';
 
 const STAMP_OFFSET = 1;
 const NODE_LENGTH_OFFSET = 9;
@@ -60,15 +61,15 @@ export function encodeCommand(command: Command, stamp: Stamp | null = null): Uin
   const { level, body } = command;
   assert(level >= 1 && level <= COMMAND_LEVEL_MAX, `commands of level ${level} cannot be encoded`);
 
-  const values: string[] = [];
+  const values: (readonly [string, ValueEncoding])[] = [];
   let valuesLength = 0;
   const packed = packBody(
     body,
-    (value) => {
+    (value, encoding) => {
       // UTF-8 cannot encode lone surrogates, so the value would change.
       assert(value.isWellFormed(), 'a value is not well-formed Unicode');
-      values.push(value);
-      const length = Buffer.byteLength(value);
+      values.push([value, encoding]);
+      const length = Buffer.byteLength(value, encoding);
       valuesLength += length;
       return length;
     },
@@ -91,7 +92,7 @@ export function encodeCommand(command: Command, stamp: Stamp | null = null): Uin
   writeStamp(target, stamp, nodeBytes);
   let offset = target.writeUInt32BE(header.length, NODE_OFFSET + nodeBytes);
   offset += header.copy(target, offset);
-  for (const value of values) offset += target.write(value, offset, 'utf8');
+  for (const [value, encoding] of values) offset += target.write(value, offset, encoding);
   assert(offset === bytes.length, 'an encoded command fills its bytes');
   return bytes;
 }
@@ -112,6 +113,13 @@ function nodeEnd(bytes: Uint8Array): number {
 /** Level of an encoded command. */
 export function readLevel(bytes: Uint8Array): number {
   return bytes[0] ?? 0;
+}
+
+/** Epoch of an encoded command on a namespace, without decoding its values; null for other commands. */
+export function readNamespaceEpoch(bytes: Uint8Array): number | null {
+  const [source, start] = [bufferOf(bytes), nodeEnd(bytes) + 4];
+  const { epoch = 0, body } = parseHeader(source.subarray(start, start + source.readUInt32BE(start - 4))) as Command;
+  return 'namespace' in body ? epoch : null;
 }
 
 /** A copy of an encoded command with another stamp. */
@@ -158,12 +166,12 @@ export function decodeCommand(bytes: Uint8Array): DecodedCommand {
   if (headerEnd > source.length) throw new MalformedCommandError('a command ends inside its header');
 
   let offset = headerEnd;
-  const nextValue = (length: number): string => {
+  const nextValue = (length: number, encoding: ValueEncoding): string => {
     if (offset + length > source.length) throw new MalformedCommandError('a command ends inside a value');
     const section = source.subarray(offset, offset + length);
-    if (!isUtf8(section)) throw new MalformedCommandError('a value of a command is not UTF-8');
+    if (encoding === 'utf8' && !isUtf8(section)) throw new MalformedCommandError('a value of a command is not UTF-8');
     offset += length;
-    return section.toString('utf8');
+    return section.toString(encoding);
   };
 
   const level = bytes[0] as number;

@@ -11,11 +11,12 @@ import { BASE_FORMAT, type TableDeclaration } from './tables/declaration.ts';
 import { TABLES } from './tables/table.ts';
 import { verifiedValue } from './value-hash.ts';
 import type { EntryType } from '../../lib/contract/model.ts';
+import { ENCRYPTION_LEVEL } from './levels.ts';
 
 /** Version of the hash. It changes whenever the same content would get another hash, and hashes of different schemes are never compared. */
 export const CONTENT_HASH_SCHEME = '4';
 
-type Row = readonly (string | number | null)[];
+type Row = readonly (string | number | Buffer | null)[];
 
 interface Part {
   readonly table: SQLiteTable;
@@ -80,21 +81,31 @@ function* rowsOf(connection: Connection, part: Part): IterableIterator<Row> {
     .iterate(...query.params);
 }
 
+/** Format that the cluster's level uses. A copy that was not migrated yet has at least its columns. */
+function formatOf({ db }: Connection): number {
+  return Math.max(BASE_FORMAT, db.select({ level: meta.level }).from(meta).get()?.level ?? 0);
+}
+
 /**
  * Verifies every stored value.
  *
  * @throws StateCorruptionError if one does not match its hash
  */
 export function verifyValues(connection: Connection): void {
-  const rows = verifiedRevisions(connection, REVISION_COLUMNS);
+  const rows = verifiedRevisions(connection, [
+    ...REVISION_COLUMNS,
+    ...(formatOf(connection) < ENCRYPTION_LEVEL ? [] : [revisions.envelope]),
+  ]);
   while (rows.next().done !== true);
 }
 
 function* verifiedRevisions(connection: Connection, columns: readonly AnySQLiteColumn[]): IterableIterator<Row> {
   const part = { table: revisions, columns, orderBy: [revisions.namespace, revisions.key, revisions.revision] };
+  const envelopeAt = columns.indexOf(revisions.envelope);
   for (const row of rowsOf(connection, part)) {
     const [namespace, key, revision, type, , term, index, , , , , hash, value] = row as unknown as RevisionTuple;
-    if (value !== null) verifiedValue({ namespace, key, revision, type, position: { term, index } }, value, hash);
+    const stored = value ?? (row[envelopeAt] as Buffer | null | undefined) ?? null;
+    if (stored !== null) verifiedValue({ namespace, key, revision, type, position: { term, index } }, stored, hash);
     yield row;
   }
 }
@@ -107,13 +118,14 @@ export function contentHash(connection: Connection): string {
   try {
     const hash = createHash('sha256');
     // What the cluster's level does not use yet is left out, so that hashes agree with those of the previous release during an upgrade.
-    const format = Math.max(BASE_FORMAT, connection.db.select({ level: meta.level }).from(meta).get()?.level ?? 0);
+    const format = formatOf(connection);
     for (const declared of TABLES.filter(({ since }) => since <= format)) {
       const { table, key } = declared;
       const columns = hashedColumns(declared, format);
       const rows = table === revisions ? verifiedRevisions(connection, columns) : rowsOf(connection, { table, columns, orderBy: key });
       hash.update(`\n# ${getTableName(table).replaceAll('_', '-')}\n`);
-      for (const row of rows) hash.update(`${JSON.stringify(row)}\n`);
+      for (const row of rows)
+        hash.update(`${JSON.stringify(row.map((cell) => (Buffer.isBuffer(cell) ? cell.toString('base64') : cell)))}\n`);
     }
     return hash.digest('hex');
   } finally {

@@ -4,14 +4,14 @@
  * - 1: the first.
  * - 2: groups: origins of rows, moves, the registry and its ledger, history of retired groups; namespaces in the records of requests.
  * - 3: people: documents and their epoch, people, ids of actors; numbers of changes; unfinished deletions of namespaces.
- * - 4: the tables and columns that are declared with `since: 4` (`tables/table.ts`).
+ * - 4 and 5: the tables and columns that are declared with that `since` (`tables/table.ts`).
  */
 import type { Database } from 'better-sqlite3';
 import { StateFormatError } from './errors.ts';
 import { missingDdl } from './tables/create.ts';
 
 /** Format that this program writes. */
-export const FORMAT = 4;
+export const FORMAT = 5;
 
 /** `application_id` that marks a SQLite file as a Confman state ("CfmS"). */
 export const APPLICATION_ID = 0x43_66_6d_53;
@@ -278,12 +278,13 @@ export const MIGRATIONS: Migrations = new Map([
     ],
   ],
   [2, FORMAT_3],
-  // Format 4 only has declared additions.
+  // Later formats only have declared additions.
   [3, []],
+  [4, []],
 ]);
 
 /**
- * Marks a file for the programs that may open it, within the caller's transaction. Formats 3 and 4 only add what the command level of the
+ * Marks a file for the programs that may open it, within the caller's transaction. Formats from 3 on only add what the command level of the
  * same number uses, so the mark follows the level. Until that rises, a node can go back to its previous version, and one that has not been
  * upgraded yet can take a snapshot from one that has.
  */

@@ -7,7 +7,7 @@ import { Param, Placeholder, type Query, getTableColumns, is } from 'drizzle-orm
 import type { SQLiteTable } from 'drizzle-orm/sqlite-core';
 import { assert, InvariantError } from '../../lib/kernel/assert.ts';
 
-/** A value of a statement. Bytes are used for bounds that lie above every text. */
+/** A value of a statement. Bytes are used for envelopes, and for bounds that lie above every text. */
 export type SqlValue = string | number | null | Buffer;
 /** Values by the names of their placeholders. */
 export type Values = Readonly<Record<string, SqlValue>>;

@@ -12,8 +12,10 @@ import { migrate } from './ddl.ts';
 import { withNamedErrors } from './errors.ts';
 import { PEOPLE_LEVEL } from './levels.ts';
 import { readApplied, readCluster } from './genesis.ts';
-import { AUDIT_ORDINALS, audit, cluster, lineages, meta } from './schema.ts';
+import { AUDIT_ORDINALS, audit, cluster, lineages, meta, registry } from './schema.ts';
 import { confOfMembers, type MemberInfo } from './member-info.ts';
+import { prepareEncryptionRow } from './encryption/schema.ts';
+import { REWRITE_START } from './encryption/types.ts';
 
 export interface Fork {
   /** New id of 8 lower-case hexadecimal digits. */
@@ -60,6 +62,7 @@ function writeFork(connection: Connection, { lineageId, member, message, atMs }:
     .set({ confState: JSON.stringify(confState), members: JSON.stringify(members) })
     .run();
   forgetWhatIsOver(connection, identity.group, lineageId);
+  repeatRewrite(connection, identity.group);
   writeAudit(connection, applied, message, atMs);
   return applied;
 }
@@ -78,6 +81,15 @@ function forgetWhatIsOver({ db }: Connection, group: string, lineageId: string):
     db.update(meta).set({ lastChange: change, changeFloor: change }).run();
   }
   if (group !== DEFAULT_GROUP) db.update(meta).set({ guard: 0, readGuard: 0 }).run();
+}
+
+/** The groups of a backup are copied one after another, so `default` cannot vouch for the rewrite of the others. All are checked again. */
+function repeatRewrite({ db }: Connection, group: string): void {
+  const row = prepareEncryptionRow(db);
+  const state = row.read();
+  if (state.keyId === null) return;
+  if (group !== DEFAULT_GROUP) row.write({ ...state, epoch: 0, cursor: null });
+  else if (db.select().from(registry).get() !== undefined) row.write({ ...state, cursor: REWRITE_START, isScrubDue: true });
 }
 
 /** Writes an event at the fork itself, after those of the entry there. Both lineages agree on everything before it. */

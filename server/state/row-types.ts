@@ -27,6 +27,7 @@ export interface RevisionRow {
   readonly message: string;
   readonly timeMs: number;
   readonly deleted: boolean;
+  readonly purged?: boolean | undefined;
 }
 
 export interface NamespaceRow {

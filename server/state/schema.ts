@@ -4,7 +4,7 @@
  * All are rowid tables, because a `WITHOUT ROWID` table with values reads three times slower. Text is compared by its UTF-8 bytes (BINARY
  * collation), which is the order of code points. SQLite alone orders keys, because JavaScript orders strings by UTF-16 code units.
  */
-import { index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
+import { blob, index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
 import { sql } from 'drizzle-orm';
 import type { AuditAction, EntryType, Role } from '../../lib/contract/model.ts';
 import type { MoveRecord } from '../shards/import.ts';
@@ -191,12 +191,13 @@ export const revisions = sqliteTable(
     timeMs: integer('time_ms').notNull(),
     author: text('author').notNull(),
     message: text('message').notNull(),
-    /** CRC32C of identity, position and value (`value-hash.ts`); null for a deletion. */
+    /** CRC32C of identity, position and value (`value-hash.ts`); null for a deletion, and after a purge. */
     hash: integer('hash'),
-    /** The value; null for a deletion. It is after all columns that are always read, so that reading them needs no overflow pages. */
+    /** The value, unless it is in `envelope`. It is after all columns that are always read, so that those need no overflow pages. */
     value: text('value'),
     /** Group in whose log the position is; null for this one, which costs nothing to read. */
     origin: text('origin'),
+    envelope: blob('envelope', { mode: 'buffer' }),
   },
   (t) => [uniqueIndex('revisions_by_key').on(t.namespace, t.key, t.revision)],
 );
@@ -384,6 +385,7 @@ export const archivedEvents = sqliteTable(
     value: text('value'),
     /** Id of the actor, as in `audit`. */
     actorId: text('actor_id'),
+    envelope: blob('envelope', { mode: 'buffer' }),
   },
   (t) => [
     uniqueIndex('archived_events_by_id').on(t.groupId, t.id),

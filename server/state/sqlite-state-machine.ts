@@ -25,7 +25,8 @@ import { readTerms } from './read/terms.ts';
 import { SqliteStateReader } from './sqlite-state-reader.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { Registry } from '../shards/registry.ts';
-import type { Applied, ApplyInput, Stamp, StateIdentity, StateMachine, StateReader, TermRow } from './types.ts';
+import type { Applied, ApplyInput, EncryptionState, Stamp, StateIdentity, StateMachine, StateReader, TermRow } from './types.ts';
+import type { Keyring } from '../encryption/keyring.ts';
 
 /** Most terms that are remembered. Tokens of older terms are accepted without proof. */
 export const TERMS_KEPT = 10_000;
@@ -50,18 +51,20 @@ interface WalFrames {
 
 /** The state machine. States in memory serve the simulator and tests: they have no path, and their checkpoints cost nothing. */
 export class SqliteStateMachine implements StateMachine {
-  readonly path: string | null;
+  path: string | null;
+  /** Receives the inputs of each `apply` while a copy of this state has to catch up with it. */
+  onApplied: ((inputs: readonly ApplyInput[]) => void) | null = null;
   readonly identity: StateIdentity;
-  readonly #connection: Connection;
-  readonly #context: ApplyContext;
+  #connection: Connection;
+  #context: ApplyContext;
   readonly #pageBytes: number;
   /** Number of pages in the database; null if it has changed since they were counted. */
   #pages: number | null = null;
-  readonly #begin: Statement;
-  readonly #commit: Statement;
+  #begin: Statement;
+  #commit: Statement;
   #confState: ConfState;
   #members: readonly MemberInfo[];
-  readonly #readRegistry: () => Registry;
+  #readRegistry: () => Registry;
   /** The registry; undefined if it has to be read again. */
   #registry: Registry | null | undefined;
   #commonIndex: number;
@@ -145,6 +148,10 @@ export class SqliteStateMachine implements StateMachine {
     return this.#progress.level;
   }
 
+  encryption(): EncryptionState {
+    return this.#context.encryption;
+  }
+
   isSweeping(): boolean {
     return this.#progress.deletionsIndex > 0;
   }
@@ -176,6 +183,7 @@ export class SqliteStateMachine implements StateMachine {
       this.#writeProgress();
       this.#commit.run();
       if (applied.some(({ result }) => result?.kind === 'registry')) this.#registry = undefined;
+      this.onApplied?.(inputs);
       return applied;
     } catch (error) {
       this.#failure = error;
@@ -212,8 +220,9 @@ export class SqliteStateMachine implements StateMachine {
     if (command.body.type !== 'write') this.#commonIndex = index;
     assert(stamp !== null, () => `the command at ${index} was proposed without a stamp`);
     context.turnTo(position, stamp, command.actor, command.requestId);
-    const { result, replayed, resultPosition, resultGroup } = applyCommand(context, command);
-    if (resultGroup !== undefined) return { position, result, replayed, resultPosition, resultGroup, stamp };
+    const outcome = applyCommand(context, command);
+    const { result, replayed, resultPosition } = outcome;
+    if (replayed) return { position, ...outcome, stamp };
     return { position, result, replayed, resultPosition, stamp };
   }
 
@@ -276,8 +285,27 @@ export class SqliteStateMachine implements StateMachine {
    * A reader on this machine's own connection, for states in memory. It must not be used during `apply`.
    * Closing it closes nothing.
    */
-  reader(): StateReader {
-    return new SqliteStateReader(this.#connection, { owned: false });
+  reader(keyring?: Keyring): StateReader {
+    return new SqliteStateReader(this.#connection, { owned: false, keyring });
+  }
+
+  /** Whether the machine is open and has not failed. */
+  get isUsable(): boolean {
+    return this.#failure === null && this.#connection.sqlite.open;
+  }
+
+  /** Continues on the file of a copy that has applied the same entries, and closes the old one. `copy` must not be used again. */
+  switchTo(copy: SqliteStateMachine): void {
+    assert(copy.applied().index === this.applied().index, 'a copy has caught up before it takes over');
+    const old = this.#connection;
+    this.path = copy.path;
+    this.#connection = copy.#connection;
+    this.#context = copy.#context;
+    this.#begin = copy.#begin;
+    this.#commit = copy.#commit;
+    this.#readRegistry = copy.#readRegistry;
+    this.#pages = null;
+    old.sqlite.close();
   }
 
   close(): void {

@@ -1,6 +1,6 @@
 /**
  * Answers queries on a group's state. Every read is one transaction that also returns the applied position. Only that position is checked
- * and reported, never one that was read earlier or later.
+ * and reported, never one that was read earlier or later. Values leave a reader decrypted, so nothing above it sees an envelope.
  */
 import type { Statement } from 'better-sqlite3';
 import type { LogPosition } from '../../lib/contract/model.ts';
@@ -16,6 +16,7 @@ import { type Moment, prepareMoment } from './read/moment.ts';
 import { KeptRanges, movedAnswer } from './read/keeping.ts';
 import { TermTable } from './read/terms.ts';
 import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from './types.ts';
+import { Keyring } from '../encryption/keyring.ts';
 
 export class SqliteStateReader implements StateReader {
   readonly #connection: Connection;
@@ -31,12 +32,15 @@ export class SqliteStateReader implements StateReader {
   readonly #commit: Statement;
 
   /** Opens a reader with its own connection to a state file. @throws StateFormatError, StateCorruptionError */
-  static open(path: string, { indexed = false }: { readonly indexed?: boolean } = {}): SqliteStateReader {
+  static open(
+    path: string,
+    { indexed = false, keyring }: { readonly indexed?: boolean; readonly keyring?: Keyring } = {},
+  ): SqliteStateReader {
     const connection = connectReader(path);
     try {
       return withNamedErrors('read', () => {
         const find = indexed ? new DisposableIndex(connection, `${path}-find`) : null;
-        return new SqliteStateReader(connection, { owned: true, find });
+        return new SqliteStateReader(connection, { owned: true, find, keyring });
       });
     } catch (error) {
       connection.sqlite.close();
@@ -45,7 +49,10 @@ export class SqliteStateReader implements StateReader {
   }
 
   /** @param options.owned whether closing the reader closes the connection */
-  constructor(connection: Connection, options: { readonly owned: boolean; readonly find?: DisposableIndex | null }) {
+  constructor(
+    connection: Connection,
+    options: { readonly owned: boolean; readonly find?: DisposableIndex | null; readonly keyring?: Keyring | undefined },
+  ) {
     checkFormat(connection.sqlite);
     this.#connection = connection;
     this.#owned = options.owned;
@@ -60,6 +67,7 @@ export class SqliteStateReader implements StateReader {
       terms: this.#terms,
       kept: this.#kept,
       find: this.#find,
+      keyring: options.keyring ?? new Keyring(),
     });
     this.#handlers = handlers;
     this.#singles = singles;

@@ -19,8 +19,12 @@ import type { UserCommandBody, UserQueries } from './users/types.ts';
 import type { RolloutQueries } from './rollouts/types.ts';
 import type { Restriction } from '../../lib/contract/restricted.ts';
 import type { AuditReadsBody } from './restricted/commands.ts';
+import type { EncryptionCommandBody, EncryptionQueries, EncryptionState } from './encryption/types.ts';
+import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
 
 export type * from './change-requests/types.ts';
+export type * from './encryption/types.ts';
+export type * from './purge/types.ts';
 export type * from './path-types.ts';
 export type * from './compare-types.ts';
 export type * from './people-types.ts';
@@ -53,6 +57,8 @@ export interface PutOperation extends Precondition {
   readonly op: 'put';
   readonly key: string;
   readonly value: string;
+  /** The encrypted value in base64, in place of `value`. From level 5 on. */
+  readonly envelope?: string | undefined;
   /** New type of the entry; null keeps its type, and means `text` for a new entry. */
   readonly type: EntryType | null;
   /**
@@ -94,6 +100,7 @@ export type CommandBody =
       readonly createNamespace: boolean;
       /** Keys whose puts make a revision even if the value is unchanged. From level 4 on. */
       readonly blind?: readonly string[] | undefined;
+      readonly unchanged?: PublishBody['unchanged'];
     }
   /** Writes the value of an old revision as a new one. This also brings a deleted key back. */
   | ({
@@ -121,7 +128,14 @@ export type CommandBody =
   /** Records rough times of last use, which a node has collected. Writes no audit event. */
   | { readonly type: 'touch-keys'; readonly uses: readonly { readonly id: string; readonly atMs: number }[] }
   /** First command of a cluster: creates the first administrator's key, unless any key exists. */
-  | { readonly type: 'seed'; readonly keyId: string; readonly name: string; readonly secretHash: string }
+  | {
+      readonly type: 'seed';
+      readonly keyId: string;
+      readonly name: string;
+      readonly secretHash: string;
+      /** Key that encrypts from the first write on. The cluster rises to level 5 with it. */
+      readonly encryptionKeyId?: string | undefined;
+    }
   /** Removes at most `rowsMax` expired rows. Times are milliseconds of the commands' stamps. */
   | {
       readonly type: 'expire';
@@ -135,6 +149,8 @@ export type CommandBody =
   | { readonly type: 'raise-level'; readonly level: number }
   /** Continues the deletion of namespaces, by at most `rowsMax` entries. */
   | { readonly type: 'sweep-deletions'; readonly rowsMax: number }
+  | EncryptionCommandBody
+  | PurgeCommandBody
   | StepBody
   | AuditReadsBody
   | PublishBody
@@ -153,7 +169,7 @@ export interface Command {
   readonly requestId: string;
   /**
    * Idempotency of the request. `scope` is a hash over API key, method, path and the caller's Idempotency-Key; `request` is a hash over the
-   * body.
+   * body, which is encrypted wherever values are.
    */
   readonly idempotency: { readonly scope: string; readonly request: string } | null;
   /**
@@ -223,6 +239,7 @@ export type CommandResult =
         | 'namespace-not-empty'
         | 'entry-not-found'
         | 'revision-not-found'
+        | 'revision-purged'
         | 'key-not-found'
         | 'key-exists'
         | 'last-admin-key'
@@ -245,6 +262,8 @@ export interface Applied {
   readonly resultPosition: LogPosition;
   /** Group in whose log `resultPosition` is, if the request was answered before the namespace came here. */
   readonly resultGroup?: string | undefined;
+  /** Request hash of the first time, if either hash is encrypted. The replay holds only if the proposer finds both equal. */
+  readonly firstRequest?: string | undefined;
   readonly stamp: Stamp | null;
 }
 
@@ -301,6 +320,7 @@ export interface StateMachine {
   /** Greatest stamp in the applied log; null if there is none. */
   lastStamp(): Stamp | null;
   level(): number;
+  encryption(): EncryptionState;
   /** Whether deletions of namespaces are unfinished, so that `sweep-deletions` has work. */
   isSweeping(): boolean;
   /** The applied registry; null if it has never changed, and in every group but `default`. The object stays the same until it changes. */
@@ -335,7 +355,17 @@ export type Scope = readonly string[] | null;
  * previous page. A list reads one state: later pages pass `asOf`, and rows that have changed since are answered from revisions.
  */
 export interface Queries
-  extends UserQueries, CompareQueries, WebhookQueries, RequestQueries, RolloutQueries, ShardQueries, PeopleQueries, PathQueries {
+  extends
+    EncryptionQueries,
+    PurgeQueries,
+    UserQueries,
+    CompareQueries,
+    WebhookQueries,
+    RequestQueries,
+    RolloutQueries,
+    ShardQueries,
+    PeopleQueries,
+    PathQueries {
   entry: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryRow | null };
   /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if there are more than `rowsMax`, or the state does not have them all. */
   touched: {

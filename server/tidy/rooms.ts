@@ -27,6 +27,7 @@ const NODE = [
   'server/state',
   'server/peers',
   'server/backup',
+  'server/encryption',
 ] as const;
 const NODE_ADVICE = 'This room serves every engine, whatever keeps its log: take what you need as an interface.';
 const REPLICA = [
@@ -110,11 +111,17 @@ export const ROOMS: readonly Room[] = [
   {
     path: 'server/state',
     holds: 'the replicated state machine on SQLite',
-    mayImport: [...LIB, ...PURE, 'server/sqlite'],
+    mayImport: [...LIB, ...PURE, 'server/sqlite', 'server/encryption'],
     instead: STORE_ADVICE,
   },
   { path: 'server/peers', holds: 'transport between nodes', mayImport: [...LIB, ...PURE, 'server/disk'], instead: STORE_ADVICE },
 
+  {
+    path: 'server/encryption',
+    holds: 'key files, the keyring, and the envelope of an encrypted value',
+    mayImport: ['lib/kernel'],
+    instead: 'It encrypts one value at a time, and knows nothing of where values are stored.',
+  },
   {
     path: 'server/backup',
     holds: 'the format of a backup file',
@@ -127,7 +134,7 @@ export const ROOMS: readonly Room[] = [
     path: 'server/engine',
     holds: 'the port between API and consensus, types only',
     mayImport: [...LIB, 'server/consistency', 'server/shards', 'server/clock'],
-    mayImportTypesOf: ['server/state'],
+    mayImportTypesOf: ['server/state', 'server/encryption'],
     instead: 'The port speaks in terms of the contract, so that another engine can stand behind it.',
   },
   // A node needs these rooms wherever its log is kept.
@@ -202,13 +209,22 @@ export const ROOMS: readonly Room[] = [
   {
     path: 'server/config',
     holds: 'settings',
-    mayImport: [...LIB, 'lib/client', 'server/auth'],
+    mayImport: [...LIB, 'lib/client', 'server/auth', 'server/encryption'],
     instead: 'Settings are read before anything else exists.',
   },
   {
     path: 'server/services',
     holds: 'one verb per file: authorise, parse, call the engine, return',
-    mayImport: [...LIB, 'server/engine', 'server/auth', 'server/consistency', 'server/shards', 'server/clock', 'server/metrics'],
+    mayImport: [
+      ...LIB,
+      'server/engine',
+      'server/auth',
+      'server/consistency',
+      'server/shards',
+      'server/clock',
+      'server/metrics',
+      'server/encryption',
+    ],
     mayImportTypesOf: ['server/state'],
     instead: 'Services know the engine port (server/engine) only, never the engine behind it.',
   },
@@ -238,7 +254,7 @@ export const ROOMS: readonly Room[] = [
   {
     path: 'server/cli',
     holds: 'the command line',
-    mayImport: [...LIB, 'lib/client', 'server/auth', 'server/config', 'server/disk', 'server/backup', 'server/main'],
+    mayImport: [...LIB, 'lib/client', 'server/auth', 'server/config', 'server/disk', 'server/backup', 'server/encryption', 'server/main'],
     instead: 'The command line speaks HTTP through lib/client; what works on a data directory offline goes through server/main.',
   },
   { path: 'server/sim', holds: 'whole clusters on virtual time, from a seed, and their checkers', mayImport: 'anything', instead: '' },

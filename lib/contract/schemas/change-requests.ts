@@ -14,6 +14,7 @@ import {
   Version,
   judged,
   pageOf,
+  PurgedFlag,
   Restricted,
 } from './common.ts';
 import { ProblemDetailError } from './problem.ts';
@@ -184,6 +185,7 @@ const RequestChange = z
     revision: z.int().meta({ description: 'Base revision; 0 for no entry' }),
     currentRevision: z.int(),
     restricted: Restricted,
+    purged: PurgedFlag,
     base: z
       .object({ type: EntryType, value: z.string() })
       .nullable()

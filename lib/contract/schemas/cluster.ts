@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import type * as cluster from '../cluster.ts';
 import { BaseUrl, HostPort, NodeId } from './common.ts';
+import { NodeEncryption } from './encryption.ts';
 
 const count = z.int().min(0);
 const ms = z.number().min(0);
@@ -26,6 +27,7 @@ export const NodeRow = z
     incarnation: z.string().optional(),
     build: z.string().optional(),
     replaces: z.string().optional(),
+    encryption: NodeEncryption.optional(),
   })
   .meta({ id: 'Node' }) satisfies z.ZodType<cluster.NodeRow>;
 export type NodeRow = cluster.NodeRow;

@@ -119,4 +119,5 @@ export function pageOf<T extends z.ZodType>(item: T) {
 }
 
 export const Restricted = z.boolean().optional().meta({ description: 'The value is restricted, and left out of this response' });
+export const PurgedFlag = z.boolean().optional().meta({ description: 'The value was erased by a purge' });
 export const Reveal = z.boolean().optional().meta({ description: 'May read restricted values in its namespaces' });

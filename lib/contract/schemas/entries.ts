@@ -14,6 +14,7 @@ import {
   Value,
   Version,
   pageOf,
+  PurgedFlag,
   Restricted,
 } from './common.ts';
 
@@ -104,8 +105,9 @@ export const Revision = z
     namespace: NamespaceName,
     key: KeyName,
     revision: z.int().min(1),
-    value: z.string().nullable().meta({ description: 'null where the key was deleted, and with `restricted`' }),
+    value: z.string().nullable().meta({ description: 'null where the key was deleted, and with `restricted` or `purged`' }),
     restricted: Restricted,
+    purged: PurgedFlag,
     type: EntryType,
     version: Version,
     author: z.string(),

@@ -28,6 +28,7 @@ import type {
 import type { ProposalFate, TestCluster } from './test-cluster.ts';
 import { Gate } from './gate.ts';
 import { backupOf } from './test-backup.ts';
+import { Keyring } from '../../encryption/keyring.ts';
 
 const GROUP = 'default';
 
@@ -39,14 +40,15 @@ interface Replica {
   readonly listeners: Set<(index: number) => void>;
 }
 
-function replicaFrom(genesis: Genesis): Replica {
+function replicaFrom(genesis: Genesis, keyring: Keyring): Replica {
   const state = SqliteStateMachine.open(':memory:', { create: genesis });
-  return { state, reader: state.reader(), results: new Map(), listeners: new Set() };
+  return { state, reader: state.reader(keyring), results: new Map(), listeners: new Set() };
 }
 
 export class TestEngine implements Engine {
   readonly nodeId: string;
   readonly hasOneGroup = false;
+  readonly keyring = new Keyring();
   readonly lab: Engine['lab'];
   /** Public address, which tests set once they listen. */
   url: string;
@@ -70,7 +72,7 @@ export class TestEngine implements Engine {
     this.#cluster = cluster;
     this.nodeId = nodeId;
     this.url = `http://${nodeId}.invalid`;
-    this.#replicas.set(GROUP, replicaFrom(genesis));
+    this.#replicas.set(GROUP, replicaFrom(genesis, this.keyring));
     this.lab = lab ? { state: () => Promise.resolve(this.#labState()), set: (change) => Promise.resolve(this.#setLab(change)) } : null;
   }
 
@@ -93,7 +95,7 @@ export class TestEngine implements Engine {
         continue;
       }
       if (this.#replicas.has(id) || this.without.has(id)) continue;
-      this.#replicas.set(id, replicaFrom(this.#cluster.begin(id, level)));
+      this.#replicas.set(id, replicaFrom(this.#cluster.begin(id, level), this.keyring));
       this.#catchUp(id);
     }
   }
@@ -211,6 +213,11 @@ export class TestEngine implements Engine {
     return Promise.resolve(this.read(group, query));
   }
 
+  /** The state of a group as the bytes of a database file. */
+  serialize(group: string): Uint8Array {
+    return this.#replica(group).state.serialize();
+  }
+
   termAt(group: string, index: number): number | 'below-floor' | 'not-applied' {
     return this.#replica(group).reader.termAt(index);
   }
@@ -240,9 +247,10 @@ export class TestEngine implements Engine {
         canLose: Math.floor((engines.length - 1) / 2),
       },
       node: this.nodeId,
-      nodes: engines.map(({ nodeId, url }) => ({
-        id: nodeId,
-        url,
+      nodes: engines.map((engine) => ({
+        id: engine.nodeId,
+        url: engine.url,
+        encryption: engine.#encryptionReport(),
         state: 'live',
         version: '0.0.0-test',
         uptimeMs: null,
@@ -253,6 +261,12 @@ export class TestEngine implements Engine {
       })),
       groups: [{ id: GROUP, leader, term, commitIndex, members }],
     });
+  }
+
+  /** A state in memory has no files, so it counts as scrubbed as far as it has applied. */
+  #encryptionReport(): ClusterStatus['nodes'][number]['encryption'] {
+    const scrubbed = Object.fromEntries([...this.#replicas].map(([group, { state }]) => [group, state.encryption().scrubIndex]));
+    return { keyIds: [...this.keyring.ids()], scrub: 'done', detail: null, scrubbed, asideFiles: [] };
   }
 
   #replicaRow(): ClusterStatus['groups'][number]['members'][number] {

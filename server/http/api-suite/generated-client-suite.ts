@@ -43,6 +43,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   const old = (await api.getEntry(namespace, 'k', { revision: String(first) })).data as Revision;
   if (entry.value !== '2' || old.value !== '1') throw new Error('the values are others');
   await api.restoreEntry(namespace, 'k', { revision: first });
+  await api.purgeRevisions(namespace, 'k', { revisions: [first] }, { dryRun: 'true' });
   await api.writeBatch(namespace, { operations: [{ op: 'put', key: 'b', value: 'x' }, { op: 'delete', key: 'k' }] });
   await api.listEntries(namespace, { limit: '10' });
   await api.listDeleted(namespace);
@@ -131,6 +132,8 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.reportReader({ namespace, version: (written.data as WriteAnswer).version });
   await api.listReaders({});
 
+  await api.encryptionStatus();
+  await refused(api.activateEncryptionKey({ keyId: '0123456789abcdef' }));
   const status = (await api.clusterStatus()).data;
   const leader = status.groups.find(({ id }) => id === 'default')?.leader ?? '';
   await api.transferLeader('default', { node: leader });

@@ -28,6 +28,7 @@ const PROBES: Readonly<Record<string, readonly Probe[]>> = {
     [412, 'dryRun=true', conflicting],
   ],
   restoreEntry: [[403, '', { revision: 1 }]],
+  purgeRevisions: [[200, 'dryRun=true', { revisions: [1] }]],
   listReaders: [[200, 'namespace=NS&key=password']],
   putPolicy: [
     [200, 'dryRun=true', { restricted: ['**password'] }],
@@ -66,6 +67,7 @@ const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader
   whoAmI signIn createSignInLink signOut startSignIn finishSignIn signInWithPassword
   listPeople endSessions listUsers inviteUser resetUser removeUser removeAccess
   clusterStatus transferLeader replicaJournal openapi labState setLab health readiness readability metrics addMember removeMember join
+  encryptionStatus activateEncryptionKey
   readRegistry placement createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove`.split(/\s+/);
 
 const routes = routeTable(true);

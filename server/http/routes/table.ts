@@ -17,6 +17,7 @@ import { shardRoutes } from './shards.ts';
 import { streamRoutes } from './streams.ts';
 import { userRoutes } from './users.ts';
 import { webhookRoutes } from './webhooks.ts';
+import { encryptionRoutes } from './encryption.ts';
 
 /** @param lab whether the node is a laboratory; otherwise the routes of fault injection do not exist */
 export function routeTable(lab: boolean): readonly AnyRoute[] {
@@ -32,6 +33,7 @@ export function routeTable(lab: boolean): readonly AnyRoute[] {
     ...webhookRoutes,
     ...clusterRoutes,
     ...backupRoutes,
+    ...encryptionRoutes,
     ...memberRoutes,
     ...shardRoutes,
     ...accessRoutes,

@@ -119,10 +119,12 @@ export class Comparisons {
     void this.#ask(leader, { phase: 'ask', group });
   }
 
-  #soon(group: string): void {
+  /** Brings the next comparison of a group forward, if this node leads it. @returns false if comparisons are turned off */
+  soon(group: string, withinMs: number = SOON_MS): boolean {
     const next = this.#next.get(group) ?? null;
-    const soon = this.#options.runtime.nowMs() + Math.min(SOON_MS, this.#options.everyMs);
+    const soon = this.#options.runtime.nowMs() + Math.min(withinMs, this.#options.everyMs);
     if (next !== null && next > soon) this.#next.set(group, soon);
+    return this.#options.everyMs > 0;
   }
 
   // ------------------------------------------------------------------------------------------------------- the leader
@@ -214,7 +216,7 @@ export class Comparisons {
         this.#take(group, question.verdict);
         return {};
       case 'ask':
-        this.#soon(group);
+        this.soon(group);
         return {};
     }
   }

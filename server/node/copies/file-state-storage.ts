@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { open, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { fsyncDir, writeFileDurable } from '../../disk/durable.ts';
 import { StateCorruptionError, StateFormatError } from '../../state/errors.ts';
@@ -15,6 +16,8 @@ import type { StateIdentity } from '../../state/types.ts';
 import type { BackupCopyFacts, CopyThread } from './copy-thread-client.ts';
 import { readStatePointer, removeStatePointer, type StatePointer, statePath, writeStatePointer } from './state-pointer.ts';
 import type { AsideNote, FirstRows, OpenedState, SnapshotCopy, StagedState, StateStorage } from './state-storage.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import { CatchUp } from './catch-up.ts';
 
 /** A copy for a backup with its path. The caller removes the file. */
 export interface BackupCopy extends BackupCopyFacts {
@@ -26,6 +29,16 @@ interface StagedFile extends StagedState {
   readonly path: string;
 }
 
+/** Events of a switch to a fresh copy. */
+export interface StateSwitch {
+  /** Called in the turn of the switch. Readers have to open the new file. */
+  readonly switched: (group: string, state: OpenedState) => void;
+  /** The pointer could not be written, so nobody knows which file a restart would open. Both are complete, as long as nothing more is applied. */
+  readonly fatal: (reason: string, error: Error) => never;
+}
+
+/** Time for which a replaced file stays, because another thread may be about to open it. */
+const REPLACED_MS = 200;
 const CHUNK_BYTES = 64 * 1024;
 /** Size up to which states are verified completely at every start. In larger ones, the hash of each value is checked when it is read. */
 const QUICK_CHECK_BYTES_MAX = 256 * 1024 * 1024;
@@ -38,6 +51,7 @@ export class FileStateStorage implements StateStorage {
    * may still be about to open the old file by its name.
    */
   readonly #generations = new Map<string, number>();
+  readonly #live = new Map<string, { readonly machine: SqliteStateMachine; scrubbedIndex: number | undefined }>();
   /** Settles when the running copy is done. Copies are made one after the other. */
   #copying: Promise<unknown> = Promise.resolve();
 
@@ -51,6 +65,12 @@ export class FileStateStorage implements StateStorage {
 
   #path(group: string, generation: number): string {
     return statePath(this.#dir, group, generation);
+  }
+
+  #nextGeneration(group: string): number {
+    const generation = (this.#generations.get(group) ?? 0) + 1;
+    this.#generations.set(group, generation);
+    return generation;
   }
 
   open(group: string): OpenedState | null {
@@ -68,12 +88,13 @@ export class FileStateStorage implements StateStorage {
     this.#generations.set(group, pointer.generation);
     const machine = SqliteStateMachine.open(path);
     if (machine.sizeBytes() <= QUICK_CHECK_BYTES_MAX) machine.quickCheck();
+    this.#live.set(group, { machine, scrubbedIndex: pointer.scrubbedIndex });
     return { machine, generation: pointer.generation, installedAt: pointer.installedAt };
   }
 
   create(identity: StateIdentity, first: FirstRows): void {
     const { group } = identity;
-    const generation = (this.#generations.get(group) ?? 0) + 1;
+    const generation = this.#nextGeneration(group);
     const path = this.#path(group, generation);
     removeDatabase(path);
     const confState = confOfMembers(first.voters);
@@ -84,15 +105,12 @@ export class FileStateStorage implements StateStorage {
     machine.close();
     if (durable === null) throw new Error(`the first state of group ${group} could not be made durable`);
     fsyncDir(this.#dir);
-    this.#generations.set(group, generation);
     writeStatePointer(this.#dir, group, { format: 1, generation, installedAt: null });
   }
 
   async copy(group: string): Promise<SnapshotCopy> {
-    const pointer = readStatePointer(this.#dir, group);
-    if (pointer === null) throw new Error(`group ${group} has no state to copy`);
     const side = join(this.#dir, `side-out-${group}-${randomBytes(6).toString('hex')}.db`);
-    const { applied, confState } = await this.#inTurn(() => this.#copies.copy(this.#path(group, pointer.generation), side));
+    const { applied, confState } = await this.#inTurn(() => this.#copies.copy(this.livePath(group), side));
     const { size } = await stat(side);
     return { position: applied, confState, sizeBytes: size, chunks: () => fileChunks(side), dispose: () => removeDatabase(side) };
   }
@@ -168,7 +186,8 @@ export class FileStateStorage implements StateStorage {
     const { path, position } = staged as StagedFile;
     const pointer: StatePointer = {
       format: 1,
-      generation: old.generation + 1,
+      generation: this.#nextGeneration(group),
+      scrubbedIndex: this.#live.get(group)?.scrubbedIndex,
       installedAt: { term: position.term, index: position.index },
     };
     const target = this.#path(group, pointer.generation);
@@ -182,7 +201,70 @@ export class FileStateStorage implements StateStorage {
     return opened;
   }
 
+  /**
+   * Replaces the file of the live state by a fresh copy, while entries go on being applied. The state machine stays the same object. After
+   * a failure or a crash, the pointer names one complete file, and the other is removed.
+   */
+  switchToFreshCopy(group: string, { switched, fatal }: StateSwitch): Promise<void> {
+    return this.#inTurn(async () => {
+      const { machine } = must(this.#live.get(group), `group ${group} is open`);
+      const side = join(this.#dir, `side-scrub-${group}-${randomBytes(6).toString('hex')}.db`);
+      const generation = this.#nextGeneration(group);
+      const path = this.#path(group, generation);
+      const catchUp = new CatchUp(machine);
+      let copy: SqliteStateMachine | null = null;
+      try {
+        await this.#copies.copy(this.livePath(group), side);
+        await this.#copies.verify(side);
+        if (!machine.isUsable) throw new Error('the state was closed or replaced meanwhile');
+        renameSync(side, path);
+        fsyncDir(this.#dir);
+        const fresh = SqliteStateMachine.open(path);
+        copy = fresh;
+        await catchUp.run(fresh, () => {
+          const pointer = { ...must(readStatePointer(this.#dir, group), 'an open state has a pointer'), generation };
+          try {
+            writeStatePointer(this.#dir, group, pointer);
+            machine.switchTo(fresh);
+            switched(group, { machine, generation, installedAt: pointer.installedAt });
+          } catch (error) {
+            fatal(`group ${group} could not switch to its scrubbed state`, error as Error);
+          }
+        });
+      } catch (error) {
+        copy?.close();
+        removeDatabase(side);
+        if (readStatePointer(this.#dir, group)?.generation !== generation) removeDatabase(path);
+        throw error;
+      } finally {
+        catchUp.end();
+      }
+      await sleep(REPLACED_MS);
+      await this.removeStale(group);
+    });
+  }
+
+  /** Removes the files of replaced states. @returns false if a copy for a snapshot or backup is left, which may be as old */
+  async removeStale(group: string): Promise<boolean> {
+    const pointer = readStatePointer(this.#dir, group);
+    for (const path of pointer === null ? [] : this.#others(group, pointer.generation)) await rm(path, { force: true });
+    fsyncDir(this.#dir);
+    return !readdirSync(this.#dir).some((name) => new RegExp(`^side-[a-z]+-${group}-[0-9a-f]{12}\\.db$`).test(name));
+  }
+
+  scrubbedIndex(group: string): number {
+    return this.#live.get(group)?.scrubbedIndex ?? 0;
+  }
+
+  markScrubbed(group: string, scrubbedIndex: number): void {
+    const [live, pointer] = [this.#live.get(group), readStatePointer(this.#dir, group)];
+    if (live === undefined || pointer === null) return;
+    writeStatePointer(this.#dir, group, { ...pointer, scrubbedIndex });
+    live.scrubbedIndex = scrubbedIndex;
+  }
+
   remove(group: string): void {
+    this.#live.delete(group);
     removeStatePointer(this.#dir, group);
     // A state file without a pointer counts as absent. If a crash leaves one, the next start removes it.
     this.#removeOthers(group, null);
@@ -218,11 +300,15 @@ export class FileStateStorage implements StateStorage {
 
   /** Removes older generations. Readers that have one open can read on until they close it. */
   #removeOthers(group: string, generation: number | null): void {
+    for (const path of this.#others(group, generation)) rmSync(path, { force: true });
+  }
+
+  #others(group: string, generation: number | null): readonly string[] {
     const ours = new RegExp(`^state-${group}-(\\d+)\\.db(-find)?(-wal|-shm)?$`);
-    for (const name of readdirSync(this.#dir)) {
+    return readdirSync(this.#dir).flatMap((name) => {
       const match = ours.exec(name);
-      if (match !== null && Number(match[1]) !== generation) rmSync(join(this.#dir, name), { force: true });
-    }
+      return match !== null && Number(match[1]) !== generation ? join(this.#dir, name) : [];
+    });
   }
 }
 

@@ -11,6 +11,8 @@ export interface StatePointer {
   readonly generation: number;
   /** Position of the snapshot that this generation came from; null for the state that the cluster began with. */
   readonly installedAt: LogPosition | null;
+  /** Scrub index of the state up to which this node has scrubbed the group's files. */
+  readonly scrubbedIndex?: number | undefined;
   /** Reason why this state is known to be wrong: it differs from that of the majority. It is not opened any more. */
   readonly diverged?: string | undefined;
 }

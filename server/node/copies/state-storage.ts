@@ -5,7 +5,7 @@ import type { StateIdentity, StateMachine } from '../../state/types.ts';
 /** The open state of a group. */
 export interface OpenedState {
   readonly machine: StateMachine;
-  /** Number that rises with every installed snapshot. Readers have to open the state again when it changes. */
+  /** Number that rises with every installed snapshot and every scrub. Readers have to open the state again when it changes. */
   readonly generation: number;
   /** Position of the snapshot that this generation came from; null for the state that the cluster was formed with. */
   readonly installedAt: LogPosition | null;

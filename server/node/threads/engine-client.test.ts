@@ -4,6 +4,7 @@ import { Board } from './board.ts';
 import { EngineClient } from './engine-client.ts';
 import type { GroupOpened, HostMessage } from './protocol.ts';
 import type { ScanClient } from './scan.ts';
+import { Keyring } from '../../encryption/keyring.ts';
 
 const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation: 0, identity: null };
 
@@ -17,6 +18,7 @@ test('a new state that is on the board before its path has arrived is none to re
     port: channel.port2,
     init: { nodeId: 'n1', client: 0, board: board.buffer, hasOneGroup: false, lab: false, staleAfterMs: 1, waitersMax: 1 },
     openReader: () => expect.unreachable('there is no path to open'),
+    keyring: new Keyring(),
     scans: { close: () => undefined } as ScanClient,
   });
   channel.port1.postMessage([{ type: 'opened', opened: OPENED }] satisfies HostMessage[]);

@@ -29,6 +29,7 @@ import type { ClientMessage, EngineClientInit, HostMessage, NodePlace, Operation
 import { type OpenGroup, OpenGroups } from './open-groups.ts';
 import { PortBatch } from './port-batch.ts';
 import type { ScanClient } from './scan.ts';
+import { CommandLevelError } from '../../state/commands/body.ts';
 
 interface Asked {
   resolve(value: never): void;
@@ -41,11 +42,13 @@ export interface EngineClientOptions {
   readonly init: EngineClientInit;
   readonly openReader: (path: string) => StateReader;
   readonly scans: ScanClient;
+  readonly keyring: Engine['keyring'];
 }
 
 export class EngineClient implements Engine {
   readonly nodeId: string;
   readonly hasOneGroup: boolean;
+  readonly keyring: Engine['keyring'];
   readonly lab: Engine['lab'];
   readonly #init: EngineClientInit;
   readonly #board: Board;
@@ -69,6 +72,7 @@ export class EngineClient implements Engine {
     this.#out = new PortBatch(options.port, true);
     const { client, waitersMax } = options.init;
     this.#groups = new OpenGroups({ board: this.#board, client, waitersMax, openReader: options.openReader });
+    this.keyring = options.keyring;
     this.#scans = options.scans;
     this.lab = options.init.lab ? { state: () => this.#ask('labState', {}), set: (change) => this.#ask('labSet', { change }) } : null;
     options.port.on('message', (messages: readonly HostMessage[]) => {
@@ -197,9 +201,17 @@ export class EngineClient implements Engine {
 
   async propose(group: string, command: ProposedCommand, options: ProposeOptions): Promise<ProposeOutcome> {
     const { actor, requestId, idempotency, epoch, body } = command;
+    let bytes: Uint8Array;
+    try {
+      bytes = encodeCommand({ level: this.#levelOf(group), actor, requestId, idempotency, epoch, body });
+    } catch (error) {
+      // Each group raises its own level, so this replica may be behind `default` for a moment.
+      if (error instanceof CommandLevelError) return { kind: 'refused', code: 'not-ready' };
+      throw error;
+    }
     const asked = this.#ask('propose', {
       group,
-      command: encodeCommand({ level: this.#levelOf(group), actor, requestId, idempotency, epoch, body }),
+      command: bytes,
       forward: options.forward,
       frees: options.frees,
       after: options.after,
@@ -307,6 +319,8 @@ export class EngineClient implements Engine {
     try {
       return await this.#scans.scan(path, generation, query);
     } catch (error) {
+      // The file was replaced and removed while the question waited.
+      if ((this.#groups.get(group)?.opened.generation ?? 0) > generation) return this.scan(group, query);
       throw this.#damaged(group, error);
     }
   }

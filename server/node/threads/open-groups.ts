@@ -7,11 +7,13 @@ import type { StateReader } from '../../state/types.ts';
 import type { Board } from './board.ts';
 import type { GroupOpened } from './protocol.ts';
 import { type Waiter, Waiters } from './waiters.ts';
+import { dirname } from 'node:path';
+import { statePath } from '../copies/state-pointer.ts';
 
 type AppliedListener = (appliedIndex: number) => void;
 
 export interface OpenGroup {
-  readonly opened: GroupOpened;
+  opened: GroupOpened;
   readonly waiters: Waiters;
   /** Reader of the state; null until it is needed, and after the state file was replaced. */
   reader: StateReader | null;
@@ -87,7 +89,16 @@ export class OpenGroups {
    */
   reader(open: OpenGroup): StateReader | null {
     if (open.opened.path === null) return null;
-    open.reader ??= this.#options.openReader(open.opened.path);
+    let { path } = open.opened;
+    // The board announces a new file before the message does. The old one lacks what the board says is applied.
+    const generation = this.#options.board.generation(open.opened.slot);
+    if (generation > open.opened.generation) {
+      path = statePath(dirname(path), open.opened.group, generation);
+      open.opened = { ...open.opened, path, generation };
+      open.reader?.close();
+      open.reader = null;
+    }
+    open.reader ??= this.#options.openReader(path);
     return open.reader;
   }
 

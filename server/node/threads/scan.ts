@@ -4,6 +4,7 @@ import { GROUPS_MAX } from '../../shards/changes.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, ReadAnswer, StateReader } from '../../state/types.ts';
 import { PortBatch } from './port-batch.ts';
+import { EncryptionError } from '../../encryption/envelope.ts';
 
 interface ScanQuestion {
   readonly id: number;
@@ -15,7 +16,7 @@ interface ScanQuestion {
 interface ScanReply {
   readonly id: number;
   readonly answer: ReadAnswer<QueryName> | null;
-  readonly error: { readonly kind: 'corruption' | 'other'; readonly message: string } | null;
+  readonly error: { readonly kind: 'corruption' | 'other' | EncryptionError['code']; readonly message: string } | null;
 }
 
 /** Most unfinished questions of one thread. More are refused at once. */
@@ -45,7 +46,8 @@ export class ScanClient {
     const asked = this.#asked.get(id);
     this.#asked.delete(id);
     if (error === null) asked?.resolve(answer as never);
-    else asked?.reject(error.kind === 'corruption' ? new StateCorruptionError(error.message) : new Error(error.message));
+    else if (error.kind === 'corruption') asked?.reject(new StateCorruptionError(error.message));
+    else asked?.reject(error.kind === 'other' ? new Error(error.message) : new EncryptionError(error.kind, error.message));
   }
 
   scan<N extends QueryName>(path: string, generation: number, query: Query<N>): Promise<ReadAnswer<N>> {
@@ -92,12 +94,14 @@ const READERS_MAX = GROUPS_MAX;
  */
 export class ScanServer {
   readonly #openReader: (path: string) => StateReader;
+  readonly #exists: (path: string) => boolean;
   readonly #readers = new Map<string, StateReader>();
   #advancing: NodeJS.Timeout | null = null;
   /** Sum of the newest revisions of all states when they were last checked, and the time of that. */
   #looked = { newest: 0, atMs: 0 };
 
-  constructor(openReader: (path: string) => StateReader) {
+  constructor(openReader: (path: string) => StateReader, exists: (path: string) => boolean = () => true) {
+    this.#exists = exists;
     this.#openReader = openReader;
   }
 
@@ -106,6 +110,8 @@ export class ScanServer {
     this.#advancing = null;
     const startedMs = performance.now();
     const isOver = (): boolean => performance.now() - startedMs > INDEX_MS;
+    // An open connection would keep the disk blocks of a removed state and of its index.
+    for (const path of this.#readers.keys()) if (!this.#exists(path)) this.#close(path);
     let newest = 0;
     let isMore = false;
     for (const reader of this.#readers.values()) {
@@ -146,7 +152,7 @@ export class ScanServer {
         id,
         answer: null,
         error: {
-          kind: error instanceof StateCorruptionError ? 'corruption' : 'other',
+          kind: error instanceof StateCorruptionError ? 'corruption' : error instanceof EncryptionError ? error.code : 'other',
           message: String(error instanceof Error ? error.message : error),
         },
       };

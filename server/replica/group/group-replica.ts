@@ -341,7 +341,7 @@ export class GroupReplica {
     this.#raiseStamps();
     const { proposals } = this;
     const wallMs = this.#runtime.wallMs();
-    const batch = admitted(proposals.take(PROPOSALS_MAX, PROPOSED_BYTES_MAX), this.machine.level(), storageFull);
+    const batch = admitted(proposals.take(PROPOSALS_MAX, PROPOSED_BYTES_MAX), this.machine, storageFull);
     if (batch.length === 0) return;
     const result = this.#core.propose(batch.map((proposal) => this.#stamper.stamp(proposal.bytes, wallMs)));
     if (result.kind === 'accepted') proposals.accepted(result.term, result.firstIndex, batch);

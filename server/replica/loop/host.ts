@@ -36,6 +36,7 @@ import { Stamper } from '../../node/stamper.ts';
 import type { OpenedState, StagedState, StateStorage } from '../../node/copies/state-storage.ts';
 import type { ReplicaView } from '../../node/node-services.ts';
 import { viewOf } from '../group/replica-view.ts';
+import type { ScrubbedLog } from '../../node/copies/scrubber.ts';
 
 /** Number of election timeouts without contact after which no log is kept for a follower. */
 const CONTACT_TIMEOUTS = 3;
@@ -187,6 +188,16 @@ export class ReplicaHost implements NodeGroups {
 
   /** Makes one write durable for a group whose core does not run. */
   readonly append = (write: GroupWrite): Promise<void> => this.#disk.alone(write.group, () => write);
+
+  readonly scrubbedLog: ScrubbedLog = {
+    dropThrough: (group, index) => {
+      const { log, runtime } = this.#options;
+      const replica = this.#replicas.get(group);
+      if (replica?.serving === true) this.#cutter.cut(replica, index, runtime.nowMs(), 0);
+      return Promise.resolve(log.group(group).base().index >= index ? null : `a follower of group ${group} to catch up`);
+    },
+    erase: () => this.#disk.scrub(),
+  };
 
   /**
    * Removes a group from this node for good. It serves nothing from then on; its state is deleted first, then its log. This can be repeated

@@ -58,8 +58,8 @@ export class LogCutter {
   }
 
   /** @param durable applied index of the checkpoint that has just been completed */
-  cut(replica: CutSubject, durable: number, nowMs: number): void {
-    let keepFrom = durable - this.#limits.tailEntries;
+  cut(replica: CutSubject, durable: number, nowMs: number, tailEntries: number = this.#limits.tailEntries): void {
+    let keepFrom = durable - tailEntries;
     const { progress, lastIndex } = replica.status();
     for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
       const heardMs = this.#heard.get(replica.group)?.get(id) ?? -Infinity;

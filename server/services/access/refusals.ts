@@ -3,7 +3,7 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { unreachable } from '../../../lib/kernel/assert.ts';
 import type { Call, WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
-import { ServiceError } from '../errors.ts';
+import { ServiceError, asServiceError } from '../errors.ts';
 import type { DecidedAt, ProblemExtras } from '../errors.ts';
 import { stateToEntry } from '../rows.ts';
 import type { Refused, Written } from './write.ts';
@@ -56,6 +56,8 @@ export async function refusalOf(
       return error('entry-not-found', `there is no entry ${key} in ${subject.namespace}`);
     case 'revision-not-found':
       return error('revision-not-found', `${key} has no such revision with a value that is kept`);
+    case 'revision-purged':
+      return error('revision-purged', `the value of that revision of ${key} was purged`);
     case 'key-not-found':
       return error('key-not-found', 'there is no such API key, or it has already been revoked');
     case 'key-exists':
@@ -99,7 +101,7 @@ async function currentEntry(
   const reaching: Call = { ...call, consistency: { token, mode: 'read-your-writes', maxWaitMs, onTimeout: 'fail', node: null } };
   const query = { type: 'revision', namespace, key: current.key, revision: current.revision } as const;
   const read = await reads.read(namespace, query, withRestricted(reaching, 'omit')).catch((error: unknown) => {
-    if (error instanceof ServiceError) return null;
+    if (asServiceError(error) !== null) return null;
     throw error;
   });
   if (read?.data?.restricted === true) return { ...entry, restricted: true };

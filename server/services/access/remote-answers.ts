@@ -7,7 +7,7 @@ import { decodePrincipal } from '../../auth/principal.ts';
 import type { RelayAnswer, RelayRequest } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
-import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
+import { GroupMoved, LeaderRedirect, asServiceError } from '../errors.ts';
 import type { Place } from './place.ts';
 import type { AskedOf, Told } from './remote.ts';
 import { maxWaitOf } from './replica-reads.ts';
@@ -56,7 +56,8 @@ async function toldOf(
   } catch (error) {
     if (error instanceof GroupMoved) return { kind: 'moved' };
     if (error instanceof LeaderRedirect) return { kind: 'redirect', leader: { node: error.node, url: error.url } };
-    if (error instanceof ServiceError) return { kind: 'problem', code: error.code, detail: error.message, extras: error.extras };
+    const problem = asServiceError(error);
+    if (problem !== null) return { kind: 'problem', code: problem.code, detail: problem.message, extras: problem.extras };
     throw error;
   }
 }

@@ -11,6 +11,7 @@ import { CLUSTER_GROUP, type Place } from './place.ts';
 import { type Judged, judgeWrite } from '../rules/judge-write.ts';
 import { stoppingError } from './read-faults.ts';
 import { clusterWriteEpoch } from '../access-keys/recheck.ts';
+import { checkReplay, encryptBody, encryptIdempotency } from '../encryption/encrypt-command.ts';
 
 const GENERATED_KEY_BYTES = 10;
 const AGAIN_MS = 15;
@@ -55,11 +56,8 @@ export async function writeCommand(
   const { places, rules, sources, waits } = services;
   const { namespace, frees, right, pointerTo } = request;
   const key = call.write.idempotencyKey ?? generateKey(sources);
-  const command: Omit<ProposedCommand, 'body' | 'epoch'> = {
-    actor: { keyId: call.principal.keyId, name: call.principal.name },
-    requestId: call.requestId,
-    idempotency: { scope: idempotencyScope(call, key), request: call.write.bodyHash },
-  };
+  const actor = { keyId: call.principal.keyId, name: call.principal.name };
+  const idempotency = { scope: idempotencyScope(call, key), request: call.write.bodyHash };
   const after = call.write.clock;
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, body } =
@@ -68,11 +66,23 @@ export async function writeCommand(
         : await judgeWrite(services, call, { namespace, body: request.body, right, pointerTo, attempt });
     const place = await placeOfWrite(services, namespace, call, deadlineMs);
     const { group } = place;
+    const keyId = namespace === null ? null : rules.encryptionKeyId;
+    const command: ProposedCommand = {
+      actor,
+      requestId: call.requestId,
+      epoch,
+      idempotency: keyId === null ? idempotency : encryptIdempotency(services, keyId, idempotency),
+      body: inTermsOf(group, keyId === null ? body : await encryptBody(services, call, keyId, body)),
+    };
     const timeoutMs = Math.max(1, deadlineMs - sources.tickMs());
     const options = { timeoutMs, forward: call.write.forward, frees, after };
-    const outcome = await propose(services, place, { epoch, body: inTermsOf(group, body), ...command }, options, call, deadlineMs);
+    const outcome = await propose(services, place, command, options, call, deadlineMs);
+    if (outcome.kind === 'key-changed') {
+      await rules.reach(outcome.epoch, { deadlineMs, gone: call.gone() });
+      continue;
+    }
     if (outcome.kind !== 'applied') throw lostFate(outcome, key);
-    const written = writtenOf(group, outcome.applied, after, deadlineMs);
+    const written = writtenOf(group, checkReplay(services, idempotency, outcome.applied), after, deadlineMs);
     const { data } = written;
     // The rules have changed since the command was judged. Whoever changes the rules themselves judges anew in their own loop.
     if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
@@ -174,7 +184,7 @@ function writtenOf(group: string, applied: Applied, after: ClockValue | null, de
   return { data, group: applied.resultGroup ?? group, position, replayed, clock, clockIgnored, deadlineMs };
 }
 
-function lostFate(outcome: Exclude<ProposeOutcome, { kind: 'applied' }>, idempotencyKey: string): Error {
+function lostFate(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'key-changed' }>, idempotencyKey: string): Error {
   switch (outcome.kind) {
     case 'no-leader':
       return new ServiceError('no-leader', 'no leader was found in time; the write was certainly not proposed', {

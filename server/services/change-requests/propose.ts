@@ -145,7 +145,7 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
     if (base === null)
       throw new ServiceError(
         'revision-not-found',
-        `revision ${replaced} of ${key} has expired, or the old values are too large for one request`,
+        `revision ${replaced} of ${key} has expired or was purged, or the old values are too large for one request`,
       );
     return [{ op: 'put', key, revision, ...base, description: null }];
   });

@@ -37,6 +37,8 @@ export async function getRevision(
   requireNamespace(call.principal, 'read', namespace);
   const { reads } = services;
   const read = await reads.read(namespace, { type: 'revision', namespace, key, revision }, call);
+  if (read.data?.purged === true)
+    throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read });
   if (read.data !== null) return { ...read, data: toRevision(read.group, read.data) };
   const { data } = await reads.read(
     namespace,

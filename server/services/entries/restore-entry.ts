@@ -10,6 +10,7 @@ import { writeAnswer } from './put-entry.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
 import { withRestricted } from '../restricted/permission.ts';
+import { ServiceError } from '../errors.ts';
 
 export interface RestoreInput {
   readonly namespace: string;
@@ -47,6 +48,8 @@ async function bringNamespaceBack(
   if ((await reads.read(namespace, { type: 'namespace', namespace }, latest)).data !== null) return;
   // The namespace is not created for a revision that cannot be restored.
   const old = await reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(latest, 'omit'));
+  if (old.data?.purged === true)
+    throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read: old });
   if (old.data === null || old.data.deleted) return;
   await judgeWrite(services, call, { namespace, body: restore, attempt: 1 });
   const create = { type: 'put-namespace', namespace, description: null, owner: null } as const;

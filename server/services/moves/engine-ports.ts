@@ -10,6 +10,15 @@ import type { MovePorts } from './ports.ts';
 
 const PROPOSE_MS = 5_000;
 const WAIT_MS = 2_000;
+/** Commands that are accepted when storage is nearly full. */
+const FREEING: ReadonlySet<CommandBody['type']> = new Set([
+  'release-range',
+  'lift-fence',
+  'void-range',
+  'purge-values',
+  'finish-purge',
+  'finish-scrub',
+]);
 
 /** Whether an error means that the group cannot be reached now, so that the next attempt may succeed. */
 function isUnreached(error: unknown): boolean {
@@ -71,7 +80,7 @@ export class EnginePorts implements MovePorts {
 
   async propose(group: string, body: CommandBody): Promise<ProposeOutcome> {
     const command = { actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body };
-    const frees = body.type === 'release-range' || body.type === 'lift-fence' || body.type === 'void-range';
+    const frees = FREEING.has(body.type);
     const options = { timeoutMs: PROPOSE_MS, forward: 'always', frees, after: null, signal: this.#call.gone() } as const;
     try {
       if (this.#remote.isHere(group)) return await this.#engine.propose(group, command, options);

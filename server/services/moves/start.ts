@@ -1,4 +1,4 @@
-/** Starts what the leader of `default` drives: moves, webhooks, rollouts, and the automatic publication of change requests. */
+/** Starts what the leader of `default` drives: moves, rewrites, purges, webhooks, rollouts, and the automatic publication of change requests. */
 import { AutoPublisher } from '../change-requests/auto-publisher.ts';
 import type { Services } from '../context.ts';
 import { WebhookDispatcher } from '../webhooks/dispatcher.ts';
@@ -7,6 +7,7 @@ import { MoveDriver } from './driver.ts';
 import { EnginePorts } from './engine-ports.ts';
 import { MoveLoop } from './loop.ts';
 import { RolloutDriver } from '../rollouts/driver.ts';
+import { EncryptionDriver } from '../encryption/driver.ts';
 
 /** Log of the driver. */
 export interface MoveLog {
@@ -18,8 +19,9 @@ export interface MoveLog {
 export function startMoves(services: Services, log: MoveLog, stopping: AbortSignal, consoleUrl: string): { stop(): void } {
   const { engine, remote, sources } = services;
   const steps = new Map<string, MoveProgress['step']>();
+  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping });
   const driver = new MoveDriver({
-    ports: new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping }),
+    ports,
     onProgress: (progress) => {
       const { move, step } = progress;
       if (steps.get(move) === step) return;
@@ -36,6 +38,7 @@ export function startMoves(services: Services, log: MoveLog, stopping: AbortSign
     new MoveLoop(engine, webhooks, (error) => log.warn({ error: String(error) }, 'webhooks-failed')),
     new MoveLoop(engine, new RolloutDriver(services, stopping, rolloutFailed), rolloutFailed),
     new MoveLoop(engine, driver, (error) => log.warn({ error: String(error) }, 'moves-failed')),
+    new MoveLoop(engine, new EncryptionDriver(engine, ports), (error) => log.warn({ error: String(error) }, 'rewrite-failed')),
     new MoveLoop(engine, new AutoPublisher(services, stopping), (error) => log.warn({ error: String(error) }, 'auto-publish-failed')),
   ];
   for (const loop of loops) loop.start();

@@ -206,6 +206,7 @@ function refusal(registry: Registry, { code, detail, epoch }: RefusedChange & { 
       return new ServiceError('invalid-routing', detail, { epoch });
     case 'member-change-pending':
       return new ServiceError(code, detail, { epoch, retryAfterMs: 500 });
+    case 'rewrite-in-progress':
     case 'group-exists':
     case 'group-not-found':
     case 'group-in-use':

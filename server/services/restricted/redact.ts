@@ -20,8 +20,8 @@ type HasValue<T> = T extends readonly (infer Item)[]
     ? { [Field in keyof T]-?: Field extends 'value' | 'preview' ? true : HasValue<T[Field]> }[keyof T]
     : never;
 
-/** Deletions have no value, and the rows of moves and archives go only to other groups. */
-type Exempt = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows';
+/** Deletions have no value, and the rows of moves, archives and rewrites go to no caller. */
+type Exempt = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows' | 'rewritePage';
 export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<AnswerOf<N>> ? N : never }[QueryName], Exempt>;
 type Redactor<N extends QueryName> = (data: AnswerOf<N>, by: Redaction, query: Query<N>) => AnswerOf<N>;
 

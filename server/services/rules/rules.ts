@@ -33,6 +33,7 @@ export class Rules {
   readonly #tickMs: () => number;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
   #restrictions: readonly Restriction[] = [];
+  #encryptionKeyId: string | null = null;
   #epoch = 0;
   /** Common index of the replica when the epoch was last read. */
   #readCommon = -1;
@@ -58,6 +59,8 @@ export class Rules {
       patterns.length === 0 ? [] : [{ path, patterns }],
     );
     if (JSON.stringify(restrictions) !== JSON.stringify(this.#restrictions)) this.#restrictions = restrictions;
+    // Read after the epoch, so that no command carries an epoch that is newer than its key.
+    this.#encryptionKeyId = this.#engine.read(GROUP, { type: 'encryption' }).data.keyId;
     this.#changedAtMs = this.#tickMs();
     this.#epoch = epoch;
     return epoch;
@@ -74,6 +77,11 @@ export class Rules {
   /** The restrictions of all policies, as of the last call of `epoch`. The object stays the same until they change. */
   get restrictions(): readonly Restriction[] {
     return this.#restrictions;
+  }
+
+  /** The active encryption key as of the last call of `epoch`; null if values are not encrypted. */
+  get encryptionKeyId(): string | null {
+    return this.#encryptionKeyId;
   }
 
   /** The policies in force for a namespace, as this node has applied them. */

@@ -52,6 +52,8 @@ async function validateRestore(services: Services, call: WriteCall, { namespace,
     { type: 'revision', namespace, key, revision },
     withRestricted(linearizable(call), 'compare'),
   );
+  // The state machine refuses it, for good.
+  if (read.data?.purged === true) return;
   if (read.data === null || read.data.value === null)
     throw new ServiceError('revision-not-found', `${key} has no revision ${revision} with a value`, {}, { read });
   await requireSchemas(services, namespace, [{ key, type: read.data.type, value: read.data.value }]);

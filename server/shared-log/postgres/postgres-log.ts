@@ -119,6 +119,7 @@ export class PostgresLog implements SharedLog {
 
   async trim(snapshot: string): Promise<void> {
     while ((await this.#ask(SQL.TRIM, [this.#rowsOf(), snapshot])).length > 0);
+    await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), '']);
   }
 
   async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {

@@ -133,11 +133,12 @@ SELECT card, (extract(epoch FROM now() - made) * 1000)::float8 AS age FROM confm
 
 export const DROP_SNAPSHOT = 'DELETE FROM confman_snapshot WHERE log = $1 AND id = $2';
 
-/** Removes the parts of a dropped snapshot, and parts older than a day that never became a snapshot. */
+/** Removes the parts of a dropped snapshot, and those of an upload that is a day old, or whose index (in its id) the log has left behind. */
 export const DROP_PARTS = `
 DELETE FROM confman_snapshot_part p
  WHERE log = $1 AND NOT EXISTS (SELECT 1 FROM confman_snapshot s WHERE s.log = p.log AND s.id = p.id)
-   AND (id = $2 OR made < now() - interval '1 day')`;
+   AND (id = $2 OR made < now() - interval '1 day'
+        OR substring(id FROM '^[0-9]+-([0-9]+)-')::bigint + 1 < (SELECT min(first) FROM confman_record WHERE log = $1))`;
 
 export const FACTS = `
 SELECT split_part(current_setting('server_version'), ' ', 1) AS version, current_setting('synchronous_standby_names') <> '' AS replicated,

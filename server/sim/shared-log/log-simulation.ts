@@ -266,7 +266,7 @@ class LogSimulation {
   #count({ node }: LogSimNode): void {
     this.#takeOvers += node?.replica?.counters.takeOvers ?? 0;
     this.#refilled += node?.replica?.counters.refilled ?? 0;
-    this.#snapshots += node?.snapshotsMade ?? 0;
+    this.#snapshots += node?.snapshots.made ?? 0;
   }
 
   #makePeace(): void {

@@ -7,6 +7,7 @@ import { AUDIT_ORDINALS } from '../schema.ts';
 import type { ArchiveCommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import type { Budget } from './sweep.ts';
+import { storedOf, valueCells } from '../stored-value.ts';
 
 function answer({ statements }: ApplyContext, group: string): CommandResult {
   const row = statements.archiveRow.get({ group });
@@ -41,7 +42,7 @@ function importArchive(context: ApplyContext, body: Extract<ArchiveCommandBody, 
       type: revision?.type ?? null,
       deleted: revision?.deleted === true ? 1 : 0,
       hash: revision?.hash ?? null,
-      value: revision?.value ?? null,
+      ...valueCells(revision && storedOf(revision)),
     });
   }
   statements.advanceArchive.run({ group, cursor: after, complete: complete ? 1 : 0, ...floors });

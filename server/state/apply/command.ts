@@ -5,6 +5,7 @@ import type { Command, CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { REVIEW_LEVEL } from '../levels.ts';
 import { rollBackIfInvalid } from '../rollouts/apply.ts';
+import { parseRequestHash } from '../../encryption/envelope.ts';
 
 /** Lowest command level at which the record of a request has the namespace that it was about. */
 const LEVEL_OF_SUBJECTS = 2;
@@ -15,6 +16,7 @@ export interface Outcome {
   /** Position of the command that `result` belongs to. */
   readonly resultPosition: LogPosition;
   readonly resultGroup?: string | undefined;
+  readonly firstRequest?: string | undefined;
 }
 
 function applyBody<T extends CommandBody['type']>(context: ApplyContext, type: T, body: Extract<CommandBody, { type: T }>): CommandResult {
@@ -36,23 +38,31 @@ function isAnswer(result: CommandResult): boolean {
 
 export function applyCommand(context: ApplyContext, command: Command): Outcome {
   const { position, timeMs, statements } = context;
-  const { idempotency } = command;
+  const { idempotency, epoch = 0 } = command;
   const namespace = subjectOf(command.body);
+  // A new leader that has not applied an activation yet can append a write that is not encrypted with the active key.
+  if (namespace !== null && epoch < context.encryption.epoch) context.scrubUnlessRewriting();
   // The check comes first, even before the stored answer to a repeated request, which the namespace's present group has as well.
   if (namespace !== null && !context.keeps(namespace)) return { result: { kind: 'moved' }, replayed: false, resultPosition: position };
   if (idempotency !== null) {
     const first = statements.recorded.get({ scope: idempotency.scope });
     if (first !== undefined) {
-      if (first.request !== idempotency.request) {
+      const isEncrypted = [first, idempotency].some(({ request }) => typeof parseRequestHash(request) !== 'string');
+      if (!isEncrypted && first.request !== idempotency.request) {
         return { result: { kind: 'refused', code: 'idempotency-key-reused' }, replayed: false, resultPosition: position };
       }
       const resultPosition = { term: first.positionTerm, index: first.positionIndex };
       const result = JSON.parse(first.result) as CommandResult;
-      return { result, replayed: true, resultPosition, ...(first.origin === null ? {} : { resultGroup: first.origin }) };
+      return {
+        result,
+        replayed: true,
+        resultPosition,
+        ...(first.origin === null ? {} : { resultGroup: first.origin }),
+        ...(isEncrypted ? { firstRequest: first.request } : {}),
+      };
     }
   }
   const { guard } = context.progress;
-  const { epoch = 0 } = command;
   // From level 4 on, a command for the whole cluster is guarded too, if it carries an epoch.
   if ((namespace !== null || (epoch > 0 && command.level >= REVIEW_LEVEL)) && epoch < guard) {
     return { result: { kind: 'refused', code: 'rules-changed', epoch: guard }, replayed: false, resultPosition: position };

@@ -10,9 +10,12 @@ import { PEOPLE_LEVEL } from '../levels.ts';
 import { Deletions, NO_DELETIONS } from '../deletions.ts';
 import { ownershipOf } from '../move-rows.ts';
 import { AUDIT_ORDINALS } from '../schema.ts';
-import type { Actor, Stamp } from '../types.ts';
+import type { Actor, EncryptionState, Stamp } from '../types.ts';
 import type { Progress } from './progress.ts';
 import type { Statements } from './statements.ts';
+import type { Stored } from '../../encryption/envelope.ts';
+import { valueCells } from '../stored-value.ts';
+import { cellOf } from '../tables/namespace-rows.ts';
 
 /** Changes of a namespace that are not written to its row yet. */
 interface Untold {
@@ -70,6 +73,7 @@ export class ApplyContext {
   #ownership: Ownership;
   #sealed: boolean;
   #deletions = NO_DELETIONS;
+  #encryption: EncryptionState;
   #rollingOut: ReadonlySet<string> | null = null;
 
   /** Most entries that the deletion of a namespace ends in one step. */
@@ -81,6 +85,7 @@ export class ApplyContext {
     this.statements = statements;
     this.progress = progress;
     this.#ownership = ownershipOf(group, statements.moveRows.all());
+    this.#encryption = statements.encryption.read();
     this.#sealed = statements.archiveRow.get({ group }) !== undefined;
     if (progress.deletionsIndex > 0) this.#deletions = new Deletions(statements.deletionRows.all());
   }
@@ -114,6 +119,26 @@ export class ApplyContext {
   deletionsChanged(): void {
     this.#deletions = new Deletions(this.statements.deletionRows.all());
     this.progress.deletionsIndex = this.#deletions.rows.length === 0 ? 0 : this.#position.index;
+  }
+
+  get encryption(): EncryptionState {
+    return this.#encryption;
+  }
+
+  changeEncryption(change: Partial<EncryptionState>): void {
+    this.#encryption = { ...this.#encryption, ...change };
+    this.statements.encryption.write(this.#encryption);
+  }
+
+  /** Makes a scrub due that covers the present entry. A rewrite in progress ends with one anyway. */
+  scrubUnlessRewriting(): void {
+    if (this.#encryption.cursor === null) this.changeEncryption({ scrubIndex: this.#position.index });
+  }
+
+  /** The cells for a value that is about to be stored in `revisions`. */
+  revisionCells(stored: Stored | null): ReturnType<typeof valueCells> {
+    if (Buffer.isBuffer(stored) && !this.#encryption.hasEnvelopes) this.changeEncryption({ hasEnvelopes: true });
+    return valueCells(stored);
   }
 
   get position(): LogPosition {
@@ -210,8 +235,10 @@ export class ApplyContext {
 
   /** Inserts or replaces a row of a table that moves with its namespace. This is the only way to write one. */
   store<T extends SQLiteTable>(table: T, row: Omit<T['$inferSelect'], 'id'>): void {
-    const fields = row as Readonly<Record<string, Cell>>;
-    const cells = Object.entries(getTableColumns<SQLiteTable>(table)).map(([field, { name }]) => [name, fields[field] ?? null] as const);
+    const fields = row as Readonly<Record<string, Cell | Buffer>>;
+    const cells = Object.entries(getTableColumns<SQLiteTable>(table)).map(
+      ([field, { name }]) => [name, cellOf(fields[field] ?? null)] as const,
+    );
     this.storeCells(getTableName(table), Object.fromEntries(cells));
   }
 

@@ -36,6 +36,7 @@ function insertDeletions(db: BetterSQLite3Database, which: SQL | undefined) {
           hash: sql<number | null>`NULL`.as('hash'),
           value: sql<string | null>`NULL`.as('value'),
           origin: sql<string | null>`NULL`.as('origin'),
+          envelope: sql<Buffer | null>`NULL`.as('envelope'),
         })
         .from(entries)
         .where(which)

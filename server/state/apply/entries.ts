@@ -5,6 +5,7 @@ import { revisionHash } from '../value-hash.ts';
 import type { Change, CommandResult, EntryState, Precondition } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { settleEntry } from './sweep-deletions.ts';
+import type { Stored } from '../../encryption/envelope.ts';
 
 /** Newest state of a key, deleted or not. */
 export interface Head {
@@ -86,7 +87,7 @@ export function preconditionRefusal(
 export interface NewRevision {
   readonly namespace: string;
   readonly key: string;
-  readonly value: string;
+  readonly value: Stored;
   readonly type: EntryType;
   readonly message: string;
 }
@@ -137,6 +138,7 @@ export function putRevision(context: ApplyContext, head: Head | null, next: NewR
   const revision = (head?.revision ?? 0) + 1;
   const createdAtMs = created ? timeMs : head.createdAtMs;
   const author = context.actor.name;
+  const { value, envelope } = context.revisionCells(next.value);
 
   const written = context.statements.insertRevision.run({
     namespace,
@@ -151,7 +153,8 @@ export function putRevision(context: ApplyContext, head: Head | null, next: NewR
     author,
     message,
     hash: revisionHash({ namespace, key, revision, type, position }, next.value),
-    value: next.value,
+    value,
+    envelope,
   });
   moveHead(context, { namespace, key }, head, { revision, revisionId: Number(written.lastInsertRowid), type, deleted: 0, createdAtMs });
   context.audit({
@@ -189,6 +192,7 @@ export function deleteRevision(
     message,
     hash: null,
     value: null,
+    envelope: null,
   });
   moveHead(context, at, head, { revision, revisionId: Number(written.lastInsertRowid), type, deleted: 1, createdAtMs });
   context.audit({ action: 'config.deleted', ...at, oldRevision: head.revision, newRevision: revision, message });

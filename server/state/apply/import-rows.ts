@@ -11,6 +11,7 @@ import {
   cellBytes,
 } from '../../shards/import.ts';
 import type { ApplyContext } from './context.ts';
+import { storedOf } from '../stored-value.ts';
 
 /** Rough size of a row besides its value. */
 const ROW_BYTES = 200;
@@ -47,7 +48,7 @@ function importRevision(context: ApplyContext, row: RevisionImport): void {
   const position = { term: origin.term, index: origin.index, origin: originOf(context, origin) };
   const { createdAtMs } = row;
   const deleted = row.deleted ? 1 : 0;
-  const { author, message, timeMs, hash, value } = row;
+  const { author, message, timeMs, hash } = row;
   const written = statements.insertRevisionImport.run({
     ...at,
     ...position,
@@ -59,7 +60,7 @@ function importRevision(context: ApplyContext, row: RevisionImport): void {
     author,
     message,
     hash,
-    value,
+    ...context.revisionCells(storedOf(row)),
   });
   const { changes } = row;
   const numbers = { createdChange: changes?.created ?? null, lastChange: changes?.last ?? null };
@@ -108,6 +109,6 @@ export function importRow(context: ApplyContext, row: ImportRow): void {
 export function importBytes(rows: readonly ImportRow[]): number {
   let bytes = 0;
   for (const row of rows)
-    bytes += ROW_BYTES + (row.kind === 'revision' ? Buffer.byteLength(row.value ?? '') : row.kind === 'row' ? cellBytes(row) : 0);
+    bytes += ROW_BYTES + (row.kind === 'revision' ? Buffer.byteLength(storedOf(row) ?? '') : row.kind === 'row' ? cellBytes(row) : 0);
   return bytes;
 }

@@ -27,4 +27,5 @@ export const revisionRow = {
   message: p('message'),
   hash: p('hash'),
   value: p('value'),
+  envelope: p('envelope'),
 };

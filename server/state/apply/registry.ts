@@ -13,6 +13,7 @@ import {
   changeRoutes,
   createGroup,
   flipMove,
+  isMoving,
   removeGroup,
   retireGroup,
   voidMove,
@@ -87,10 +88,22 @@ function subjectOf(before: RegistryRecord, after: RegistryRecord, body: Registry
   return `epoch ${after.epoch}: ${moves === '' ? 'nothing has to move' : `moves ${moves}`}`;
 }
 
+/** Whether a rewrite or purge goes through the groups. A move could carry rows past it, so the two exclude each other. */
+export function isRewriting({ encryption, statements }: ApplyContext): boolean {
+  return encryption.cursor !== null || statements.purges.unfinished.get() !== undefined;
+}
+
+export function refuseWhileMoving({ statements }: ApplyContext): CommandResult | null {
+  const registry = parseRegistry(statements.registry.get());
+  if (!isMoving(registry)) return null;
+  const detail = 'a move or the removal of a group is in progress: retry when it has finished, or abort the move';
+  return { kind: 'registry-refused', code: 'move-in-progress', epoch: registry.epoch, detail };
+}
+
 export function applyRegistry(context: ApplyContext, body: RegistryCommandBody): CommandResult {
   const { statements } = context;
   const registry = parseRegistry(statements.registry.get());
-  const refused = (code: 'epoch-changed' | 'invalid-registry', detail: string): CommandResult => ({
+  const refused = (code: 'epoch-changed' | 'invalid-registry' | 'rewrite-in-progress', detail: string): CommandResult => ({
     kind: 'registry-refused',
     code,
     epoch: registry.epoch,
@@ -110,6 +123,11 @@ export function applyRegistry(context: ApplyContext, body: RegistryCommandBody):
     return { kind: 'registry-refused', code, epoch: registry.epoch, detail };
   }
   const after = changed.registry;
+  if ((body.type === 'change-routes' || body.type === 'retire-group') && isMoving(after) && isRewriting(context))
+    return refused(
+      'rewrite-in-progress',
+      'values are being re-encrypted or purged: retry when the encryption status shows that this has finished',
+    );
   statements.putRegistry.run({ epoch: after.epoch, content: registryContent(after) });
   if (body.type === 'flip-move') writeLedger(context, registry, after.epoch, body);
   context.audit({ action: ACTIONS[body.type], message: subjectOf(registry, after, body) });

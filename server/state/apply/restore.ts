@@ -14,10 +14,12 @@ export function applyRestore(context: ApplyContext, body: Extract<CommandBody, {
 
   const old = context.statements.revision.get({ namespace, key, revision });
   // A deletion is a revision too, but has no value to restore.
-  if (old === undefined || old.value === null) return { kind: 'refused', code: 'revision-not-found' };
+  if (old === undefined || old.deleted === 1) return { kind: 'refused', code: 'revision-not-found' };
+  const stored = old.value ?? old.envelope;
+  if (stored === null && old.hash === null) return { kind: 'refused', code: 'revision-purged' };
   const { type } = old;
   const position = { term: old.positionTerm, index: old.positionIndex };
-  const value = verifiedValue({ namespace, key, revision, type, position }, old.value, old.hash);
+  const value = verifiedValue({ namespace, key, revision, type, position }, stored ?? '', old.hash);
   const change = putRevision(context, head, { namespace, key, value, type, message }, 'config.restored');
   context.changed(namespace, head.deleted ? 1 : 0);
   return { kind: 'written', namespaceCreated: false, changes: [change] };

@@ -4,6 +4,9 @@
 import type { CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { keyLabel } from './keys.ts';
+import { setActiveKey } from '../encryption/commands.ts';
+import { ENCRYPTION_LEVEL } from '../levels.ts';
+import { applyRaiseLevel } from './raise-level.ts';
 
 export function applySeed(context: ApplyContext, body: Extract<CommandBody, { type: 'seed' }>): CommandResult {
   const { statements, timeMs } = context;
@@ -23,5 +26,9 @@ export function applySeed(context: ApplyContext, body: Extract<CommandBody, { ty
   });
   context.audit({ action: 'cluster.formed' });
   context.audit({ action: 'key.created', message: keyLabel({ name, role: 'admin', scope: null }) });
+  if (body.encryptionKeyId !== undefined) {
+    applyRaiseLevel(context, { type: 'raise-level', level: ENCRYPTION_LEVEL });
+    setActiveKey(context, body.encryptionKeyId);
+  }
   return { kind: 'done' };
 }

@@ -304,6 +304,7 @@ function archiveStatements(db: BetterSQLite3Database) {
           deleted: p('deleted'),
           hash: p('hash'),
           value: p('value'),
+          envelope: p('envelope'),
           actorId: p('actorId'),
         })
         .prepare(),
@@ -332,7 +333,7 @@ function archiveStatements(db: BetterSQLite3Database) {
     dropArchivedRevisionsTo: () =>
       db
         .update(archivedEvents)
-        .set({ type: null, deleted: 0, hash: null, value: null })
+        .set({ type: null, deleted: 0, hash: null, value: null, envelope: null })
         .where(and(ofGroup, isNotNull(archivedEvents.type), lte(archivedEvents.id, p('id'))))
         .prepare(),
   };

@@ -19,6 +19,9 @@ import { onKey, p, revisionRow, value } from './placeholders.ts';
 import { webhookStatements } from '../webhooks/statements.ts';
 import { userStatements } from '../users/statements.ts';
 import { prepareRolloutStore } from '../rollouts/store.ts';
+import { prepareEncryptionRow } from '../encryption/schema.ts';
+import { prepareValueTables } from '../encryption/value-tables.ts';
+import { preparePurgeStore } from '../purge/schema.ts';
 
 function entryStatements({ sqlite, db }: Connection) {
   return {
@@ -311,6 +314,9 @@ export function prepareStatements(connection: Connection) {
     markFormat: () => (level: number) => markFormat(connection.sqlite, level),
     ...shardStatements(db),
     requests: () => prepareRequestStore(db),
+    encryption: () => prepareEncryptionRow(db),
+    valueTables: () => prepareValueTables(connection.sqlite),
+    purges: () => preparePurgeStore(db),
     rollouts: () => prepareRolloutStore(db),
     namespaceTables: () => prepareNamespaceTables(connection),
   });

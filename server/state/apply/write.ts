@@ -6,6 +6,7 @@ import type { Change, CheckOperation, CommandBody, CommandResult, Operation, Put
 import type { ApplyContext } from './context.ts';
 import { type Head, type Refusal, currentState, deleteRevision, findHead, preconditionRefusal, putRevision } from './entries.ts';
 import { createNamespace } from './put-namespace.ts';
+import { storedOf } from '../stored-value.ts';
 
 type WriteBody = Extract<CommandBody, { type: 'write' }>;
 
@@ -29,10 +30,16 @@ function judge(context: ApplyContext, operation: Operation, head: Head | null, o
 }
 
 /** Whether a put leaves the value and the type of an entry as they are. */
-function keepsValue({ statements }: ApplyContext, namespace: string, operation: PutOperation, head: Head | null): boolean {
+function keepsValue(
+  { statements }: ApplyContext,
+  { namespace, unchanged = [] }: WriteBody,
+  operation: PutOperation,
+  head: Head | null,
+): boolean {
   const live = liveOf(head);
   if (live === null || effectiveType(operation, head) !== live.type) return false;
-  return statements.revision.get({ namespace, key: operation.key, revision: live.revision })?.value === operation.value;
+  if (unchanged.some(({ key, revision }) => key === operation.key && revision === live.revision)) return true;
+  return statements.revision.get({ namespace, key: operation.key, revision: live.revision })?.value === storedOf(operation);
 }
 
 function perform(context: ApplyContext, body: WriteBody, operation: Exclude<Operation, CheckOperation>, head: Head | null): Change {
@@ -44,9 +51,9 @@ function perform(context: ApplyContext, body: WriteBody, operation: Exclude<Oper
   if (description !== undefined) context.store(descriptions, { namespace, key, description });
   if (
     operation.op === 'put' &&
-    (description === undefined || body.blind?.includes(key) === true || !keepsValue(context, namespace, operation, head))
+    (description === undefined || body.blind?.includes(key) === true || !keepsValue(context, body, operation, head))
   )
-    return putRevision(context, head, { namespace, key, value: operation.value, type: effectiveType(operation, head), message });
+    return putRevision(context, head, { namespace, key, value: storedOf(operation), type: effectiveType(operation, head), message });
   const entry = currentState(context, key, must(head, 'only a live entry is described'));
   context.audit({ action: 'config.described', namespace, key, message });
   return { op: 'describe', created: false, previousRevision: entry.revision, entry };

@@ -11,6 +11,7 @@ import { actorOf, findRequest, recordStep, refuse, resultOf, wrongState } from '
 import type { StoredChange } from './store.ts';
 import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
 import { changed, findRollout, inProgress, isRolling } from '../rollouts/record.ts';
+import { valueFields } from '../stored-value.ts';
 
 function approvalsStand({ reviews, writers }: RequestHead, approvals: readonly string[]): boolean {
   if (reviews.some(({ verdict }) => verdict === 'request-changes')) return false;
@@ -27,7 +28,14 @@ function operationOf({ statements }: ApplyContext, head: RequestHead, change: St
   const { op, key, type, description } = change;
   if (op === 'delete') return { op, key };
   if (op === 'describe') return { op, key, description: description ?? '' };
-  return { op, key, type, value: statements.requests.value(head, change), validFor: ENTRY_TYPES, description: description ?? undefined };
+  return {
+    op,
+    key,
+    type,
+    ...valueFields<string>(statements.requests.value(head, change)),
+    validFor: ENTRY_TYPES,
+    description: description ?? undefined,
+  };
 }
 
 /** Keys of a request whose entries are not at their base revision. */
@@ -65,6 +73,7 @@ export function applyPublish(context: ApplyContext, body: PublishBody): CommandR
     message: `${head.title} (#${number})`,
     createNamespace,
     blind: body.blind,
+    unchanged: body.unchanged,
   });
   if (written.kind !== 'written') return written;
   const revisions = written.changes.map((change) => (change.op === 'delete' ? 0 : change.entry.revision));

@@ -11,6 +11,8 @@ import type { AnswerOf, Query } from '../types.ts';
 import { changeRequests } from './schema.ts';
 import { prepareRequestStore } from './store.ts';
 import type { RequestChangeRow, RequestHead, RequestQueries, RequestRow } from './types.ts';
+import type { Keyring } from '../../encryption/keyring.ts';
+import { isPurged } from '../stored-value.ts';
 
 /** Most bytes of base values in one result. */
 const BASE_BYTES_MAX = 8 * 1024 * 1024;
@@ -36,7 +38,13 @@ function preparePages(db: BetterSQLite3Database) {
   };
 }
 
-export function prepareRequestReads(db: BetterSQLite3Database, group: string, history: HistoryReader, valueOf: ValueReader): Readers {
+export function prepareRequestReads(
+  db: BetterSQLite3Database,
+  group: string,
+  history: HistoryReader,
+  valueOf: ValueReader,
+  keyring: Keyring,
+): Readers {
   const store = prepareRequestStore(db);
   const pages = preparePages(db);
   const entry = db.select().from(entries).where(onKey).prepare();
@@ -59,9 +67,13 @@ export function prepareRequestReads(db: BetterSQLite3Database, group: string, hi
       const header = withBases ? history.header(head.namespace, key, revision) : null;
       baseBytes += header?.bytes ?? 0;
       const base =
-        header === null || header.deleted === 1 || baseBytes > BASE_BYTES_MAX ? null : { type: header.type, value: valueOf(header) };
+        header === null || header.deleted === 1 || isPurged(header) || baseBytes > BASE_BYTES_MAX
+          ? null
+          : { type: header.type, value: valueOf(header) };
       const currentRevision = liveEntry(head.namespace, key, moment)?.revision ?? 0;
-      return { op, key, type, value: op === 'put' ? store.value(head, change) : null, description, revision, currentRevision, base };
+      const value =
+        op === 'put' && !change.isPurged ? keyring.decrypt({ namespace: head.namespace, key }, store.value(head, change)) : null;
+      return { op, key, type, value, description, revision, currentRevision, base, ...(change.isPurged ? { purged: true } : {}) };
     });
   }
 

@@ -1,5 +1,5 @@
 /** Tables of change requests. Changes and steps are only added; the row of the request is what they add up to. */
-import { index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
+import { blob, index, integer, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
 import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { ProposedChange } from './types.ts';
@@ -43,6 +43,7 @@ export const requestChanges = sqliteTable(
     /** CRC32C of the value and what it belongs to; null without a value. */
     hash: integer('hash'),
     value: text('value'),
+    envelope: blob('envelope', { mode: 'buffer' }),
   },
   (t) => [uniqueIndex('request_changes_by_key').on(t.namespace, t.number, t.key, t.iteration)],
 );

@@ -7,6 +7,8 @@ import { changeHash } from './store.ts';
 import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from './types.ts';
 import { applyRolloutStep } from '../rollouts/apply.ts';
 import { inProgress, isRolling } from '../rollouts/record.ts';
+import { plaintextBytes } from '../../encryption/envelope.ts';
+import { storedOf, valueCells } from '../stored-value.ts';
 
 // These limits are part of level 4, because replicas must agree on them.
 const ITERATIONS_MAX = 50;
@@ -54,8 +56,8 @@ function iterate(context: ApplyContext, head: RequestHead, step: StepOf<'create'
   if (head.iteration >= ITERATIONS_MAX)
     return refuse('request-limit', `a change request has at most ${ITERATIONS_MAX} iterations: open a new one`);
   const sizes = new Map(context.statements.requests.changes(head).map(({ key, bytes }) => [key, bytes]));
-  for (const { op, key, value } of step.changes) {
-    if (op !== 'drop') sizes.set(key, Buffer.byteLength(value ?? ''));
+  for (const { op, key, ...change } of step.changes) {
+    if (op !== 'drop') sizes.set(key, plaintextBytes(storedOf(change) ?? ''));
     else if (!sizes.delete(key)) return refuse('request-state', `change request ${number} has no change of ${key} to drop`);
   }
   if (sizes.size === 0) return refuse('request-limit', 'a change request has at least one change: close it instead');
@@ -69,8 +71,9 @@ function iterate(context: ApplyContext, head: RequestHead, step: StepOf<'create'
 
   const iteration = head.iteration + 1;
   for (const change of step.changes) {
-    const hash = change.value === null ? null : changeHash(head, change.key, change.value);
-    context.store(requestChanges, { namespace, number, iteration, ...change, hash });
+    const stored = storedOf(change);
+    const hash = stored === null ? null : changeHash(head, change.key, stored);
+    context.store(requestChanges, { namespace, number, iteration, ...change, ...valueCells(stored), hash });
   }
   const next: RequestHead = {
     ...head,
@@ -149,6 +152,15 @@ function acknowledge(context: ApplyContext, head: RequestHead, step: StepOf<'ack
   );
 }
 
+function reopen(context: ApplyContext, head: RequestHead, step: StepOf<'reopen'>): RequestResult {
+  if (context.statements.requests.changes(head).some(({ isPurged }) => isPurged))
+    return refuse('request-state', `a value of change request ${head.number} was purged: open a new request`);
+  return (
+    checkRoom(context, head.namespace) ??
+    recordStep(context, { ...head, state: head.isPrivate ? 'draft' : 'open' }, { ...step, action: 'request.reopened' })
+  );
+}
+
 export function applyStep(context: ApplyContext, body: StepBody): RequestResult {
   const { namespace, iteration, step } = body;
   if (step.kind === 'create') return create(context, namespace, step);
@@ -191,9 +203,6 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
     case 'close':
       return recordStep(context, { ...head, state: 'closed', whenApproved: null }, { ...step, action: 'request.closed' });
     case 'reopen':
-      return (
-        checkRoom(context, namespace) ??
-        recordStep(context, { ...head, state: head.isPrivate ? 'draft' : 'open' }, { ...step, action: 'request.reopened' })
-      );
+      return reopen(context, head, step);
   }
 }

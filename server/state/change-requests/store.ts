@@ -6,6 +6,8 @@ import { StateCorruptionError } from '../errors.ts';
 import { changeRequests, requestChanges, requestSteps } from './schema.ts';
 import type { RequestChangeRow, RequestHead } from './types.ts';
 import { rolloutInstances, rollouts } from '../rollouts/schema.ts';
+import type { Stored } from '../../encryption/envelope.ts';
+import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
@@ -15,9 +17,10 @@ type Name = Pick<RequestHead, 'namespace' | 'number'>;
 export interface StoredChange extends Pick<RequestChangeRow, 'op' | 'key' | 'revision' | 'type' | 'description'> {
   readonly id: number;
   readonly bytes: number;
+  readonly isPurged: boolean;
 }
 
-export function changeHash({ namespace, number }: Name, key: string, value: string): number {
+export function changeHash({ namespace, number }: Name, key: string, value: Stored): number {
   return crc32c(value, crc32c(`${namespace}\n${number}\n${key}\n`));
 }
 
@@ -27,7 +30,7 @@ function ofRequest(table: Readonly<Record<'namespace' | 'number', Column>>): SQL
 
 export function prepareRequestStore(db: BetterSQLite3Database) {
   const inNamespace = eq(changeRequests.namespace, p('namespace'));
-  const { id, op, key, revision, type, description, hash, value } = requestChanges;
+  const { id, op, key, revision, type, description, hash } = requestChanges;
   const head = db.select({ head: changeRequests.head }).from(changeRequests).where(ofRequest(changeRequests)).prepare();
   const step = db
     .select({ id: requestSteps.id })
@@ -35,13 +38,13 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
     .where(and(ofRequest(requestSteps), eq(requestSteps.step, p('step'))))
     .prepare();
   const changes = db
-    .select({ id, op, key, revision, type, description, bytes: sql<number>`coalesce(octet_length(${value}), 0)` })
+    .select({ id, op, key, revision, type, description, hash, bytes: plaintextBytesIn(requestChanges) })
     .from(requestChanges)
     .where(ofRequest(requestChanges))
     .orderBy(key, requestChanges.iteration)
     .prepare();
   const stored = db
-    .select({ hash, value })
+    .select({ hash, value: storedIn(requestChanges) })
     .from(requestChanges)
     .where(eq(id, p('id')))
     .prepare();
@@ -55,10 +58,14 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
     /** The changes of the current iteration, in the order of their keys. */
     changes({ namespace, number }: Name): readonly StoredChange[] {
       const newest = new Map(changes.all({ namespace, number }).map((row) => [row.key, row]));
-      return [...newest.values()].flatMap((row) => (row.op === 'drop' ? [] : [{ ...row, op: row.op }]));
+      return [...newest.values()].flatMap((row) =>
+        row.op === 'drop'
+          ? []
+          : [{ ...row, op: row.op, bytes: row.bytes ?? 0, isPurged: row.op === 'put' && isPurged({ ...row, deleted: 0 }) }],
+      );
     },
-    /** The verified value of a put. */
-    value(name: Name, change: StoredChange): string {
+    /** The verified value of a put, as it is stored. */
+    value(name: Name, change: StoredChange): Stored {
       const row = stored.get({ id: change.id });
       if (row !== undefined && row.value !== null && row.hash === changeHash(name, change.key, row.value)) return row.value;
       throw new StateCorruptionError(

@@ -32,6 +32,7 @@ export const REQUEST_TABLES: readonly TableDeclaration[] = [
   {
     ...MOVING,
     table: requestChanges,
+    added: [{ since: 5, column: requestChanges.envelope }],
     key: [requestChanges.namespace, requestChanges.number, requestChanges.key, requestChanges.iteration],
     retention: 'with their request',
   },

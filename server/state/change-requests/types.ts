@@ -2,20 +2,39 @@
 import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { Origin } from '../../shards/import.ts';
-import { type Infer, type InferShape, added, count, flag, list, nullable, object, oneOf, text, union, value } from '../commands/fields.ts';
+import {
+  type Infer,
+  type InferShape,
+  added,
+  count,
+  envelope,
+  flag,
+  list,
+  nullable,
+  object,
+  oneOf,
+  text,
+  union,
+  value,
+} from '../commands/fields.ts';
 import { BASIS, PLAN, ROLLOUT_STEPS, type RolloutHead } from '../rollouts/types.ts';
 import type { Plan } from '../../../lib/contract/rollouts.ts';
 
 /** One change, based on an entry's revision (0: no entry). Only a put has a type and a value. `drop` takes a key out of the request. */
-const change = object({
+const CHANGE_FIELDS = {
   op: oneOf(['put', 'delete', 'describe', 'drop']),
   key: text,
   revision: count,
   type: nullable(oneOf(ENTRY_TYPES)),
   value: nullable(value),
   description: nullable(text),
-});
-export type ProposedChange = Infer<typeof change>;
+  envelope,
+};
+export type ProposedChange = InferShape<typeof CHANGE_FIELDS>;
+const change = object<ProposedChange>(CHANGE_FIELDS);
+
+/** Revisions whose values the proposer found equal to those of the command. `apply` cannot compare envelopes. */
+export const UNCHANGED = added(5, list(object({ key: text, revision: count })));
 
 /** What `trustedProposers` may call the writer of an iteration: the name of an API key, or the access rules that a workload matched. */
 const aliases = list(text);
@@ -80,6 +99,7 @@ export const PUBLISH_FIELDS = {
   rollout: added(4, BASIS),
   /** With `rollout`: the selected instances that were silent at its end. */
   silent: added(4, list(text)),
+  unchanged: UNCHANGED,
 };
 export type PublishBody = { readonly type: 'publish-change' } & InferShape<typeof PUBLISH_FIELDS>;
 
@@ -158,6 +178,7 @@ export interface RequestRow extends RequestHead {
 export interface RequestChangeRow extends ProposedChange {
   readonly op: Exclude<ProposedChange['op'], 'drop'>;
   readonly currentRevision: number;
+  readonly purged?: boolean | undefined;
   /** Whether the value is left out because it is restricted. */
   readonly restricted?: boolean | undefined;
   readonly base: { readonly type: EntryType; readonly value: string } | null;

@@ -17,7 +17,12 @@ const person = checked(since(3, orElse(text, null), undefined), (id, coding) => 
 });
 
 export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 'touch-keys' | 'audit-reads' | PeopleCommandBody['type']> = {
-  seed: { level: 1, scope: 'group', fields: { keyId: text, name: text, secretHash: text }, apply: applySeed },
+  seed: {
+    level: 1,
+    scope: 'group',
+    fields: { keyId: text, name: text, secretHash: text, encryptionKeyId: added(5, text) },
+    apply: applySeed,
+  },
   'create-key': {
     level: 1,
     scope: 'group',

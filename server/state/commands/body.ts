@@ -10,6 +10,9 @@ const CODECS: ReadonlyMap<string, Field<{ readonly type: string }>> = new Map(
   Object.entries(COMMANDS).map(([type, { level, fields }]) => [type, needing(level, object<{ type: string }>({ type: text, ...fields }))]),
 );
 
+/** A command needs a higher level than it was to be encoded at. */
+export class CommandLevelError extends InvariantError {}
+
 function rejectEncoding(reason: string): never {
   throw new InvariantError(reason);
 }
@@ -21,7 +24,7 @@ function rejectDecoding(reason: string): never {
 /** @throws InvariantError for a body that no replica could decode at this level */
 export function packBody(body: CommandBody, putValue: Encoding['putValue'], level: number): unknown {
   const needs = (least: number): void => {
-    if (level < least) rejectEncoding(`a ${body.type} cannot be encoded at level ${level}: it is of level ${least}`);
+    if (level < least) throw new CommandLevelError(`a ${body.type} cannot be encoded at level ${level}: it is of level ${least}`);
   };
   return must(CODECS.get(body.type), 'every command is declared').pack(body, { level, needs, reject: rejectEncoding, putValue });
 }

@@ -13,6 +13,7 @@ import {
   added,
   checked,
   count,
+  envelope,
   flag,
   list,
   named,
@@ -25,6 +26,7 @@ import {
   union,
   value,
 } from './fields.ts';
+import { UNCHANGED } from '../change-requests/types.ts';
 
 /** Most operations in one command, because each is an ordinal in the id of an audit event. The API allows 128. */
 const OPERATIONS_MAX = 200;
@@ -52,6 +54,7 @@ const operation = union<'op', Operation>('op', {
     validFor: list(oneOf(ENTRY_TYPES)),
     ...precondition,
     description: added(4, text),
+    envelope,
   }),
   delete: object<DeleteOperation>({ op: oneOf(['delete']), key: text, ...precondition }),
   check: needing(3, object<CheckOperation>({ op: oneOf(['check']), key: text, ...precondition })),
@@ -69,7 +72,7 @@ export const ENTRY_COMMANDS: Commands<'write' | 'restore' | 'put-namespace' | 'd
   write: {
     level: 1,
     scope: 'namespace',
-    fields: { namespace: text, operations, message: text, createNamespace: flag, blind: added(4, list(text)) },
+    fields: { namespace: text, operations, message: text, createNamespace: flag, blind: added(4, list(text)), unchanged: UNCHANGED },
     apply: applyWrite,
   },
   restore: {

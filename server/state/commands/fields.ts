@@ -13,14 +13,17 @@ interface Coding {
   reject(reason: string): never;
 }
 
+/** How a string in the program stands for the stored bytes. */
+export type ValueEncoding = 'utf8' | 'base64';
+
 export interface Encoding extends Coding {
   /** Stores a value after the header, and returns its length in bytes. */
-  putValue(value: string): number;
+  putValue(value: string, encoding: ValueEncoding): number;
 }
 
 export interface Decoding extends Coding {
   /** Returns the next value after the header. */
-  takeValue(bytes: number): string;
+  takeValue(length: number, encoding: ValueEncoding): string;
 }
 
 /** Codec of one field. Undefined stands for a field that is not stored. */
@@ -50,11 +53,19 @@ export const text: Field<string> = plain(readText);
 export const count: Field<number> = plain(readCount);
 export const flag: Field<boolean> = plain((stored, path) => (typeof stored === 'boolean' ? stored : fail(path, 'true or false')));
 
+function afterHeader(encoding: ValueEncoding): Field<string> {
+  return {
+    pack: (one, to) => to.putValue(one, encoding),
+    unpack: (stored, path, from) => from.takeValue(readCount(stored, path), encoding),
+  };
+}
+
 /** Text that may be large. It is stored after the header, without JSON escapes; the header has its length. */
-export const value: Field<string> = {
-  pack: (one, to) => to.putValue(one),
-  unpack: (stored, path, from) => from.takeValue(readCount(stored, path)),
-};
+export const value: Field<string> = afterHeader('utf8');
+/** Binary data, stored like `value`. In the program it is base64, so that commands stay valid JSON. */
+export const bytes: Field<string> = afterHeader('base64');
+/** The encrypted form of the `value` beside it, which is then empty. */
+export const envelope: Field<string | undefined> = added(5, bytes);
 
 export function oneOf<const T extends string>(allowed: readonly T[]): Field<T> {
   return plain((stored, path) => (allowed.includes(stored as T) ? (stored as T) : fail(path, `one of ${allowed.join(', ')}`)));

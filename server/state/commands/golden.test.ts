@@ -14,6 +14,7 @@ import { replayLevel3 } from '../testing/level-3.ts';
 import { LEVEL_3_SAMPLES, LEVEL_4_SAMPLES } from '../testing/samples.ts';
 import type { CommandBody } from '../types.ts';
 import { COMMANDS } from './table.ts';
+import { LEVEL_5_SAMPLES } from '../testing/level-5.ts';
 
 const TESTING = join(import.meta.dirname, '..', 'testing');
 const FORMAT_3_STATE = gunzipSync(readFileSync(join(TESTING, 'format-3.db.gz')));
@@ -25,9 +26,9 @@ function encode(body: CommandBody, level: number): Buffer {
 }
 
 test('every command has a sample, which decodes to itself', () => {
-  const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES];
+  const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES, ...LEVEL_5_SAMPLES];
   expect(new Set(all.map(({ type }) => type))).toEqual(new Set(Object.keys(COMMANDS)));
-  for (const body of all) expect(decodeCommand(encode(body, 4)).command.body).toEqual(body);
+  for (const body of all) expect(decodeCommand(encode(body, 5)).command.body).toEqual(body);
   for (const body of LEVEL_3_SAMPLES) expect(decodeCommand(encode(body, 3)).command.body).toEqual(body);
 });
 
@@ -56,16 +57,24 @@ test('a state of format 3 keeps its hash and its mark until the level rises', ()
   expect(mark()).toBe(4);
 });
 
-test('what level 4 adds is refused in a command of level 3', () => {
-  for (const body of LEVEL_4_SAMPLES) {
-    expect(() => encode(body, 3)).toThrow(/it is of level 4/);
-    expect(() => decodeCommand(encode(body, 4).fill(3, 0, 1))).toThrow(MalformedCommandError);
+const ADDED = [
+  { level: 4, samples: LEVEL_4_SAMPLES },
+  { level: 5, samples: LEVEL_5_SAMPLES },
+];
+
+test.each(ADDED)('what level $level adds is refused in a command of the level before', ({ level, samples }) => {
+  for (const body of samples) {
+    expect(decodeCommand(encode(body, level)).command.body).toEqual(body);
+    expect(() => encode(body, level - 1)).toThrow(`it is of level ${level}`);
+    expect(() => decodeCommand(encode(body, level).fill(level - 1, 0, 1))).toThrow(MalformedCommandError);
   }
 });
 
-test('commands of level 4 and tables of format 4 keep their stored form', async () => {
-  const bodies = LEVEL_4_SAMPLES.map((body) => encode(body, 4)).map((bytes) => bytes.toString('utf8', bytes.indexOf('"body"')));
-  const golden = join(TESTING, 'level-4.golden.txt');
+test.each(ADDED)('commands and tables of level $level keep their stored form', async ({ level, samples }) => {
+  const bodies = samples.map((body) => encode(body, level)).map((bytes) => bytes.toString('utf8', bytes.indexOf('"body"')));
+  const golden = join(TESTING, `level-${level}.golden.txt`);
   expect(existsSync(golden)).toBe(true);
-  await expect([...missingDdl(connectMemory(FORMAT_3_STATE).sqlite), ...bodies, ''].join('\n')).toMatchFileSnapshot(golden);
+  const { sqlite } = connectMemory(FORMAT_3_STATE);
+  for (const statement of missingDdl(sqlite, level - 1)) sqlite.exec(statement);
+  await expect([...missingDdl(sqlite, level), ...bodies, ''].join('\n')).toMatchFileSnapshot(golden);
 });

@@ -11,7 +11,9 @@ import type { Commands } from './declaration.ts';
 import {
   type Field,
   added,
+  bytes,
   count,
+  envelope,
   flag,
   list,
   named,
@@ -45,12 +47,15 @@ const changeNumbers: Field<NonNullable<RevisionImport['changes']>> = {
       : fail(path, 'two numbers'),
 };
 
+const blobCell = needing(5, object({ base64: bytes }));
+
 /** Text is stored after the header, and stands here as `[length]`. */
 const cell: Field<Cell> = {
-  pack: (one, to) => (typeof one === 'string' ? [value.pack(one, to)] : one),
+  pack: (one, to) =>
+    typeof one === 'string' ? [value.pack(one, to)] : one === null || typeof one === 'number' ? one : blobCell.pack(one, to),
   unpack(stored, path, from) {
     if (stored === null || Number.isSafeInteger(stored)) return stored as number | null;
-    return Array.isArray(stored) && stored.length === 1 ? value.unpack(stored[0], path, from) : fail(path, 'a cell');
+    return Array.isArray(stored) && stored.length === 1 ? value.unpack(stored[0], path, from) : blobCell.unpack(stored, path, from);
   },
 };
 
@@ -70,6 +75,7 @@ const row = union<'kind', ImportRow>('kind', {
     hash: nullable(count),
     value: revisionValue,
     changes: since(3, nullable(changeNumbers), null),
+    envelope,
   }),
   namespace: object<NamespaceImport>({
     kind: oneOf(['namespace']),
@@ -113,7 +119,15 @@ const event = object<ArchivedEvent>({
   message: text,
   requestId: text,
   actorId: since(3, nullable(text), null),
-  revision: nullable(object({ type: oneOf(ENTRY_TYPES), deleted: flag, hash: nullable(count), value: revisionValue })),
+  revision: nullable(
+    object<NonNullable<ArchivedEvent['revision']>>({
+      type: oneOf(ENTRY_TYPES),
+      deleted: flag,
+      hash: nullable(count),
+      value: revisionValue,
+      envelope,
+    }),
+  ),
 });
 
 const onRegistry = { level: 2, scope: 'group', apply: applyRegistry } as const;

@@ -10,6 +10,8 @@ import { MAINTENANCE_COMMANDS } from './maintenance.ts';
 import { SHARD_COMMANDS } from './shards.ts';
 import { WEBHOOK_COMMANDS } from '../webhooks/commands.ts';
 import { USER_COMMANDS } from '../users/commands.ts';
+import { ENCRYPTION_COMMANDS } from '../encryption/commands.ts';
+import { PURGE_COMMANDS } from '../purge/commands.ts';
 
 export const COMMANDS: Commands<CommandBody['type']> = {
   ...ENTRY_COMMANDS,
@@ -18,6 +20,8 @@ export const COMMANDS: Commands<CommandBody['type']> = {
   ...WEBHOOK_COMMANDS,
   ...MAINTENANCE_COMMANDS,
   ...SHARD_COMMANDS,
+  ...ENCRYPTION_COMMANDS,
+  ...PURGE_COMMANDS,
   'step-change': { level: 4, scope: 'namespace', fields: STEP_FIELDS, apply: applyStep },
   'publish-change': { level: 4, scope: 'namespace', fields: PUBLISH_FIELDS, apply: applyPublish },
 };

@@ -29,7 +29,7 @@ interface UnseenRevision {
   readonly key: string;
   /** Id of the previous revision; null if it has expired. */
   readonly before: number | null;
-  /** Value of the revision; null for a deletion, and if there is a newer revision. */
+  /** Value of the revision; empty if it is encrypted; null for a deletion, and if there is a newer revision. */
   readonly value: string | null;
 }
 
@@ -118,7 +118,7 @@ export class FindIndex {
     this.seenRevision = revision;
     this.seenEvent = event;
     this.#unseenRevisions = state.sqlite.prepare(`
-      SELECT r.id, r.key, b.id AS before, iif(e.revision_id = r.id, r.value, NULL) AS value
+      SELECT r.id, r.key, b.id AS before, iif(e.revision_id = r.id AND r.deleted = 0, coalesce(r.value, ''), NULL) AS value
       FROM revisions r LEFT JOIN entries e ON e.namespace = r.namespace AND e.key = r.key
       LEFT JOIN revisions b ON b.namespace = r.namespace AND b.key = r.key AND b.revision = r.revision - 1
       WHERE r.id > ? ORDER BY r.id LIMIT ?`);

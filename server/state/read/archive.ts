@@ -11,7 +11,9 @@ import { type AuditFields, type AuditRecord, prepareAudit } from './audit.ts';
 import { type EventRevision, prepareEventsAfter, readChanges } from './changes.ts';
 import type { HistoryReader } from './history.ts';
 import type { Moment } from './moment.ts';
-import { type ValueReader, proven } from './revision-rows.ts';
+import { type StoredReader, proven } from './revision-rows.ts';
+import type { Keyring } from '../../encryption/keyring.ts';
+import { isPurged, plaintextBytesIn, storedIn, valueFields } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
@@ -49,7 +51,7 @@ const REVISION_FIELDS = {
   type: archivedEvents.type,
   deleted: archivedEvents.deleted,
   hash: archivedEvents.hash,
-  bytes: sql<number | null>`octet_length(${archivedEvents.value})`,
+  bytes: plaintextBytesIn(archivedEvents),
 } as const;
 
 function prepareStatements(db: BetterSQLite3Database) {
@@ -68,7 +70,7 @@ function prepareStatements(db: BetterSQLite3Database) {
       .limit(p('rows'))
       .prepare(),
     value: db
-      .select({ value: archivedEvents.value })
+      .select({ value: storedIn(archivedEvents) })
       .from(archivedEvents)
       .where(eq(archivedEvents.rowId, p('rowId')))
       .prepare(),
@@ -85,21 +87,21 @@ function prepareStatements(db: BetterSQLite3Database) {
 type Statements = ReturnType<typeof prepareStatements>;
 type ArchivedRow = ReturnType<Statements['after']['all']>[number];
 
-function revisionOf({ value }: Statements, row: ArchivedRow): EventRevision | null {
+function revisionOf({ value }: Statements, row: ArchivedRow, keyring: Keyring): EventRevision | null {
   const { namespace, key, newRevision: revision, type, deleted, message, hash, bytes, term } = row;
   if (namespace === null || key === null || revision === null || type === null) return null;
   const position = { positionTerm: term, positionIndex: Math.floor(row.id / AUDIT_ORDINALS) };
   return {
-    header: { key, revision, type, deleted, message, bytes },
+    header: { key, revision, type, deleted, message, hash, bytes },
     value: () => {
       const kept = value.get({ rowId: row.rowId })?.value ?? null;
       if (kept === null) throw new StateCorruptionError(`revision ${revision} of ${namespace} ${key} has lost its value`);
-      return proven({ namespace, key, revision, type, hash, ...position }, kept);
+      return keyring.decrypt({ namespace, key }, proven({ namespace, key, revision, type, hash, ...position }, kept));
     },
   };
 }
 
-export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader, valueOf: ValueReader): ArchiveReads {
+export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader, valueOf: StoredReader, keyring: Keyring): ArchiveReads {
   const statements = prepareStatements(db);
   const eventsAfter = prepareEventsAfter(db);
   // The columns are those of `audit`, in another table.
@@ -111,7 +113,14 @@ export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader
     const header = namespace === null || key === null || newRevision === null ? null : history.header(namespace, key, newRevision);
     const isDeleted = header?.deleted === 1;
     const revision =
-      header === null ? null : { type: header.type, deleted: isDeleted, hash: header.hash, value: isDeleted ? null : valueOf(header) };
+      header === null
+        ? null
+        : {
+            type: header.type,
+            deleted: isDeleted,
+            hash: header.hash,
+            ...valueFields<string | null>(isDeleted || isPurged(header) ? null : valueOf(header)),
+          };
     return { ...event, namespace, key, newRevision, revision };
   }
 
@@ -126,7 +135,7 @@ export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader
       let bytes = 0;
       for (const row of rows) {
         const event = leaving(row);
-        bytes += EVENT_BYTES + event.message.length + Buffer.byteLength(event.revision?.value ?? '');
+        bytes += EVENT_BYTES + event.message.length + Buffer.byteLength(event.revision?.envelope ?? event.revision?.value ?? '');
         if (events.length > 0 && bytes > bytesMax) break;
         events.push(event);
       }
@@ -142,7 +151,7 @@ export function prepareArchive(db: BetterSQLite3Database, history: HistoryReader
       return readChanges(
         {
           eventsAfter: (id, limit) => statements.after.all({ of, id, rows: limit }),
-          revisionOf: (event) => revisionOf(statements, event),
+          revisionOf: (event) => revisionOf(statements, event, keyring),
           positionAt: (index) => ({ term: statements.lastTo.get({ of, below: (index + 1) * AUDIT_ORDINALS })?.term ?? end.term, index }),
           end,
           auditFloorIndex,

@@ -18,6 +18,7 @@ import type { HistoryReader } from './history.ts';
 import type { Moment } from './moment.ts';
 import { type RevisionHeader, type ValueReader, answerBytes } from './revision-rows.ts';
 import type { TermTable } from './terms.ts';
+import { isPurged } from '../stored-value.ts';
 
 /** Most events that one call reads. One entry cannot write so many, so every call makes progress. */
 export const CHANGES_SCAN_ROWS = 2000;
@@ -27,7 +28,7 @@ const NAMESPACE_CHANGE_BYTES = 200;
 
 /** Revision that an event refers to. */
 export interface EventRevision {
-  readonly header: Pick<RevisionHeader, 'key' | 'revision' | 'type' | 'deleted' | 'message' | 'bytes'>;
+  readonly header: Pick<RevisionHeader, 'key' | 'revision' | 'type' | 'deleted' | 'message' | 'hash' | 'bytes'>;
   /** Returns the value. Not for deletions. */
   readonly value: () => string;
 }
@@ -110,7 +111,7 @@ function changeOf<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'
     return { change: { ...change, count: row.count ?? 0 }, bytes: NAMESPACE_CHANGE_BYTES };
   }
   const found = source.revisionOf(row);
-  if (found === null) return 'expired';
+  if (found === null || (query.values && isPurged(found.header))) return 'expired';
   const { header } = found;
   const deleted = header.deleted === 1;
   const change: WatchChange = {
@@ -162,8 +163,8 @@ function commandOf<R extends AuditRecord>(
 
 export function readChanges<R extends AuditRecord>(source: ChangeSource<R>, query: Query<'changes'>): AnswerOf<'changes'> {
   const { positionAt, auditFloorIndex, historyFloorIndex } = source;
-  const compacted = (): AnswerOf<'changes'> => {
-    const oldest = Math.max(auditFloorIndex, historyFloorIndex);
+  const compacted = (goneIndex = 0): AnswerOf<'changes'> => {
+    const oldest = Math.max(auditFloorIndex, historyFloorIndex, goneIndex);
     return { kind: 'compacted', oldest: positionAt(oldest) };
   };
   if (query.afterIndex < auditFloorIndex) return compacted();
@@ -179,7 +180,7 @@ export function readChanges<R extends AuditRecord>(source: ChangeSource<R>, quer
   let lookedAt = query.afterIndex;
   for (const group of groups) {
     const found = commandOf(source, query, group);
-    if (found === 'expired') return compacted();
+    if (found === 'expired') return compacted(auditPlace(group[0]?.id ?? 0).index);
     if (found !== null) {
       changes += found.command.changes.length;
       bytes += found.bytes;

@@ -11,6 +11,8 @@ import { StateCorruptionError } from '../errors.ts';
 import { entries, meta, revisions } from '../schema.ts';
 import type { Query, QueryName, ReadAnswer } from '../types.ts';
 import { entryRow, proven } from './revision-rows.ts';
+import type { Keyring } from '../../encryption/keyring.ts';
+import { storedIn } from '../stored-value.ts';
 
 const onLiveEntry = and(
   eq(entries.namespace, sql.placeholder('namespace')),
@@ -24,7 +26,7 @@ export type SingleAnswer<N extends QueryName> = ReadAnswer<N> & {
   readonly isUnsure?: boolean | undefined;
 };
 
-export function prepareEntry({ sqlite, db }: Connection): (query: Query<'entry'>) => SingleAnswer<'entry'> {
+export function prepareEntry({ sqlite, db }: Connection, keyring: Keyring): (query: Query<'entry'>) => SingleAnswer<'entry'> {
   const columns = {
     appliedTerm: meta.appliedTerm,
     appliedIndex: meta.appliedIndex,
@@ -46,7 +48,7 @@ export function prepareEntry({ sqlite, db }: Connection): (query: Query<'entry'>
     hash: revisions.hash,
     origin: entries.origin,
     description: descriptionOf(entries),
-    value: revisions.value,
+    value: storedIn(revisions),
   };
   const query = db
     .select(columns)
@@ -72,12 +74,20 @@ export function prepareEntry({ sqlite, db }: Connection): (query: Query<'entry'>
     if (row.headRevision === null) return { applied, ownershipIndex, data: null };
     const isUnsure = row.deletionsIndex > 0;
     if (row.value === null) {
+      // An entry that a move has left behind may refer to a purged revision. The reader then finds that the namespace has moved.
+      if (row.id !== null && row.hash === null && ownershipIndex > 0) return { applied, ownershipIndex, data: null };
       throw new StateCorruptionError(`the newest revision of ${namespace} ${key} is not where its entry says`);
     }
     // The join has found a revision, so none of its columns is null.
     const revision = row as typeof row & Parameters<typeof entryRow>[0];
     const guard = row.readGuard > 0 ? row.readGuard : undefined;
-    return { applied, ownershipIndex, guard, data: entryRow(revision, proven(revision, row.value)), ...(isUnsure ? { isUnsure } : {}) };
+    return {
+      applied,
+      ownershipIndex,
+      guard,
+      data: entryRow(revision, keyring.decrypt(revision, proven(revision, row.value))),
+      ...(isUnsure ? { isUnsure } : {}),
+    };
   };
 }
 

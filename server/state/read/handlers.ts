@@ -28,13 +28,16 @@ import { preparePeople } from './people.ts';
 import { prepareRangeRows } from './range-rows.ts';
 import { prepareRangeSize } from './range-size.ts';
 import { prepareRegistry } from './registry.ts';
-import { prepareValueReader } from './revision-rows.ts';
+import { type ValueReader, prepareStoredReader } from './revision-rows.ts';
 import { type SearchTools, prepareNextNamespace, searchEntries } from './search.ts';
 import type { TermTable } from './terms.ts';
 import { prepareTouched } from './touched.ts';
 import { prepareEventPages, prepareWebhookProgress } from '../webhooks/read.ts';
 import { userStatements } from '../users/statements.ts';
 import { prepareRolloutReads } from '../rollouts/read.ts';
+import type { Keyring } from '../../encryption/keyring.ts';
+import { prepareEncryptionReads } from '../encryption/read.ts';
+import { preparePurgeReads } from '../purge/read.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The moment was read first. */
 export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
@@ -47,11 +50,17 @@ export interface ReadContext {
   readonly terms: TermTable;
   readonly kept: KeptRanges;
   readonly find: DisposableIndex | null;
+  readonly keyring: Keyring;
 }
 
-function prepareTools(connection: Connection) {
+function prepareTools(connection: Connection, keyring: Keyring) {
   return lazily({
-    valueOf: () => prepareValueReader(connection),
+    valueOf: (): ValueReader => {
+      const storedOf = prepareStoredReader(connection);
+      return (row) => keyring.decrypt(row, storedOf(row));
+    },
+    encryption: () => prepareEncryptionReads(connection, keyring),
+    purges: () => preparePurgeReads(connection.db),
     ended: () => prepareEndedEntries(connection),
     scan: () => prepareEntryScan(connection),
     nextNamespace: () => prepareNextNamespace(connection),
@@ -62,18 +71,21 @@ function prepareTools(connection: Connection) {
   });
 }
 
-export function prepareHandlers({ connection, group, terms, kept, find }: ReadContext): { handlers: Handlers; singles: SingleHandlers } {
+export function prepareHandlers({ connection, group, terms, kept, find, keyring }: ReadContext): {
+  handlers: Handlers;
+  singles: SingleHandlers;
+} {
   const { db } = connection;
-  const tools = prepareTools(connection);
+  const tools = prepareTools(connection, keyring);
   const histories = lazily({ history: () => prepareHistory(db, tools.valueOf, tools.ended) });
   const others = lazily({
-    archive: () => prepareArchive(db, histories.history, tools.valueOf),
-    rollouts: () => prepareRolloutReads(db),
-    requests: () => prepareRequestReads(db, group, histories.history, tools.valueOf),
+    archive: () => prepareArchive(db, histories.history, prepareStoredReader(connection), keyring),
+    rollouts: () => prepareRolloutReads(db, keyring),
+    requests: () => prepareRequestReads(db, group, histories.history, tools.valueOf, keyring),
     compare: () => prepareCompare(db, tools.scan, histories.history, tools.valueOf),
   });
   const singles = lazily({
-    entry: () => prepareEntry(connection),
+    entry: () => prepareEntry(connection, keyring),
     entryType: () => prepareEntryType(connection),
     keyById: () => tools.keys.byId,
     keyBySecretHash: () => tools.keys.bySecretHash,
@@ -94,7 +106,8 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
     deleted: () => prepareDeleted(db, tools.scan, tools.ended),
     search: (): Handlers['search'] => {
       const { scan, valueOf, nextNamespace } = tools;
-      const search: SearchTools = { scan, valueOf, nextNamespace, places: preparePlaces(connection, find) };
+      const hasEnvelopes = (): boolean => tools.encryption.encryption({ type: 'encryption' }).hasEnvelopes;
+      const search: SearchTools = { hasEnvelopes, scan, valueOf, nextNamespace, places: preparePlaces(connection, find) };
       return (query, moment) => searchEntries(search, query, moment);
     },
     audit: (): Handlers['audit'] => {
@@ -132,7 +145,12 @@ export function prepareHandlers({ connection, group, terms, kept, find }: ReadCo
     move: (): Handlers['move'] => (query) => kept.records().find((record) => record.move === query.move) ?? null,
     moves: (): Handlers['moves'] => () => kept.records(),
     rangeSize: () => prepareRangeSize(db),
-    rangeRows: () => prepareRangeRows(connection, group, tools.valueOf),
+    rangeRows: () => prepareRangeRows(connection, group, prepareStoredReader(connection)),
+    encryption: () => tools.encryption.encryption,
+    rewritePage: () => tools.encryption.rewritePage,
+    purges: () => tools.purges.purges,
+    purgeRows: () => tools.purges.purgeRows,
+    purgeFacts: () => tools.purges.purgeFacts,
     hash: (): Handlers['hash'] => () => contentHash(connection),
   });
   return { handlers, singles };

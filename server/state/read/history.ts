@@ -6,6 +6,7 @@ import type { AnswerOf, Query, RevisionRow } from '../types.ts';
 import type { EndedEntries } from './ended-entries.ts';
 import type { Moment } from './moment.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, revisionFields, revisionRow } from './revision-rows.ts';
+import { isPurged } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
@@ -42,7 +43,8 @@ export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, 
     .where(and(eq(entries.namespace, p('namespace')), eq(entries.key, p('key'))))
     .prepare();
 
-  const withValue = (header: RevisionHeader): RevisionRow => revisionRow(header, header.deleted === 1 ? null : valueOf(header));
+  const withValue = (header: RevisionHeader): RevisionRow =>
+    revisionRow(header, header.deleted === 1 || isPurged(header) ? null : valueOf(header));
   const header = (namespace: string, key: string, revision: number): RevisionHeader | null => one.get({ namespace, key, revision }) ?? null;
 
   return {

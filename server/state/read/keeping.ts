@@ -61,6 +61,7 @@ const NOTHING: { readonly [N in QueryName]?: AnswerOf<N> } & Readonly<Record<Nam
   changeRequests: { rows: [], more: false },
   entryHeads: [],
   rollout: null,
+  purgeFacts: null,
 };
 
 /**

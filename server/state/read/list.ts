@@ -4,7 +4,7 @@
  * Keys are ordered by their UTF-8 bytes, which is the order of code points. A prefix is a range, never LIKE.
  *
  * With `asOf`, an entry that has not changed since is its newest revision, and any other is the newest revision at or below `asOf`. The
- * pages of one list therefore fit together while writes go on. If a revision that would be needed has expired, the answer says `asOfGone`.
+ * pages of one list therefore fit together while writes go on. If a revision that is needed has expired or was purged, that is `asOfGone`.
  */
 import { type SQL, and, asc, eq, sql } from 'drizzle-orm';
 import { prefixEnd } from '../access.ts';
@@ -16,6 +16,7 @@ import { ABOVE_ALL_TEXT } from './bounds.ts';
 import type { Moment } from './moment.ts';
 import { pageAmong, prepareWrittenSince } from './written-since.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow, revisionFields } from './revision-rows.ts';
+import { isPurged } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
@@ -169,6 +170,7 @@ export function listEntries(scan: EntryScan, valueOf: ValueReader, query: Query<
   for (const header of headers.slice(0, rowsMax)) {
     bytes += answerBytes(header, values);
     if (rows.length > 0 && bytes > bytesMax) break;
+    if (values && isPurged(header)) return { rows: [], more: false, asOfGone: true, namespaceExists: scan.exists(namespace) };
     rows.push(entryRow(header, values ? valueOf(header) : undefined));
   }
   const more = rows.length < headers.length;

@@ -7,6 +7,7 @@ import { prepareStatements } from '../apply/statements.ts';
 import { prepareHandlers } from './handlers.ts';
 import { KeptRanges } from './keeping.ts';
 import { TermTable } from './terms.ts';
+import { Keyring } from '../../encryption/keyring.ts';
 
 /** Statements that may scan a table: what they scan, and why it is harmless. */
 const SCANS: readonly (readonly [detail: RegExp, statement: RegExp])[] = [
@@ -55,7 +56,14 @@ test('no statement of reader or writer scans a table or sorts rows, but those th
   });
   const reader = new SqliteStateReader(connection, { owned: true });
   const { group } = reader.identity();
-  const context = { connection, group, terms: new TermTable(connection.db), kept: new KeptRanges(connection.db, group), find: null };
+  const context = {
+    connection,
+    group,
+    terms: new TermTable(connection.db),
+    kept: new KeptRanges(connection.db, group),
+    find: null,
+    keyring: new Keyring(),
+  };
   const { handlers, singles } = prepareHandlers(context);
   const prepared = [handlers, singles, prepareStatements(connection)].flatMap((each) => Object.values<unknown>(each));
   expect(prepared).not.toContain(undefined);

@@ -16,7 +16,8 @@ import { type NamespaceTable, prepareNamespaceTables } from '../tables/namespace
 import type { AnswerOf, Query } from '../types.ts';
 import { changesOf } from './change-numbers.ts';
 import type { Moment } from './moment.ts';
-import { type ValueReader, revisionFields } from './revision-rows.ts';
+import { type StoredReader, revisionFields } from './revision-rows.ts';
+import { isPurged, valueFields } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
@@ -182,7 +183,7 @@ class Page {
     if (last !== undefined) this.cursor = { ...this.cursor, tables: { ...this.cursor.tables, [name]: last.id } };
   }
 
-  revisions(valueOf: ValueReader): void {
+  revisions(valueOf: StoredReader): void {
     if (!this.#hasRoom) return this.#stop();
     const rows = this.#statements.revisionsAfter.all({ after: this.cursor.revisions, rows: RANGE_SCAN_ROWS });
     const last = this.#each(rows, (row) => {
@@ -194,11 +195,26 @@ class Page {
       const deleted = row.deleted === 1;
       const bytes = namespace.length + key.length + message.length + (row.bytes ?? 0);
       if (this.rows.length > 0 && this.#bytes + ROW_BYTES + bytes > this.#query.bytesMax) return false;
-      const value = deleted ? null : valueOf(row);
+      const value = valueFields<string | null>(deleted || isPurged(row) ? null : valueOf(row));
       const origin = this.#origin(row);
       const changes = head.revision === revision ? changesOf(head, this.#changeFloor) : null;
       return this.#take(
-        { kind: 'revision', namespace, key, revision, type, deleted, origin, createdAtMs, timeMs, author, message, hash, value, changes },
+        {
+          kind: 'revision',
+          namespace,
+          key,
+          revision,
+          type,
+          deleted,
+          origin,
+          createdAtMs,
+          timeMs,
+          author,
+          message,
+          hash,
+          ...value,
+          changes,
+        },
         bytes,
       );
     });
@@ -233,7 +249,7 @@ function start({ applied }: Moment): MoveCursor {
 export function prepareRangeRows(
   connection: Connection,
   group: string,
-  valueOf: ValueReader,
+  valueOf: StoredReader,
 ): (query: Query<'rangeRows'>, moment: Moment) => AnswerOf<'rangeRows'> {
   const statements = prepareStatements(connection.db);
   const tables = prepareNamespaceTables(connection);

@@ -6,6 +6,7 @@ import { partitionOf } from '../partition.ts';
 import { entries, namespaces, revisions } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import type { Moment } from './moment.ts';
+import { plaintextBytesIn } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
@@ -25,7 +26,7 @@ export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rang
     .limit(1)
     .prepare();
   const kept = db
-    .select({ revisions: sql<number>`count(*)`, bytes: sql<number>`coalesce(sum(octet_length(${revisions.value})), 0)` })
+    .select({ revisions: sql<number>`count(*)`, bytes: sql<number>`coalesce(sum(${plaintextBytesIn(revisions)}), 0)` })
     .from(revisions)
     .where(eq(revisions.namespace, p('namespace')))
     .prepare();

@@ -8,8 +8,10 @@ import { StateCorruptionError } from '../errors.ts';
 import { revisions } from '../schema.ts';
 import type { EntryRow, RevisionRow } from '../types.ts';
 import { verifiedValue } from '../value-hash.ts';
+import type { Stored } from '../../encryption/envelope.ts';
+import { isPurged, plaintextBytesIn, storedIn } from '../stored-value.ts';
 
-/** All columns of a revision except its value. `bytes` comes from the row's header, without reading the value's pages. */
+/** All columns of a revision except its value. */
 export const revisionFields = {
   id: revisions.id,
   namespace: revisions.namespace,
@@ -26,7 +28,7 @@ export const revisionFields = {
   hash: revisions.hash,
   origin: revisions.origin,
   description: descriptionOf(revisions),
-  bytes: sql<number | null>`octet_length(${revisions.value})`,
+  bytes: plaintextBytesIn(revisions),
 } as const;
 
 export interface RevisionHeader {
@@ -58,12 +60,14 @@ export function answerBytes(row: Pick<RevisionHeader, 'key' | 'message' | 'descr
   return ROW_BYTES + row.key.length + row.message.length + (row.description?.length ?? 0) + (withValue ? (row.bytes ?? 0) : 0);
 }
 
-/** Returns the value of a revision that has one, after checking its hash. */
+/** Returns the plaintext of a revision that has one, after checking its hash. */
 export type ValueReader = (row: RevisionHeader) => string;
+/** Like `ValueReader`, without decrypting: for copies between groups. */
+export type StoredReader = (row: RevisionHeader) => Stored;
 
-export function prepareValueReader({ sqlite, db }: Connection): ValueReader {
+export function prepareStoredReader({ sqlite, db }: Connection): StoredReader {
   const query = db
-    .select({ value: revisions.value })
+    .select({ value: storedIn(revisions) })
     .from(revisions)
     .where(eq(revisions.id, sql.placeholder('id')));
   const select = new DirectSelect(sqlite, query, ['value']);
@@ -78,7 +82,7 @@ export function prepareValueReader({ sqlite, db }: Connection): ValueReader {
 
 type Identified = Pick<RevisionHeader, 'namespace' | 'key' | 'revision' | 'type' | 'positionTerm' | 'positionIndex' | 'hash'>;
 
-export function proven(row: Identified, value: string): string {
+export function proven(row: Identified, value: Stored): Stored {
   const { namespace, key, revision, type } = row;
   return verifiedValue({ namespace, key, revision, type, position: { term: row.positionTerm, index: row.positionIndex } }, value, row.hash);
 }
@@ -101,7 +105,7 @@ export function entryRow(row: Omit<RevisionHeader, 'id' | 'bytes' | 'deleted'>, 
   return value === undefined ? entry : Object.assign(entry, { value });
 }
 
-/** @param value null for a deletion */
+/** @param value null for a deletion, and after a purge */
 export function revisionRow(row: RevisionHeader, value: string | null): RevisionRow {
   return {
     namespace: row.namespace,
@@ -115,5 +119,6 @@ export function revisionRow(row: RevisionHeader, value: string | null): Revision
     message: row.message,
     timeMs: row.timeMs,
     deleted: row.deleted === 1,
+    ...(isPurged(row) ? { purged: true } : {}),
   };
 }

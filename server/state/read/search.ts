@@ -17,6 +17,7 @@ import type { Moment } from './moment.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
 import { enclosingScope } from '../../../lib/contract/scope.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
+import { isPurged } from '../stored-value.ts';
 
 /** Most entries and namespaces that one call reads. */
 export const SEARCH_SCAN_ROWS = 2000;
@@ -44,6 +45,8 @@ export interface SearchTools {
   readonly nextNamespace: NextNamespace;
   /** Finds entries that may contain a text; returns null if the index cannot help. */
   readonly places: PlaceFinder;
+  /** Whether values may be encrypted. The index has only the keys of those. */
+  readonly hasEnvelopes: () => boolean;
 }
 
 /** One call: its matches, and the work that it may still do. */
@@ -144,7 +147,8 @@ class Search {
     this.#scanRows--;
     const { inKey, inValue, restrictions = [] } = this.#query;
     const hitInKey = inKey && header.key.toLowerCase().includes(this.#needle);
-    if (hitInKey || inValue) {
+    if (isPurged(header)) this.gone ||= hitInKey || inValue;
+    else if (hitInKey || inValue) {
       const value = this.#tools.valueOf(header);
       this.#scanBytes -= header.bytes ?? 0;
       if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isRestricted(restrictions, header.namespace, header.key))) {
@@ -168,17 +172,20 @@ export function searchEntries(tools: SearchTools, query: Query<'search'>, moment
   const search = new Search(tools, query, moment);
   const { after } = query;
   const ranges = namespaceRanges(query.namespacePrefix ?? '', enclosingScope(query.scope));
+  const mustDecrypt = query.inValue && tools.hasEnvelopes();
   // The index covers restricted values too, so the page boundaries of an indexed search would depend on them.
-  const places = (query.restrictions ?? []).length > 0 ? null : tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
+  const places =
+    mustDecrypt || (query.restrictions ?? []).length > 0 ? null : tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
   if (places !== null) {
     const more = !search.among(places);
     return { rows: search.rows, more, next: more ? search.seen : null, asOfGone: search.gone };
   }
+  const patience = mustDecrypt ? 0 : tools.places.patience;
   for (const range of ranges) {
     if (after !== null && range.to !== null && range.to <= after.namespace) continue;
     let isThrough = search.range(range);
     // Without the index, a frequent or short text is usually found within a few more portions.
-    for (let again = 0; !isThrough && search.rows.length === 0 && again < tools.places.patience; again += 1) {
+    for (let again = 0; !isThrough && search.rows.length === 0 && again < patience; again += 1) {
       search.renew();
       isThrough = search.range(range);
     }

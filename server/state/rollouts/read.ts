@@ -6,10 +6,11 @@ import type { Moment } from '../read/moment.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { prepareRolloutStore } from './store.ts';
 import type { RolloutQueries } from './types.ts';
+import type { Keyring } from '../../encryption/keyring.ts';
 
 type Readers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
 
-export function prepareRolloutReads(db: BetterSQLite3Database): Readers {
+export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring): Readers {
   const requests = prepareRequestStore(db);
   const store = prepareRolloutStore(db);
   return {
@@ -21,7 +22,9 @@ export function prepareRolloutReads(db: BetterSQLite3Database): Readers {
       const isKnown = known?.id === head.id;
       const changes = (isKnown || !isActive(head.state) ? [] : requests.changes(request)).flatMap((change) => {
         const { op, key, revision, type } = change;
-        return op === 'describe' ? [] : { op, key, revision, type, value: op === 'put' ? requests.value(request, change) : null };
+        return op === 'describe'
+          ? []
+          : { op, key, revision, type, value: op === 'put' ? keyring.decrypt({ namespace, key }, requests.value(request, change)) : null };
       });
       const after = isKnown ? known.sequence : head.firstSequence;
       const instances = named !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }) : [];

@@ -15,10 +15,13 @@ function definitionOf(column: AnySQLiteColumn): string {
   return `"${column.name}" ${column.getSQLType().toUpperCase()}${constraint}${fallback}`;
 }
 
-function creationOf(table: SQLiteTable): readonly string[] {
+function creationOf(table: SQLiteTable, omitted: readonly AnySQLiteColumn[]): readonly string[] {
   const { name, columns, indexes } = getTableConfig(table);
   return [
-    `CREATE TABLE ${name} (${columns.map(definitionOf).join(', ')}) STRICT`,
+    `CREATE TABLE ${name} (${columns
+      .filter((column) => !omitted.includes(column))
+      .map(definitionOf)
+      .join(', ')}) STRICT`,
     ...indexes.map(({ config }) => {
       const where = config.where === undefined ? '' : ` WHERE ${textOf(config.where)}`;
       return `CREATE ${config.unique ? 'UNIQUE ' : ''}INDEX ${config.name} ON ${name} (${textOf(sql.join(config.columns, sql`, `))})${where}`;
@@ -26,15 +29,16 @@ function creationOf(table: SQLiteTable): readonly string[] {
   ];
 }
 
-/** Statements that add what a database lacks. They change no row, so they are quick however large the state is. */
-export function missingDdl(sqlite: Database): readonly string[] {
+/** Statements that add what a database lacks for a format. They change no row, so they are quick however large the state is. */
+export function missingDdl(sqlite: Database, format = Infinity): readonly string[] {
   return TABLES.flatMap(({ table, since, added = [] }) => {
-    if (since <= BASE_FORMAT && added.length === 0) return [];
+    if (since > format || (since <= BASE_FORMAT && added.length === 0)) return [];
+    const later = added.filter((one) => one.since > format).map(({ column }) => column);
     const { name } = getTableConfig(table);
     const present = (sqlite.pragma(`table_info(${name})`) as readonly { readonly name: string }[]).map((column) => column.name);
-    if (present.length === 0) return creationOf(table);
+    if (present.length === 0) return creationOf(table, later);
     return added
-      .filter(({ column }) => !present.includes(column.name))
+      .filter(({ column }) => !present.includes(column.name) && !later.includes(column))
       .map(({ column }) => `ALTER TABLE ${name} ADD COLUMN ${definitionOf(column)}`);
   });
 }

@@ -10,6 +10,7 @@ import type { Connection } from '../database.ts';
 import { lazily } from '../lazily.ts';
 import type { TableDeclaration } from './declaration.ts';
 import { TABLES } from './table.ts';
+import type { SqlValue } from '../direct.ts';
 
 const p = sql.placeholder;
 
@@ -25,6 +26,14 @@ export interface NamespaceTable {
   nextName(after: string): { readonly namespace: string } | undefined;
   /** Drops at most `rows` rows of a namespace, and returns their number. */
   drop(namespace: string, rows: number): number;
+}
+
+export function cellOf(value: Cell | Buffer): Cell {
+  return Buffer.isBuffer(value) ? { base64: value.toString('base64') } : value;
+}
+
+function columnValue(cell: Cell): SqlValue {
+  return typeof cell === 'object' && cell !== null ? Buffer.from(cell.base64, 'base64') : cell;
 }
 
 function prepareTable({ sqlite, db }: Connection, { table, key }: TableDeclaration): NamespaceTable {
@@ -43,7 +52,7 @@ function prepareTable({ sqlite, db }: Connection, { table, key }: TableDeclarati
         .prepare(),
     cells: () =>
       db
-        .select(Object.fromEntries(Object.values(others).map((column) => [column.name, sql<Cell>`${column}`])))
+        .select(Object.fromEntries(Object.values(others).map((column) => [column.name, sql<Cell | Buffer>`${column}`])))
         .from(table)
         .where(eq(id, p('id')))
         .prepare(),
@@ -66,9 +75,12 @@ function prepareTable({ sqlite, db }: Connection, { table, key }: TableDeclarati
     },
   });
   return {
-    put: (cells) => void statements.put.run(names.map((name) => cells[name] ?? null)),
+    put: (cells) => void statements.put.run(names.map((name) => columnValue(cells[name] ?? null))),
     idsAfter: (after, rows) => statements.idsAfter.all({ after, rows }),
-    cellsOf: (rowId) => must(statements.cells.get({ id: rowId }), 'the row was just listed'),
+    cellsOf: (rowId) =>
+      Object.fromEntries(
+        Object.entries(must(statements.cells.get({ id: rowId }), 'the row was just listed')).map(([name, one]) => [name, cellOf(one)]),
+      ),
     nextName: (after) => statements.nextName.get({ after }),
     drop: (name, rows) => statements.drop.run({ namespace: name, rows }).changes,
   };

@@ -32,7 +32,15 @@ function filled(): Connection {
   for (const { name, columns } of tablesOf(sqlite)) {
     if (sqlite.prepare(`SELECT 1 FROM ${name}`).get() !== undefined) continue;
     for (const [at, namespace] of ['shop', 'stays', 'shop'].entries()) {
-      const cells = columns.map((one) => (one.name === 'namespace' ? namespace : one.type === 'TEXT' ? `${one.name} ü ${at}` : at + 1));
+      const cells = columns.map((one) =>
+        one.name === 'namespace'
+          ? namespace
+          : one.type === 'TEXT'
+            ? `${one.name} ü ${at}`
+            : one.type === 'BLOB'
+              ? Buffer.of(255, at)
+              : at + 1,
+      );
       sqlite.prepare(`INSERT OR IGNORE INTO ${name} VALUES (${cells.map(() => '?').join(', ')})`).run(cells);
     }
   }
@@ -46,7 +54,7 @@ test('the state hash notices a change in every column but row ids', () => {
   const unnoticed: string[] = [];
   for (const { name: table, columns } of tablesOf(sqlite)) {
     for (const { name, type } of columns.filter(({ pk }) => pk === 0)) {
-      const changed = type === 'TEXT' ? `coalesce("${name}", '') || 'x'` : `coalesce("${name}", 0) + 1000`;
+      const changed = type === 'TEXT' ? `coalesce("${name}", '') || 'x'` : type === 'BLOB' ? "x'00'" : `coalesce("${name}", 0) + 1000`;
       sqlite.exec(`BEGIN; UPDATE ${table} SET "${name}" = ${changed}`);
       try {
         if (contentHash(connection) === before) unnoticed.push(`${table}.${name}`);
@@ -77,7 +85,7 @@ function rowsOf(h: Harness, namespace: string): Readonly<Record<string, readonly
 
 test('a move takes along the rows of every table with a namespace, also those that change during the copy', () => {
   const { sqlite } = filled();
-  sqlite.exec('UPDATE meta SET last_row_id = 3');
+  sqlite.exec('UPDATE meta SET last_row_id = 3; DELETE FROM encryption');
   const from = new Harness(SqliteStateMachine.open(sqlite.serialize()));
   Object.assign(from.log, from.machine.applied());
   const create = { ...GENESIS, level: COMMAND_LEVEL_MAX, identity: { ...GENESIS.identity, group: 'other' } };

@@ -25,6 +25,8 @@ import type { TableDeclaration } from './declaration.ts';
 import { WEBHOOK_PROGRESS_TABLE } from '../webhooks/schema.ts';
 import { LOCAL_USERS_TABLE } from '../users/schema.ts';
 import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
+import { ENCRYPTION_TABLE } from '../encryption/schema.ts';
+import { PURGES_TABLE } from '../purge/schema.ts';
 
 const OF_GROUP = { stays: 'describes the group itself' };
 const OF_CLUSTER = { stays: 'describes the cluster, and is in `default` only' };
@@ -73,6 +75,7 @@ export const TABLES: readonly TableDeclaration[] = [
   {
     table: archivedEvents,
     since: 2,
+    added: [{ since: 5, column: archivedEvents.envelope }],
     key: [archivedEvents.groupId, archivedEvents.id],
     unhashed: [archivedEvents.rowId],
     move: OF_LOG,
@@ -105,6 +108,7 @@ export const TABLES: readonly TableDeclaration[] = [
   {
     table: revisions,
     since: 1,
+    added: [{ since: 5, column: revisions.envelope }],
     key: [revisions.namespace, revisions.key, revisions.revision],
     move: 'custom',
     retention: 'by age and count, in apply/expire.ts',
@@ -114,4 +118,6 @@ export const TABLES: readonly TableDeclaration[] = [
   ...REQUEST_TABLES,
   ...ROLLOUT_TABLES,
   WEBHOOK_PROGRESS_TABLE,
+  ENCRYPTION_TABLE,
+  PURGES_TABLE,
 ];

@@ -1,0 +1,87 @@
+/** Schemas of encryption at rest, scrubs and purges. */
+import * as z from 'zod';
+import { Message } from './common.ts';
+
+const PURGED_REVISIONS_MAX = 100;
+
+const count = z.int().min(0);
+
+export const NodeEncryption = z
+  .object({
+    keyIds: z.array(z.string()).meta({ description: 'Keys in the key file of the node' }),
+    scrub: z.enum(['done', 'queued', 'copying', 'cleaning-log', 'blocked']),
+    detail: z.string().nullable().meta({ description: 'What the scrub waits for' }),
+    scrubbed: z.record(z.string(), count).meta({ description: 'Log index up to which each replica is scrubbed, by group' }),
+    asideFiles: z.array(z.string()).meta({ description: 'What a recovery has set aside in the data directory. No scrub touches it' }),
+  })
+  .meta({ id: 'NodeEncryption' });
+export type NodeEncryption = z.infer<typeof NodeEncryption>;
+
+export const EncryptionStatus = z
+  .object({
+    activeKeyId: z.string().nullable().meta({ description: 'null: values are not encrypted' }),
+    phase: z.enum(['idle', 'rewriting', 'purging', 'scrubbing']),
+    rowsLeft: count.meta({ description: 'Upper bound of the rows that the rewrite has yet to examine' }),
+    keys: z.array(
+      z.object({
+        id: z.string(),
+        state: z.enum(['active', 'in-use', 'unused']).meta({ description: 'Older backups may still need an unused key' }),
+        missingOn: z.array(z.string()).meta({ description: 'Reachable nodes that lack the key' }),
+      }),
+    ),
+    nodes: z.array(
+      NodeEncryption.pick({ keyIds: true, asideFiles: true }).extend({
+        id: z.string(),
+        reachable: z.boolean().meta({ description: 'false: the other fields are the last that was known' }),
+        scrub: NodeEncryption.shape.scrub,
+      }),
+    ),
+    waitingFor: z.array(z.string()).meta({ description: 'What delays a rewrite, purge or scrub, as sentences' }),
+  })
+  .meta({ id: 'EncryptionStatus' });
+export type EncryptionStatus = z.infer<typeof EncryptionStatus>;
+
+export const ActivateKeyRequest = z
+  .strictObject({
+    keyId: z.string().regex(/^[0-9a-f]{16}$/, { error: 'a key id is 16 hexadecimal digits, as the encryption status lists it' }),
+  })
+  .meta({ id: 'ActivateKeyRequest' });
+export type ActivateKeyRequest = z.infer<typeof ActivateKeyRequest>;
+
+const pending = z.array(z.string()).meta({ description: 'Groups that did not confirm in time. The cluster keeps retrying them' });
+
+export const KeyActivated = z.object({ keyId: z.string(), version: z.string(), pending }).meta({ id: 'KeyActivated' });
+export type KeyActivated = z.infer<typeof KeyActivated>;
+
+export const PurgeRequest = z
+  .strictObject({
+    revisions: z
+      .array(z.int().min(1))
+      .max(PURGED_REVISIONS_MAX)
+      .meta({ description: 'Empty: purge only the values in finished change requests' }),
+    message: Message.optional(),
+  })
+  .meta({ id: 'PurgeRequest' });
+export type PurgeRequest = z.infer<typeof PurgeRequest>;
+
+const purge = z.object({
+  revisions: z.array(count),
+  finishedRequests: z.array(count).meta({ description: 'Closed and published change requests that lose their values of the key' }),
+  openRequests: z.array(count).meta({ description: 'Drafts and open change requests, which keep their values of the key' }),
+});
+
+export const PurgeDryRun = purge
+  .extend({
+    dryRun: z.literal(true),
+    sameValue: z
+      .array(count)
+      .nullable()
+      .meta({ description: 'Other revisions of the key with one of these values; null if the caller may not read them' }),
+  })
+  .meta({ id: 'PurgeDryRun' });
+export type PurgeDryRun = z.infer<typeof PurgeDryRun>;
+
+export const Purged = purge
+  .extend({ version: z.string().meta({ description: 'Covers all groups except those in `pending`' }), pending })
+  .meta({ id: 'Purged' });
+export type Purged = z.infer<typeof Purged>;

@@ -1,0 +1,53 @@
+/** Routes of encryption at rest and of purges. */
+import * as z from 'zod';
+import * as schemas from '../../../lib/contract/schemas/encryption.ts';
+import { BatchQuery } from '../../../lib/contract/schemas/queries.ts';
+import { activateKey } from '../../services/encryption/activate.ts';
+import { encryptionStatus } from '../../services/encryption/status.ts';
+import { dryRunPurge, purge } from '../../services/purge/purge.ts';
+import { readAnswer, wroteAnswer } from '../answer.ts';
+import { route } from '../route.ts';
+
+export const encryptionRoutes = [
+  route({
+    id: 'encryptionStatus',
+    method: 'GET',
+    path: '/api/v1/cluster/encryption',
+    right: 'read',
+    kind: 'read',
+    summary: 'Get the encryption status',
+    description: 'The keys of each node, and the progress of rewrites, purges and scrubs.',
+    answers: { 200: { description: 'The status', schema: schemas.EncryptionStatus } },
+    handle: async ({ api, call }) => readAnswer(await encryptionStatus(api.services, call)),
+  }),
+  route<Record<string, never>, schemas.ActivateKeyRequest>({
+    id: 'activateEncryptionKey',
+    method: 'PUT',
+    path: '/api/v1/cluster/encryption',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Activate an encryption key',
+    description:
+      'Turns encryption on for good, or rotates the key. Every member must have the key. Stored values are rewritten in the background.',
+    body: schemas.ActivateKeyRequest,
+    answers: { 200: { description: 'New values are encrypted with the key', schema: schemas.KeyActivated } },
+    handle: async ({ api, write, body }) => wroteAnswer(await activateKey(api.services, write(), body.keyId)),
+  }),
+  route<BatchQuery, schemas.PurgeRequest>({
+    id: 'purgeRevisions',
+    method: 'POST',
+    path: '/api/v1/namespaces/:namespace/config/:key/purge',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Purge old values',
+    description:
+      'Erases the values of old revisions, and all values of the key in closed and published change requests. Needs `confirm` with the name of the namespace, or `dryRun=true`.',
+    query: BatchQuery,
+    body: schemas.PurgeRequest,
+    answers: { 200: { description: 'Purged; with `dryRun`, what would be', schema: z.union([schemas.Purged, schemas.PurgeDryRun]) } },
+    handle: async ({ api, call, write, params: { namespace, key }, query, body: { revisions, message = '' } }) =>
+      query.dryRun
+        ? readAnswer(await dryRunPurge(api.services, call, { namespace, key, revisions }))
+        : wroteAnswer(await purge(api.services, write(), { namespace, key, revisions }, message)),
+  }),
+];

@@ -1,0 +1,49 @@
+/** Starts the scrubber of a node on its consensus thread. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { Keyring } from '../encryption/keyring.ts';
+import { Scrubber, type ScrubberOptions } from '../node/copies/scrubber.ts';
+import type { EncryptionReporter } from '../node/node-encryption.ts';
+import type { EngineHost } from '../node/threads/engine-host.ts';
+import { type NodeFiles, fatal, logger, runtime } from './engine-thread.ts';
+import type { ConsensusThreadData } from './thread-messages.ts';
+
+/** Old states and logs that recoveries have kept for analysis. */
+function asideFiles(data: string): string[] {
+  try {
+    const states = readdirSync(join(data, 'state')).filter((name) => /^aside-.*\.db/.test(name));
+    return [...readdirSync(data).filter((name) => name.startsWith('before-')), ...states.map((name) => `state/${name}`)];
+  } catch {
+    // The status must not fail when the process is out of file descriptors.
+    return [];
+  }
+}
+
+export function startScrubber(
+  { settings, keys }: Pick<ConsensusThreadData, 'settings' | 'keys'>,
+  { storage, disk, closing }: NodeFiles,
+  engine: () => EngineHost,
+  node: Pick<ScrubberOptions, 'node' | 'status'>,
+): EncryptionReporter {
+  const keyring = new Keyring(keys);
+  const scrubber = new Scrubber({
+    ...node,
+    self: settings.id,
+    storage,
+    freeBytes: () => disk.state.freeBytes,
+    reserveBytes: settings.diskReserveBytes,
+    switched: (group, state) => {
+      engine().opened(group, state);
+      engine().publish(group);
+    },
+    fatal,
+    runtime,
+    logger,
+    signal: closing,
+  });
+  return () => {
+    const [keyIds, report] = [[...keyring.ids()], scrubber.report()];
+    const isUnused = keyIds.length === 0 && report.scrub === 'done' && Object.values(report.scrubbed).every((index) => index === 0);
+    return isUnused ? undefined : { keyIds, ...report, asideFiles: asideFiles(settings.data) };
+  };
+}

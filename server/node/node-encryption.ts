@@ -1,0 +1,21 @@
+/** What a node reports about its encryption keys and its scrub. */
+import type { Reason } from '../../lib/contract/cluster.ts';
+import type { NodeEncryption } from '../../lib/contract/schemas/encryption.ts';
+import { missingKeyIds } from '../encryption/keyring.ts';
+import type { EncryptionState } from '../state/types.ts';
+
+/** Returns undefined while the node has no key and has never had to scrub. */
+export type EncryptionReporter = () => NodeEncryption | undefined;
+
+/** @param state that of `default`; undefined if this node has no replica of it in service */
+export function encryptionReasons(node: string, report: NodeEncryption | undefined, state: EncryptionState | undefined): readonly Reason[] {
+  const reasons = (state === undefined ? [] : missingKeyIds(state, report?.keyIds ?? [])).map((id) => ({
+    code: 'encryption-key-missing',
+    node,
+    text: `Node ${node} lacks the encryption key ${id}: it replicates and votes, but cannot read or write values.`,
+    help: 'Add the key to its encryption-key-file. The node reloads that file by itself.',
+  }));
+  if (report?.scrub !== 'blocked') return reasons;
+  const help = 'Its files may still hold rewritten or purged values. The scrub resumes by itself once the cause is removed.';
+  return [...reasons, { code: 'scrub-blocked', node, text: `The scrub of ${node} is blocked: ${report.detail}.`, help }];
+}

@@ -1,0 +1,99 @@
+/**
+ * While this node leads `default`, drives purges and rewrites through all groups, and records when every node has scrubbed. All progress
+ * is in the states and every step can be repeated, so a new leader simply continues.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import type { Engine } from '../../engine/types.ts';
+import { isMoving } from '../../shards/changes.ts';
+import type { AnswerOf, EncryptionState } from '../../state/types.ts';
+import type { MovePorts } from '../moves/ports.ts';
+import { drivePurge } from '../purge/drive.ts';
+import { hasScrubbed } from './status.ts';
+
+/** Longest time that a round rewrites one group, so that a purge does not wait for a rotation. */
+const ROUND_MS = 1_000;
+/** Pause between two pages, in which other commands have the log to themselves. */
+const PAGE_PAUSE_MS = 20;
+
+export class EncryptionDriver {
+  readonly #engine: Pick<Engine, 'read' | 'status' | 'keyring'>;
+  readonly #ports: MovePorts;
+  /** Groups in which each unfinished purge is done. Repeating it there would make their nodes scrub again. */
+  #purged = new Map<number, Set<string>>();
+
+  constructor(engine: Pick<Engine, 'read' | 'status' | 'keyring'>, ports: MovePorts) {
+    this.#engine = engine;
+    this.#ports = ports;
+  }
+
+  leads(): boolean {
+    return this.#ports.leads();
+  }
+
+  /** Makes one round. @returns whether work is left */
+  async step(): Promise<boolean> {
+    if (!this.leads()) return false;
+    const state = this.#engine.read(DEFAULT_GROUP, { type: 'encryption' }).data;
+    if (!state.isScrubDue) return false;
+    // The registry is read last, so it has every group that existed when the work began.
+    const purges = this.#engine.read(DEFAULT_GROUP, { type: 'purges' }).data;
+    const registry = this.#engine.read(DEFAULT_GROUP, { type: 'registry' }).data;
+    const others = registry.groups.flatMap((group) => (group.id === DEFAULT_GROUP || group.state === 'retired' ? [] : group.id));
+    const groups = [...others, DEFAULT_GROUP];
+    await this.#purge(purges, groups);
+    if (state.cursor === null && purges.length === 0) await this.#finish(state, groups);
+    // Only a recovery can start a rewrite while a move is in progress.
+    if (state.cursor !== null && !isMoving(registry)) for (const group of groups) if (!(await this.#rewrite(group, state))) break;
+    return true;
+  }
+
+  async #purge(purges: AnswerOf<'purges'>, groups: readonly string[]): Promise<void> {
+    this.#purged = new Map(purges.map(({ id }) => [id, this.#purged.get(id) ?? new Set()]));
+    for (const purge of purges) {
+      const done = this.#purged.get(purge.id) ?? new Set();
+      await drivePurge(
+        this.#ports,
+        purge,
+        groups.filter((group) => !done.has(group)),
+        (group) => done.add(group),
+      );
+    }
+  }
+
+  /** @returns whether all values of the group are encrypted with the active key */
+  async #rewrite(group: string, { keyId, epoch }: EncryptionState): Promise<boolean> {
+    const ports = this.#ports;
+    const own = await ports.readLatest(group, { type: 'encryption' });
+    if (own === null || keyId === null) return false;
+    let { index } = own.applied;
+    if (own.data.epoch < epoch) {
+      const told = await ports.propose(group, { type: 'begin-rewrite', keyId, epoch });
+      if (told.kind !== 'applied') return false;
+      ({ index } = told.applied.position);
+    }
+    for (const untilMs = ports.nowMs() + ROUND_MS; ports.leads() && ports.nowMs() < untilMs;) {
+      const page = (await ports.read(group, { type: 'rewritePage' }, index))?.data;
+      if (page === null) return true;
+      // After a newer activation, the groups before this one have to be rewritten again first.
+      if (page?.epoch !== epoch) return false;
+      const rows = page.rows.map((row) => ({
+        id: row.id,
+        envelope: this.#engine.keyring.encrypt(keyId, row, row.value).toString('base64'),
+      }));
+      const outcome = await ports.propose(group, { type: 'reencrypt', epoch, from: page.from, to: page.to, rows });
+      if (outcome.kind !== 'applied') return false;
+      ({ index } = outcome.applied.position);
+      if (rows.length > 0) await sleep(PAGE_PAUSE_MS);
+    }
+    return false;
+  }
+
+  async #finish({ scrubIndex }: EncryptionState, groups: readonly string[]): Promise<void> {
+    const { nodes } = await this.#engine.status();
+    if (nodes.some(({ encryption }) => (encryption?.scrubbed[DEFAULT_GROUP] ?? 0) < scrubIndex)) return;
+    const states = new Map<string, AnswerOf<'encryption'> | null>();
+    for (const group of groups) states.set(group, (await this.#ports.readLatest(group, { type: 'encryption' }))?.data ?? null);
+    if (nodes.every((node) => hasScrubbed(node, states))) await this.#ports.propose(DEFAULT_GROUP, { type: 'finish-scrub', scrubIndex });
+  }
+}

@@ -1,0 +1,90 @@
+/** Erases the values of old revisions of a key. It needs no review, because no live value changes. */
+import { hash } from 'node:crypto';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { PurgeDryRun, Purged } from '../../../lib/contract/schemas/encryption.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import { EncryptionError } from '../../encryption/envelope.ts';
+import type { AnswerOf, PurgeTarget } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
+import type { Services } from '../context.ts';
+import { beginInDefault, requireEncryptionLevel } from '../encryption/begin.ts';
+import { ServiceError } from '../errors.ts';
+import { requireNamespace } from '../guards.ts';
+import { EnginePorts } from '../moves/engine-ports.ts';
+import { withRestricted } from '../restricted/permission.ts';
+import { drivePurge } from './drive.ts';
+
+const HISTORY_ROWS = 200;
+
+type Plan = Pick<Purged, 'revisions' | 'openRequests' | 'finishedRequests'>;
+
+/** A revision that was replaced never becomes live again, so the result still holds when the purge is applied. */
+async function planPurge(services: Services, call: Call, { namespace, key, revisions: named }: PurgeTarget): Promise<ReadResult<Plan>> {
+  requireNamespace(call.principal, 'admin', namespace);
+  await requireEncryptionLevel(services, call);
+  const read = await services.reads.scan(namespace, { type: 'purgeFacts', namespace, key }, linearizable(call));
+  const { newest, isLive, openRequests, finishedRequests } = must(read.data, 'a group that keeps a namespace knows its keys');
+  const revisions = [...new Set(named)].toSorted((a, b) => a - b);
+  const last = revisions.at(-1) ?? 0;
+  const refusal = (code: ServiceError['code'], detail: string): ServiceError => new ServiceError(code, detail, {}, { read });
+  if (last > 0 && newest === 0) throw refusal('entry-not-found', `there is no entry ${key} in ${namespace}, and there never was`);
+  // Expired revisions are accepted: a move may have left a copy, and free pages may still hold them.
+  if (last > newest) throw refusal('revision-not-found', `${key} has no revision ${last}; its newest is ${newest}`);
+  if (isLive && last === newest)
+    throw refusal('revision-current', `revision ${last} is the current value of ${key}: replace or delete it first, then purge it`);
+  return { ...read, data: { revisions, openRequests: [...openRequests], finishedRequests: [...finishedRequests] } };
+}
+
+async function sameValueAs(services: Services, call: Call, { namespace, key, revisions }: PurgeTarget): Promise<number[] | null> {
+  const hashes = new Map<number, string>();
+  for (let beforeRevision: number | null = null, more = true; more;) {
+    const page: ReadResult<AnswerOf<'history'>> = await services.reads.scan(
+      namespace,
+      { type: 'history', namespace, key, beforeRevision, rowsMax: HISTORY_ROWS },
+      withRestricted(linearizable(call), 'compare'),
+    );
+    for (const { revision, value, restricted } of page.data.rows) {
+      if (restricted === true) return null;
+      if (value !== null) hashes.set(revision, hash('sha256', value));
+      beforeRevision = revision;
+    }
+    ({ more } = page.data);
+  }
+  const purged = new Set(revisions.map((revision) => hashes.get(revision)));
+  return [...hashes].flatMap(([revision, print]) => (purged.has(print) && !revisions.includes(revision) ? revision : [])).toReversed();
+}
+
+export async function dryRunPurge(services: Services, call: Call, target: PurgeTarget): Promise<ReadResult<PurgeDryRun>> {
+  const plan = await planPurge(services, call, target);
+  const sameValue = await sameValueAs(services, call, target).catch((error: unknown) => {
+    if (error instanceof EncryptionError) return null;
+    throw error;
+  });
+  return { ...plan, data: { dryRun: true, ...plan.data, sameValue } };
+}
+
+export async function purge(services: Services, call: WriteCall, named: PurgeTarget, message: string): Promise<WriteResult<Purged>> {
+  const { engine, remote, sources, waits } = services;
+  const { data: plan } = await planPurge(services, call, named);
+  const target = { ...named, revisions: plan.revisions };
+  if (call.write.confirmed !== target.namespace)
+    throw new ServiceError(
+      'confirmation-needed',
+      `a purge cannot be undone: it needs ?confirm=${encodeURIComponent(target.namespace)}; nothing was purged`,
+    );
+  const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
+  const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.restMs(written.deadlineMs))));
+  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping });
+  // An older registry could lack a group that has the values.
+  const registry = (await ports.read(written.group, { type: 'registry' }, written.position.index))?.data;
+  const groups = registry?.groups.flatMap(({ id, state }) => (state === 'retired' ? [] : id)) ?? services.map.groups;
+  const reached = new Map<string, LogPosition>();
+  if (registry !== undefined)
+    await drivePurge(ports, { id: written.position.index, target }, groups, (group, at) => reached.set(group, at));
+  const position = reached.get(written.group) ?? written.position;
+  const also = [...reached].flatMap(([group, applied]) => (group === written.group ? [] : { group, applied, waitedMs: 0 }));
+  const version = [formatVersion(written.group, position), ...also.map(({ group, applied }) => formatVersion(group, applied))].join(',');
+  return { ...written, position, also, data: { ...plan, version, pending: groups.filter((group) => !reached.has(group)) } };
+}

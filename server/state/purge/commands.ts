@@ -1,0 +1,51 @@
+/** Applies the steps of a purge. Values, their hashes and request hashes are erased; all metadata stays. */
+import type { ApplyContext } from '../apply/context.ts';
+import { findHead } from '../apply/entries.ts';
+import { refuseWhileMoving } from '../apply/registry.ts';
+import type { Commands } from '../commands/declaration.ts';
+import type { CommandResult } from '../types.ts';
+import { PURGE_FIELDS, type PurgeCommandBody } from './types.ts';
+
+type Body<T extends PurgeCommandBody['type']> = Extract<PurgeCommandBody, { type: T }>;
+
+function begin(context: ApplyContext, { target, message }: Body<'begin-purge'>): CommandResult {
+  const refusal = refuseWhileMoving(context);
+  if (refusal !== null) return refusal;
+  const { namespace, key, revisions } = target;
+  context.statements.purges.begin.run({ id: context.position.index, target: JSON.stringify(target) });
+  context.changeEncryption({ isScrubDue: true });
+  for (const oldRevision of revisions.length === 0 ? [null] : revisions)
+    context.audit({ action: 'config.purged', namespace, key, oldRevision, message });
+  return { kind: 'done' };
+}
+
+function erase(context: ApplyContext, { target: { namespace, key, revisions }, rows }: Body<'purge-values'>): CommandResult {
+  const { statements } = context;
+  const { valueTables } = statements;
+  // Rows that a move has left behind are neither live nor open, whatever they say.
+  const isKept = context.keeps(namespace);
+  const newest = isKept ? findHead(context, namespace, key)?.revision : undefined;
+  for (const revision of revisions) {
+    const row = revision === newest ? undefined : statements.revision.get({ namespace, key, revision });
+    if (row !== undefined) valueTables.revisions.erase(row.id);
+  }
+  for (const { id, isOpen } of statements.purges.proposed.all({ namespace, key }))
+    if (!isKept || isOpen !== 1) valueTables.request_changes.erase(id);
+  for (const { table, id } of rows) valueTables[table].erase(id);
+  // Even if no row was found: an expired revision may still be in the log or in a free page.
+  context.changeEncryption({ scrubIndex: context.position.index });
+  return { kind: 'done' };
+}
+
+function finish({ statements }: ApplyContext, { id }: Body<'finish-purge'>): CommandResult {
+  statements.purges.finish.run({ id });
+  return { kind: 'done' };
+}
+
+const ofGroup = { level: 5, scope: 'group' } as const;
+
+export const PURGE_COMMANDS: Commands<PurgeCommandBody['type']> = {
+  'begin-purge': { ...ofGroup, fields: PURGE_FIELDS['begin-purge'], apply: begin },
+  'purge-values': { ...ofGroup, fields: PURGE_FIELDS['purge-values'], apply: erase },
+  'finish-purge': { ...ofGroup, fields: PURGE_FIELDS['finish-purge'], apply: finish },
+};
