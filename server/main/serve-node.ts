@@ -1,6 +1,7 @@
 import type { NodeSettings } from '../config/node-settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { type RunningNode, runNode } from './run-node.ts';
+import { tuneV8 } from './v8-tuning.ts';
 
 /** Time after which a stop is ended by force. This is safe, because acknowledged data is always durable. */
 const STOP_MS_MAX = 20_000;
@@ -15,6 +16,7 @@ const EXIT_REMOVED = 6;
 
 /** Runs a node in this process until a signal, or the end of its input, tells it to stop. Never resolves, because the process exits. */
 export async function serveNode(settings: NodeSettings): Promise<never> {
+  tuneV8();
   let node: RunningNode | null = null;
   let asked = false;
   const stop = (): void => {

@@ -1,0 +1,17 @@
+/** Works around two heuristics of V8 that cost a long-running node memory and CPU time. Neither changes any behavior. */
+import { createHook } from 'node:async_hooks';
+import { setFlagsFromString } from 'node:v8';
+
+const retained: object[] = [];
+
+/** To be called once, on the main thread of a node's own process, before other threads start. */
+export function tuneV8(): void {
+  // While the read cache fills, nearly all rows survive. V8 would from then on allocate every row in the old generation, where those that
+  // are not cached pile up until a full collection.
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  // A full collection on an idle node frees the hidden class of `process.nextTick`'s records. Creating them then stays on a slow path for
+  // good, and each request creates several. One live record keeps the class alive.
+  const hook = createHook({ init: (_id, _type, _trigger, record) => void retained.push(record) }).enable();
+  process.nextTick(() => undefined);
+  hook.disable();
+}
