@@ -2,6 +2,7 @@
  * Runs statements that drizzle writes directly through the driver. drizzle fills in placeholders by name and wraps every call, which costs
  * a put more than SQLite does. Here the positions of the placeholders are found once, when a statement is prepared (docs/internals/adr/0016).
  */
+import { compileFunction } from 'node:vm';
 import type { Database, RunResult, Statement } from 'better-sqlite3';
 import { Param, Placeholder, type Query, getTableColumns, is } from 'drizzle-orm';
 import type { SQLiteTable } from 'drizzle-orm/sqlite-core';
@@ -17,41 +18,42 @@ interface Written {
   toSQL(): Query;
 }
 
-/** Source of one `?` in a statement: a named value, or a constant. */
-interface Place {
-  /** Name of the value; null for a constant. */
-  readonly name: string | null;
-  readonly constant: SqlValue;
+/** Expression for one `?` in a statement: a named value, or a constant. */
+function sourceOf(param: unknown): string {
+  if (is(param, Placeholder)) {
+    const name = JSON.stringify(param.name);
+    return `values[${name}] === undefined ? missing(${name}) : values[${name}]`;
+  }
+  // Columns of a state's tables are plain texts and numbers, which drizzle would not encode either.
+  if (is(param, Param)) return sourceOf(param.value);
+  assert(param === null || typeof param === 'string' || typeof param === 'number', 'a constant of a statement is a text or a number');
+  return JSON.stringify(param);
 }
 
-function placeOf(param: unknown): Place {
-  if (is(param, Placeholder)) return { name: param.name, constant: null };
-  // Columns of a state's tables are plain texts and numbers, which drizzle would not encode either.
-  if (is(param, Param)) return placeOf(param.value);
-  assert(param === null || typeof param === 'string' || typeof param === 'number', 'a constant of a statement is a text or a number');
-  return { name: null, constant: param };
+/**
+ * Compiles a function of one statement. A loop over names, shared by all statements, makes V8 look up every property by hash, and turns wide
+ * rows into dictionaries. The source consists of names and constants from this program, never of data.
+ */
+function compiled(parameters: readonly string[], expression: string): unknown {
+  return compileFunction(`return ${expression}`, parameters);
+}
+
+function missing(name: string): never {
+  throw new InvariantError(`a statement misses its value ${name}`);
 }
 
 class Direct {
   protected readonly statement: Statement<SqlValue[]>;
-  readonly #places: readonly Place[];
+  readonly #fill: (values: Values, onMissing: typeof missing) => SqlValue[];
 
   constructor(sqlite: Database, written: Written) {
     const { sql, params } = written.toSQL();
     this.statement = sqlite.prepare(sql);
-    this.#places = params.map(placeOf);
+    this.#fill = compiled(['values', 'missing'], `[${params.map(sourceOf).join()}]`) as () => SqlValue[];
   }
 
   protected fill(values: Values): SqlValue[] {
-    const places = this.#places;
-    const filled: SqlValue[] = [];
-    for (let at = 0; at < places.length; at += 1) {
-      const { name, constant } = places[at] as Place;
-      const value = name === null ? constant : values[name];
-      if (value === undefined) throw new InvariantError(`a statement misses its value ${name}`);
-      filled.push(value);
-    }
-    return filled;
+    return this.#fill(values, missing);
   }
 }
 
@@ -64,13 +66,13 @@ export class DirectChange extends Direct {
 
 /** A query whose columns are the fields of its rows, in the same order. */
 export class DirectSelect<R extends object> extends Direct {
-  readonly #names: readonly (keyof R & string)[];
+  readonly #named: (row: readonly SqlValue[]) => R;
 
   constructor(sqlite: Database, written: Written & { get(): R | undefined }, names: readonly (keyof R & string)[]) {
     super(sqlite, written);
     const columns = this.statement.columns().length;
     assert(columns === names.length, () => `a query of ${columns} columns has ${names.length} names: ${names.join(', ')}`);
-    this.#names = names;
+    this.#named = compiled(['row'], `{${names.map((name, at) => `${JSON.stringify(name)}: row[${at}]`).join()}}`) as () => R;
     this.statement.raw(true);
   }
 
@@ -84,12 +86,6 @@ export class DirectSelect<R extends object> extends Direct {
   all(values: Values): R[] {
     const rows = this.statement.all(...this.fill(values)) as readonly (readonly SqlValue[])[];
     return rows.map((row) => this.#named(row));
-  }
-
-  #named(row: readonly SqlValue[]): R {
-    const named: Record<string, SqlValue> = {};
-    for (let at = 0; at < this.#names.length; at += 1) named[this.#names[at] as string] = row[at] as SqlValue;
-    return named as R;
   }
 }
 

@@ -228,11 +228,12 @@ export class SqliteStateMachine implements StateMachine {
 
   #writeProgress(): void {
     const { stamp, ...row } = this.#context.progress;
+    // V8 is slow at adding properties after a spread.
     this.#context.statements.updateMeta.run({
-      ...row,
       stampMs: stamp?.ms ?? null,
       stampCounter: stamp?.counter ?? null,
       stampNode: stamp?.node ?? null,
+      ...row,
     });
   }
 

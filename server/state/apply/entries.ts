@@ -115,12 +115,12 @@ function moveHead(
   }
   const isCreated = head.deleted && deleted === 0;
   const createdChange = isCreated ? change : head.createdChange;
+  if (head.deleted !== (deleted === 1)) context.statements.markHead.run({ id: head.id, deleted });
   context.statements.updateHead.run({
     id: head.id,
     revision,
     revisionId,
     type,
-    deleted,
     createdAtMs,
     term,
     index,

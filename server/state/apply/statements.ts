@@ -53,7 +53,6 @@ function entryStatements({ sqlite, db }: Connection) {
             revision: value('revision'),
             revisionId: value('revisionId'),
             type: value('type'),
-            deleted: value('deleted'),
             createdAtMs: value('createdAtMs'),
             positionTerm: value('term'),
             positionIndex: value('index'),
@@ -61,6 +60,15 @@ function entryStatements({ sqlite, db }: Connection) {
             createdChange: value('createdChange'),
             lastChange: value('change'),
           })
+          .where(eq(entries.id, p('id'))),
+      ),
+    /** Apart from `updateHead`, because assigning `deleted` rewrites a page of `entries_live` even if the value stays. */
+    markHead: () =>
+      new DirectChange(
+        sqlite,
+        db
+          .update(entries)
+          .set({ deleted: value('deleted') })
           .where(eq(entries.id, p('id'))),
       ),
     insertRevision: () => new DirectChange(sqlite, db.insert(revisions).values(revisionRow)),
