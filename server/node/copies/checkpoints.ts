@@ -27,8 +27,8 @@ export interface CheckpointLimits {
 }
 
 export const CHECKPOINT_LIMITS: CheckpointLimits = {
-  // Larger syncs would delay those of the log, and fewer checkpoints would hardly copy less.
-  walBytes: 8 * 1024 * 1024,
+  // Overwrites change the same pages again, which a checkpoint copies once. Larger syncs would delay those of the log.
+  walBytes: 16 * 1024 * 1024,
   // Copying less than this takes less time than asking another thread.
   aheadBytes: 2 * 1024 * 1024,
   // Copying and syncing this much takes a millisecond or two.

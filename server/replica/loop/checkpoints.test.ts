@@ -101,7 +101,7 @@ test('the write-ahead log is synced in pieces while it grows, one at a time, and
   const ends: ((error?: Error) => void)[] = [];
   const failures: unknown[] = [];
   const point = new Checkpointer({
-    limits: { ...CHECKPOINT_LIMITS, aheadBytes: 1e9 },
+    limits: { ...CHECKPOINT_LIMITS, walBytes: 8 * 1024 * 1024, aheadBytes: 1e9 },
     logger: () => undefined,
     syncAhead: (path) =>
       new Promise((resolve, reject) => {
