@@ -27,3 +27,34 @@ test('a new state that is on the board before its path has arrived is none to re
   expect(client.view('default').condition).toBe('joining');
   expect(() => client.read('default', { type: 'registry' })).toThrow('no readable state: joining');
 });
+
+async function serving(board: Board): Promise<EngineClient> {
+  channel = new MessageChannel();
+  const client = new EngineClient({
+    port: channel.port2,
+    init: { nodeId: 'n1', client: 0, board: board.buffer, hasOneGroup: false, lab: false, staleAfterMs: 1, waitersMax: 1 },
+    openReader: (path) => ({ read: () => path, close: () => undefined }) as never,
+    keyring: new Keyring(),
+    scans: { close: () => undefined } as ScanClient,
+  });
+  channel.port1.postMessage([
+    { type: 'opened', opened: { ...OPENED, path: 'state/state-default-1.db', generation: 1 } },
+  ] satisfies HostMessage[]);
+  await vi.waitFor(() => expect(client.groups()).toEqual(['default']));
+  return client;
+}
+
+test('a replaced state file is not read once the board names its successor', async () => {
+  const board = new Board();
+  const client = await serving(board);
+  expect(client.read('default', { type: 'guard' })).toBe('state/state-default-1.db');
+  board.write(0, { ...board.read(0), generation: 3 });
+  expect(client.read('default', { type: 'guard' })).toBe('state/state-default-3.db');
+});
+
+test('a command above the level of its group is refused as not ready', async () => {
+  const client = await serving(new Board());
+  const command = { actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body: { type: 'finish-purge', id: 1 } } as const;
+  const options = { timeoutMs: 1, forward: 'always', frees: false, after: null } as const;
+  expect(await client.propose('default', command, options)).toEqual({ kind: 'refused', code: 'not-ready' });
+});
