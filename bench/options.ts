@@ -35,6 +35,8 @@ export type Part = (typeof PARTS)[number];
 
 export interface Options {
   readonly json: boolean;
+  /** Whether an encrypted cluster is one more subject of the workload. */
+  readonly encrypted: boolean;
   readonly only: readonly Part[];
   /** Duration of one measurement of one subject. */
   readonly seconds: number;
@@ -66,6 +68,7 @@ export const USAGE = `usage: npm run bench -- [options]
   --kills N        of leaders, in (failover) (20)
   --missed N       writes, in (catch-up) (100000)
   --copy-mb N      of state, in (snapshot) (1024)
+  --encrypted      an encrypted cluster as one more subject of the workload
   --against DIR    another built checkout, measured in turn with this one
   --json           one JSON document instead of tables
 `;
@@ -80,6 +83,7 @@ export function parseOptions(argv: readonly string[]): Options {
   const quick = values.quick === true;
   return {
     json: values.json === true,
+    encrypted: values.encrypted === true,
     only: partsOf(values.only ?? WORKLOAD_PARTS.join(',')),
     seconds: whole('seconds', values.seconds ?? '2'),
     rounds: whole('rounds', values.rounds ?? (quick ? '1' : '3')),
@@ -96,6 +100,7 @@ export function parseOptions(argv: readonly string[]): Options {
 function parse(argv: readonly string[]): {
   readonly values: {
     json?: boolean;
+    encrypted?: boolean;
     quick?: boolean;
     only?: string;
     seconds?: string;
@@ -111,6 +116,7 @@ function parse(argv: readonly string[]): {
       args: [...argv],
       options: {
         json: { type: 'boolean' },
+        encrypted: { type: 'boolean' },
         quick: { type: 'boolean' },
         only: { type: 'string' },
         seconds: { type: 'string' },

@@ -1,4 +1,5 @@
 /** Confman, etcd and Consul with the same data, and the requests with which each does the same job. */
+import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConsistencyMode } from '../../lib/contract/model.ts';
@@ -60,13 +61,24 @@ export interface ConfmanStores {
   readonly byToken: Store;
 }
 
-export async function confmanStores(processes: Processes, root: string, name: string, keys: number): Promise<ConfmanStores> {
+export async function confmanStores(
+  processes: Processes,
+  root: string,
+  name: string,
+  keys: number,
+  isEncrypted = false,
+): Promise<ConfmanStores> {
   const issuer = await TestIssuer.start();
   processes.atEnd(async () => issuer.stop());
   const issuers = join(processes.tempDir(), 'issuers.json');
   writeFileSync(issuers, JSON.stringify([{ issuer: issuer.url, audience: AUDIENCE }]));
-  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node', env: { CONFMAN_TRUSTED_ISSUERS: issuers } });
+  const keyFile = join(processes.tempDir(), 'keys');
+  writeFileSync(keyFile, randomBytes(32).toString('base64'));
+  const env = { CONFMAN_TRUSTED_ISSUERS: issuers, ...(isEncrypted ? { CONFMAN_ENCRYPTION_KEY_FILE: keyFile } : {}) };
+  const cluster = await ConfmanCluster.start(processes, { root, web: false, door: 'node', env });
   const { leader, follower } = await cluster.roles();
+  if (isEncrypted && (await cluster.ask<{ activeKeyId: string | null }>(leader, '/cluster/encryption')).activeKeyId === null)
+    throw new Error(`${name} has no active encryption key`);
   await load(keys, async (namespace, some) => {
     const operations = some.map((key) => ({ op: 'put', key, value: VALUE }));
     return cluster.ask(leader, `/namespaces/bench%2F${namespace}/batch`, { method: 'POST', body: { operations } });

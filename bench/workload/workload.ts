@@ -47,8 +47,9 @@ export async function measureWorkload(context: Context): Promise<Workload | null
   say(`loading ${keys} entries`);
   const confman = await confmanStores(processes, root, 'confman', keys);
   const against = options.against === null ? null : await confmanStores(processes, options.against, 'other checkout', keys);
+  const encrypted = options.encrypted ? await confmanStores(processes, root, 'encrypted', keys, true) : null;
   const compared = scenarios.length === 0 ? [] : [await etcdStore(processes, keys), await consulStore(processes, FEW_KEYS)];
-  const others = [...compared, against?.byKey ?? null].filter((store) => store !== null);
+  const others = [...compared, against?.byKey ?? null, encrypted?.byKey ?? null].filter((store) => store !== null);
   const stores = [confman.byKey, ...others];
   for (const store of [...stores, confman.byToken]) await checkReads(store);
   say('warming up, and waiting for background work');
@@ -98,6 +99,7 @@ export function expectWorkload({ rows, newConnections, view }: Workload): readon
     if (target !== undefined) expect(part, `${title}, to etcd`, ratioTo('etcd', scenario), 'least', target);
     if (scenario === MIXED) expect(part, `${title}, p99 to etcd's`, p99Of('confman') / p99Of('etcd'), 'most', 1);
     expect(part, `${title}, workload token to API key`, 1 / ratioTo('workload token', scenario), 'least', SHARE_MIN);
+    expect(part, `${title}, encrypted to unencrypted`, 1 / ratioTo('encrypted', scenario), 'least', SHARE_MIN);
     const errors = point.subjects.reduce((sum, subject) => sum + subject.errors, 0);
     if (errors > 0) expect(part, `${title}, failed requests`, errors, 'most', 0);
   }
