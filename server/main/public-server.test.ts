@@ -174,4 +174,11 @@ describe('raw connections to the API', () => {
     socket.end(request);
     await expect(responses(1)).resolves.toBeUndefined();
   });
+
+  test('get their responses if a burst of clients half-close', async () => {
+    const port = await serve(null);
+    const sockets = Array.from({ length: 20 }, () => connect(port, HOST).end('GET /health HTTP/1.1\r\nHost: a\r\n\r\n'));
+    const responses = await Promise.all(sockets.map(async (socket) => (await socket.toArray()).join('')));
+    expect(responses.filter((response) => !response.endsWith('ok'))).toEqual([]);
+  });
 });

@@ -1,8 +1,9 @@
+import { PassThrough } from 'node:stream';
 import { setImmediate as iteration } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { ACCEPTS_MAX, RequestBatches } from './request-batches.ts';
 
-const CONNECTION = {};
+const CONNECTION = new PassThrough();
 
 test('requests wait while each iteration accepts a connection, and then run in order', async () => {
   const batches = new RequestBatches();
@@ -14,9 +15,9 @@ test('requests wait while each iteration accepts a connection, and then run in o
     batches.add(CONNECTION, () => served.push(request));
     await iteration();
   }
-  expect(served).toEqual([0]);
+  expect([served, CONNECTION.isPaused()]).toEqual([[0], true]);
   await iteration();
-  expect(served).toEqual([0, 1, 2, 3]);
+  expect([served, CONNECTION.isPaused()]).toEqual([[0, 1, 2, 3], false]);
 });
 
 test('an endless stream of connections does not starve requests', async () => {

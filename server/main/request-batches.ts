@@ -4,16 +4,24 @@
  *
  * It also keeps a busy server from starving new connections. libuv accepts one connection per iteration, so a burst of them would wait for
  * one batch each. A batch is therefore postponed while connections keep arriving.
+ *
+ * A client may half-close behind its request, upon which Node.js ends the connection. The response has to be written before that is read.
  */
+import type { Readable } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 
 /** Most connections that are accepted while a batch waits. */
-export const ACCEPTS_MAX = 128;
+export const ACCEPTS_MAX = 256;
 
 export class RequestBatches {
   #batch: (() => void)[] = [];
   /** Number of connections since the last batch. */
   #accepted = 0;
-  /** Connections whose first requests have been served. */
+  /** Connections of the requests that were added in this iteration. */
+  #added: Readable[] = [];
+  /** Connections that are not read while their batch is postponed. */
+  readonly #paused: Readable[] = [];
+  /** TLS connections whose first requests have been served. */
   readonly #established = new WeakSet();
 
   /** To be called for each new connection. */
@@ -22,20 +30,27 @@ export class RequestBatches {
   }
 
   /**
-   * Serves a request with the next batch, in the order of arrival. The first requests of a connection are served at once: a one-shot client
-   * may half-close behind them, upon which Node.js ends the connection.
+   * Serves a request with the next batch, in the order of arrival. The first requests of a TLS connection are served at once, because
+   * its end can arrive in the same read.
    */
-  add(connection: object, serve: () => void): void {
-    if (!this.#established.has(connection)) {
+  add(connection: Readable, serve: () => void): void {
+    if (connection instanceof TLSSocket && !this.#established.has(connection)) {
       setImmediate(() => this.#established.add(connection));
       return serve();
     }
+    this.#added.push(connection);
     if (this.#batch.push(serve) === 1) this.#afterIteration(0);
   }
 
   #afterIteration(acceptedBefore: number): void {
     setImmediate(() => {
-      if (this.#accepted > acceptedBefore && this.#accepted < ACCEPTS_MAX) return this.#afterIteration(this.#accepted);
+      const added = this.#added;
+      this.#added = [];
+      if (this.#accepted > acceptedBefore && this.#accepted < ACCEPTS_MAX) {
+        for (const connection of added) if (!connection.isPaused()) this.#paused.push(connection.pause());
+        return this.#afterIteration(this.#accepted);
+      }
+      for (const connection of this.#paused.splice(0)) connection.resume();
       const batch = this.#batch;
       this.#batch = [];
       this.#accepted = 0;
