@@ -176,3 +176,16 @@ test('moves and the removal of groups exclude rewrites and purges, in both direc
   expect((await api.delete('/api/v1/cluster/groups/b')).status).toBeLessThan(300);
   expectProblem(await t.activate(NEW_KEY), 'move-in-progress');
 });
+
+test('a leader without the key hands over to a node that has it', async () => {
+  const t = await EncryptionBed.start();
+  const { cluster } = t.bed.apis;
+  await t.activate(OLD_KEY);
+  await t.settle();
+  t.distribute([NEW_KEY]);
+  await t.step();
+  expect(cluster.leader).toBe('n1');
+  cluster.engine('n3').keyring.replace([OLD_KEY]);
+  await t.step();
+  expect(cluster.leader).toBe('n3');
+});

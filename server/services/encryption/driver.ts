@@ -9,20 +9,25 @@ import { isMoving } from '../../shards/changes.ts';
 import type { AnswerOf, EncryptionState } from '../../state/types.ts';
 import type { MovePorts } from '../moves/ports.ts';
 import { drivePurge } from '../purge/drive.ts';
-import { hasScrubbed } from './status.ts';
+import { hasScrubbed, isReachable } from './status.ts';
+import { fullNodes } from '../../../lib/contract/cluster-health.ts';
+import { missingKeyIds } from '../../encryption/keyring.ts';
 
 /** Longest time that a round rewrites one group, so that a purge does not wait for a rotation. */
 const ROUND_MS = 1_000;
 /** Pause between two pages, in which other commands have the log to themselves. */
 const PAGE_PAUSE_MS = 20;
+/** Time for one attempt to hand over leadership, and between two of them. */
+const HANDOVER_MS = 2_000;
 
 export class EncryptionDriver {
-  readonly #engine: Pick<Engine, 'read' | 'status' | 'keyring'>;
+  readonly #engine: Engine;
   readonly #ports: MovePorts;
   /** Groups in which each unfinished purge is done. Repeating it there would make their nodes scrub again. */
   #purged = new Map<number, Set<string>>();
+  #nextHandoverMs = 0;
 
-  constructor(engine: Pick<Engine, 'read' | 'status' | 'keyring'>, ports: MovePorts) {
+  constructor(engine: Engine, ports: MovePorts) {
     this.#engine = engine;
     this.#ports = ports;
   }
@@ -35,6 +40,7 @@ export class EncryptionDriver {
   async step(): Promise<boolean> {
     if (!this.leads()) return false;
     const state = this.#engine.read(DEFAULT_GROUP, { type: 'encryption' }).data;
+    if (missingKeyIds(state, this.#engine.keyring.ids()).length > 0) await this.#handOver(state);
     if (!state.isScrubDue) return false;
     // The registry is read last, so it has every group that existed when the work began.
     const purges = this.#engine.read(DEFAULT_GROUP, { type: 'purges' }).data;
@@ -46,6 +52,22 @@ export class EncryptionDriver {
     // Only a recovery can start a rewrite while a move is in progress.
     if (state.cursor !== null && !isMoving(registry)) for (const group of groups) if (!(await this.#rewrite(group, state))) break;
     return true;
+  }
+
+  /** A leader that lacks a key cannot drive rewrites, rollouts or automatic publications, so a node that has all keys takes over. */
+  async #handOver(state: EncryptionState): Promise<void> {
+    if (this.#ports.nowMs() < this.#nextHandoverMs) return;
+    const { cluster, nodes, groups } = await this.#engine.status();
+    const replicas = groups.find(({ id }) => id === DEFAULT_GROUP)?.members ?? [];
+    const heir = nodes.find(
+      (node) =>
+        isReachable(node) &&
+        !fullNodes(cluster.reasons).has(node.id) &&
+        replicas.some((replica) => replica.node === node.id && replica.role === 'follower') &&
+        missingKeyIds(state, node.encryption?.keyIds ?? []).length === 0,
+    );
+    if (heir !== undefined) await this.#engine.transferLeadership(DEFAULT_GROUP, heir.id, { timeoutMs: HANDOVER_MS });
+    this.#nextHandoverMs = this.#ports.nowMs() + HANDOVER_MS;
   }
 
   async #purge(purges: AnswerOf<'purges'>, groups: readonly string[]): Promise<void> {
