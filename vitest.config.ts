@@ -143,6 +143,18 @@ export default defineConfig({
       {
         extends: true,
         test: {
+          // Encryption, rotation and purge through upgrades and crashes, on every kind of log: `npm run test:encryption`.
+          name: 'encryption',
+          include: ['e2e/encryption/*.test.ts'],
+          exclude: sourceOnly,
+          globalSetup: ['scripts/build-server-for-tests.ts'],
+          testTimeout: 2 * HANGS_MS,
+          hookTimeout: HANGS_MS,
+        },
+      },
+      {
+        extends: true,
+        test: {
           name: 'packages',
           include: ['e2e/packages/*.test.ts'],
           exclude: sourceOnly,

@@ -48,6 +48,8 @@ export class NodeProcess {
   spec: NodeSpec;
   /** Path of the program for the next start. */
   program: string;
+  /** Called with each piece of output as it arrives. */
+  onOutput: ((text: string) => void) | null = null;
   #child: ChildProcess | null = null;
   #ended: Promise<Ending> | null = null;
   #said = '';
@@ -111,6 +113,7 @@ export class NodeProcess {
     const hear = (chunk: Buffer): void => {
       this.#said += chunk.toString();
       log.write(chunk);
+      this.onOutput?.(chunk.toString());
     };
     child.stdout.on('data', hear);
     child.stderr.on('data', hear);

@@ -20,7 +20,7 @@ test('activation needs a cluster administrator, and the key on every member', as
 
 test('rewrites reach every table of every group although proposals fail, and change nothing that clients see', async () => {
   const t = await EncryptionBed.start();
-  const { api, apis } = t.bed;
+  const { apis } = t.bed;
   await t.propose('root', [put('p', 'secret-proposed')]);
   await t.scatter('secret-1', 'secret-2', 'secret-3');
   const requestHash = hash('sha256', '{"value":"secret-1"}');
@@ -40,7 +40,7 @@ test('rewrites reach every table of every group although proposals fail, and cha
   const seen = async () => [
     await t.history(),
     (await t.show('root')).changes,
-    await (await fetch(`${t.bed.urls[0]}/v1/kv/shop/k`, { headers: { 'x-consul-token': apis.adminKey } })).json(),
+    await (await fetch(`${t.bed.urls[0]}/v1/kv/shop/k`, { headers: { 'x-consul-token': apis.adminKey } })).text(),
     watched('default'),
     watched('default', 'a'),
     watched('b'),

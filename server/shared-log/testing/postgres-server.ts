@@ -162,6 +162,7 @@ export class PostgresServer {
       cwd: this.#dir,
       env: { ...process.env, PGOPTIONS: '-c synchronous_commit=local -c default_transaction_read_only=off' },
       encoding: 'utf8',
+      maxBuffer: Infinity,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
   }

@@ -1,0 +1,119 @@
+/** `kill -9` at each step of an activation, a rewrite, a scrub and a purge loses nothing, and the work resumes by itself. */
+import { randomBytes } from 'node:crypto';
+import { watch } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { expectAllWritten } from '../cluster/agree.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { until } from '../cluster/until.ts';
+import { Bed, OLD_KEY } from './bed.ts';
+import { LOGS, RAFT } from './logs.ts';
+import { Markers } from './markers.ts';
+import { envelopeTraces, findStored } from './traces.ts';
+
+/** Resolves when a node has reached a step. It is called before the work begins. */
+type Step = (node: NodeProcess, bed: Bed) => Promise<unknown>;
+
+function fileAppears(pattern: RegExp): Step {
+  return async ({ spec }) =>
+    new Promise((resolve) => {
+      const watcher = watch(join(spec.data, 'state'), { persistent: false }, (event, name) => {
+        if (event === 'rename' && pattern.test(name ?? '')) resolve(watcher.close());
+      });
+    });
+}
+
+function logs(message: string): Step {
+  return async (node) =>
+    new Promise((resolve) => {
+      node.onOutput = (text) => text.includes(`"${message}"`) && resolve(null);
+    });
+}
+
+/** Polls without a pause, because these steps are short. */
+function rowsLeftBelow(rows: number): Step {
+  return async (_, bed) => {
+    for (;;) {
+      const { phase, rowsLeft } = await bed.status();
+      if (phase !== 'idle' && rowsLeft < rows) return;
+    }
+  };
+}
+
+const SCRUB_STEPS: Readonly<Record<string, Step>> = {
+  'copying the state': fileAppears(/^side-scrub-/),
+  'catching up the copy': fileAppears(/^state-default-\d+\.db$/),
+  'switching to the copy': fileAppears(/^state-default\.json$/),
+  'cleaning the log': logs('scrub-cleaning-log'),
+};
+const REWRITE_STEPS: Readonly<Record<string, Step>> = { rewriting: rowsLeftBelow(2500), activating: rowsLeftBelow(Infinity) };
+
+/** Restarts the victims when the leader reaches a step of the work, and waits until the work is done. */
+async function crash(bed: Bed, victims: string, step: Step, work: () => Promise<unknown>): Promise<void> {
+  const leader = await bed.cluster.leader();
+  await Promise.all([step(leader, bed).then(async () => bed.restart(victims === 'the leader' ? [leader] : bed.cluster.nodes)), work()]);
+  await bed.until('all three nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === 3);
+}
+
+describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
+  for (const log of LOGS)
+    describe.runIf(log.isInstalled)(log.title, () => {
+      test('at each step of a scrub and of a rewrite, under load', async () => {
+        const bed = await Bed.start(log);
+        const markers = await Markers.byEveryRoute(bed, 'shop');
+        const before = await markers.readAll();
+        await bed.fill();
+        const load = bed.load(markers.value('load'));
+        const keys = Object.keys(REWRITE_STEPS).map(() => randomBytes(32));
+        for (const node of bed.running) bed.writeKeys(node, keys);
+
+        const storeSteps = log === RAFT ? {} : { 'making a snapshot for the store': fileAppears(/^side-out-/) };
+        for (const [at, [name, step]] of Object.entries<Step>({ ...SCRUB_STEPS, ...storeSteps }).entries()) {
+          const leak = new Markers(bed, `leak-${at}`);
+          await leak.put('password', name);
+          await leak.put('password', 'replacement');
+          await crash(bed, victims, step, async () => bed.purge(`leak-${at}`, 'password', [1]));
+          expect(await findStored(bed, leak.tracesOf(name))).toEqual([]);
+        }
+
+        await bed.restart(bed.running.filter((node) => node.logged('encryption-keys-loaded').length === 0));
+        for (const [at, [name, step]] of Object.entries(REWRITE_STEPS).entries()) {
+          await crash(bed, victims, step, async () => bed.activate(keys[at] as Buffer));
+          expect(await findStored(bed, [...markers.traces, ...keys.slice(0, at).flatMap(envelopeTraces)]), name).toEqual([]);
+        }
+        await load.end();
+        await bed.distribute(keys.slice(-1));
+        expect(await markers.readAll()).toEqual(before);
+        await expectAllWritten(bed.cluster, load);
+      });
+    });
+
+  test('while a purge and an activation have reached only some groups', async () => {
+    const bed = await Bed.start(RAFT);
+    const { cluster } = bed;
+    const [n1, , n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+    await bed.distribute([OLD_KEY]);
+    const markers = new Markers(bed, 'shop');
+    await bed.move('shop', 'slow', [n3.id]);
+    await markers.put('kept');
+    await markers.put('password', 'leaked');
+    await bed.move('shop', 'last', [n1.id]);
+    await markers.put('password', 'replacement');
+    const brief = { 'x-confman-max-wait': '3s' };
+    for (const [phase, traces, begin] of [
+      ['purging', markers.tracesOf('leaked'), async () => bed.purge('shop', 'password', [1], brief)],
+      ['rewriting', markers.traces, async () => bed.activate(OLD_KEY, brief)],
+    ] as const) {
+      await until('n2 leads', async () => bed.ok('POST', '/api/v1/cluster/groups/default/leader', { node: 'n2' }));
+      await bed.holdApply(n3, true);
+      expect((await begin()).json['pending']).toContain('slow');
+      expect((await bed.status()).phase).toBe(phase);
+      const killed = victims === 'the leader' ? [await cluster.leader(bed.running)] : cluster.nodes;
+      await Promise.all(killed.map(async (node) => node.kill()));
+      await Promise.all([bed.restart(killed), until('n3 applies', async () => bed.holdApply(n3, false).then(() => true))]);
+      await bed.idle();
+      expect(await findStored(bed, traces)).toEqual([]);
+    }
+    expect(await markers.history('password')).toMatchObject([{ value: markers.value('replacement') }, { purged: true }]);
+  });
+});

@@ -1,0 +1,42 @@
+/** A scrub needs space for a copy of the state. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { expectAllWritten } from '../cluster/agree.ts';
+import { Bed, LATEST, NEW_KEY, OLD_KEY } from './bed.ts';
+import { RAFT } from './logs.ts';
+import { Markers } from './markers.ts';
+import { envelopeTraces, findTraces } from './traces.ts';
+
+/** Much more than other tests write or delete meanwhile. The blocks are only allocated. */
+const FILLER_BYTES = 4 * 2 ** 30;
+
+test('a node whose disk is too full for a scrub says so, keeps serving, and resumes when there is space', async () => {
+  const bed = await Bed.start(RAFT, { keys: [OLD_KEY, NEW_KEY] });
+  const markers = await Markers.byEveryRoute(bed, 'shop');
+  const folder = mkdtempSync(join(tmpdir(), 'confman-filler-'));
+  const free = (): void => rmSync(folder, { recursive: true, force: true });
+  onTestFinished(free);
+  execFileSync('fallocate', ['--length', String(FILLER_BYTES), join(folder, 'filler')]);
+  const { bavail, bsize } = statfsSync(folder);
+  // The first in the order of scrubs, which must not hold up the others.
+  const full = bed.cluster.node('n1');
+  await full.kill();
+  full.start({ '--disk-reserve': `${Math.round((bavail * bsize + FILLER_BYTES / 2) / 2 ** 20)}MiB` });
+  const load = bed.load(markers.value('load'));
+
+  await bed.activate(NEW_KEY);
+  const status = await bed.until('only n1 is left', ({ nodes }) => nodes.map(({ scrub }) => scrub).join() === 'blocked,done,done');
+  expect(status).toMatchObject({ phase: 'scrubbing', keys: [{ state: 'active' }, { state: 'in-use' }] });
+  expect(status.waitingFor.join('\n')).toMatch(/The scrub of n1 has not finished: it needs \d+ MiB .* and \d+ MiB are free/);
+  await markers.put('meanwhile');
+  expect((await bed.cluster.get(full, 'shop', 'meanwhile', LATEST)).json['value']).toBe(markers.value('meanwhile'));
+
+  free();
+  await bed.idle();
+  await load.end();
+  expect(await findTraces(bed, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
+  await expectAllWritten(bed.cluster, load);
+});

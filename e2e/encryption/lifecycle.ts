@@ -1,0 +1,38 @@
+/** From plaintext through a purge to encryption. `npm test` runs it on few nodes, `npm run test:encryption` on three. */
+import { expect } from 'vitest';
+import { expectEqualContents } from '../cluster/agree.ts';
+import { type Bed, OLD_KEY } from './bed.ts';
+import { Markers } from './markers.ts';
+import { findTraces } from './traces.ts';
+
+/** Markers that end up in no live entry, and therefore in no search index. */
+const NOT_INDEXED = new Set(['refused', 'proposed', 'edited', 'candidate']);
+
+export async function expectPurgeAndActivationToRemoveTraces(bed: Bed): Promise<void> {
+  const markers = await Markers.byEveryRoute(bed, 'shop');
+  await markers.put('password', 'leaked');
+  const found = (await findTraces(bed, markers.traces)).join('\n');
+  for (const { id } of bed.running)
+    for (const { kind, of } of markers.traces) {
+      if (kind === 'value') expect(found).toContain(`value of ${of} in ${bed.store === undefined ? `${id}/log` : 'store'}/`);
+      else if (kind !== 'trigram' || !NOT_INDEXED.has(of)) expect(found).toContain(`${kind} of ${of} in ${id}/state/`);
+    }
+  for (const kind of ['value', 'crc', 'request-hash']) expect(found).toContain(`${kind} of leaked in backup`);
+
+  await markers.put('password', 'replacement');
+  await bed.purge('shop', 'password', [1]);
+  await bed.idle();
+  const left = await findTraces(bed, markers.traces);
+  expect(left.filter((line) => line.includes(' of leaked '))).toEqual([]);
+  // Only a snapshot has CRCs, so this shows that the search looks into the snapshots of a store.
+  expect(left.join('\n')).toContain(`crc of replacement in ${bed.store === undefined ? 'n1' : 'store'}/`);
+
+  const before = await markers.readAll();
+  await bed.distribute([OLD_KEY]);
+  await bed.activate(OLD_KEY);
+  await bed.idle();
+  const later = await Markers.byEveryRoute(bed, 'later');
+  expect(await findTraces(bed, [...markers.traces, ...later.traces])).toEqual([]);
+  expect(await markers.readAll()).toEqual(before);
+  await expectEqualContents(bed.running);
+}

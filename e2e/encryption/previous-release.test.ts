@@ -1,0 +1,139 @@
+/** The data and the clients of the previous release. */
+import { spawn } from 'node:child_process';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { entryPath } from '../../lib/contract/api-paths.ts';
+import { idOfKey } from '../../server/encryption/keyring.ts';
+import { STORE_PASSWORD } from '../../server/shared-log/testing/credentials.ts';
+import { expectAllWritten } from '../cluster/agree.ts';
+import { type Build, hasPreviousRelease, previousBuild } from '../cluster/builds.ts';
+import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
+import { until } from '../cluster/until.ts';
+import { Bed, OLD_KEY } from './bed.ts';
+import { LOGS, RAFT } from './logs.ts';
+import { Markers } from './markers.ts';
+import { findStored, findTraces } from './traces.ts';
+
+const ONCE = { 'idempotency-key': 'once' };
+
+let previous: Build;
+
+async function upgrade(bed: Bed, node: NodeProcess): Promise<void> {
+  expect((await node.terminate()).code).toBe(0);
+  node.program = PROGRAM;
+  bed.writeKeys(node, [OLD_KEY]);
+  await bed.restart([node]);
+}
+
+async function expectLevelTooLow({ cluster }: Bed, node: NodeProcess): Promise<void> {
+  const responses = await Promise.all([
+    cluster.api(node, '/cluster/encryption', { method: 'PUT', body: { keyId: idOfKey(OLD_KEY) } }),
+    cluster.api(node, `${entryPath('shop', 'restored')}/purge?confirm=shop`, { method: 'POST', body: { revisions: [1] } }),
+  ]);
+  expect(responses.map(({ status, code }) => `${status} ${code}`)).toEqual(['409 level-too-low', '409 level-too-low']);
+}
+
+interface Run {
+  /** One line for each start of the program, with the password that it got. */
+  starts: string;
+  errors: string;
+  code: number | null;
+}
+
+function previousRun({ cluster }: Bed, key: string): Run {
+  const args = ['run', '-n', 'shop', '--', 'sh', '-c', 'echo "[$PASSWORD]"; exec cat'];
+  const child = spawn(process.execPath, [join(dirname(previous.program), 'cli.mjs'), ...args], {
+    env: {
+      NODE_ENV: 'production',
+      PATH: process.env['PATH'],
+      HOME: cluster.folder,
+      CONFMAN_ENDPOINT: cluster.node('n1').url,
+      CONFMAN_KEY: key,
+    },
+  });
+  onTestFinished(() => void child.kill());
+  const run: Run = { starts: '', errors: '', code: null };
+  child.stdout.on('data', (chunk: Buffer) => (run.starts += chunk.toString()));
+  child.stderr.on('data', (chunk: Buffer) => (run.errors += chunk.toString()));
+  child.on('close', (code) => (run.code = code));
+  return run;
+}
+
+describe.runIf(hasPreviousRelease())('with the git history of the previous release', () => {
+  beforeAll(async () => {
+    previous = await previousBuild();
+  });
+  afterAll(async () => previous?.remove());
+
+  for (const log of LOGS)
+    describe.runIf(log.isInstalled)(log.title, () => {
+      test('its data is encrypted under load, while leaders are killed and a node is down', async () => {
+        // That release does not pass `log-password` on to PostgreSQL.
+        const bed = await Bed.start(log, { program: previous.program, env: { PGPASSWORD: STORE_PASSWORD } });
+        const { cluster } = bed;
+        const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+        const markers = new Markers(bed, 'shop');
+        await markers.writeEntries();
+        const first = await markers.put('retried', 'retried', ONCE);
+        const expectReplay = async (): Promise<void> => {
+          const path = entryPath('shop', 'retried');
+          expect((await bed.ok('PUT', path, { value: markers.value('retried') }, ONCE)).json).toMatchObject(first.json);
+          expect((await bed.send('PUT', path, { value: markers.value('other') }, ONCE)).code).toBe('idempotency-key-reused');
+        };
+        await bed.fill();
+        const kinds = (await findTraces(bed, markers.traces)).map((line) => line.split(' ')[0]);
+        expect(new Set(kinds)).toEqual(new Set(['value', 'trigram', 'crc', 'request-hash']));
+
+        const load = bed.load(markers.value('load'));
+        for (const node of [n1, n2]) await upgrade(bed, node);
+        await expectLevelTooLow(bed, n1);
+        await upgrade(bed, n3);
+        await until('the level has risen', async () => bed.ok('POST', `${entryPath('shop', 'put')}/purge?dryRun=true`, { revisions: [] }));
+        await markers.writeChangeRequests();
+        const before = await markers.readAll();
+        expect(await bed.status()).toMatchObject({ activeKeyId: null, phase: 'idle' });
+
+        const down = await cluster.leader();
+        await bed.activate(OLD_KEY);
+        await down.kill();
+        await expectReplay();
+        await bed.restart([await cluster.leader(bed.running)]);
+        await bed.until('the running nodes have scrubbed', ({ nodes }) =>
+          nodes.every(({ id, scrub }) => id === down.id || scrub === 'done'),
+        );
+        const places = (await findStored(bed, markers.traces)).map((line) => / in (\w+)/.exec(line)?.[1]);
+        expect(new Set(places)).toEqual(new Set([down.id]));
+        // With an external log, a node that stays away drops out of the member list.
+        if (log === RAFT) expect((await bed.status()).waitingFor).toEqual([expect.stringContaining(`${down.id} does not respond`)]);
+
+        await bed.restart([down]);
+        await bed.until('all three nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === 3);
+        await load.end();
+        await expectReplay();
+        expect(await findTraces(bed, markers.traces)).toEqual([]);
+        expect(await markers.readAll()).toEqual(before);
+        await expectAllWritten(cluster, load);
+      });
+    });
+
+  test('its `run` never starts a program with an empty restricted value', async () => {
+    const bed = await Bed.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
+    const keyWith = async (reveal: boolean): Promise<string> =>
+      String((await bed.ok('POST', '/api/v1/keys', { name: `reveal-${reveal}`, role: 'viewer', reveal })).json['secret']);
+    const [plainKey, permittedKey] = [await keyWith(false), await keyWith(true)];
+    await bed.ok('PUT', entryPath('shop', 'password'), { value: 'first' });
+    const [plain, permitted] = [previousRun(bed, plainKey), previousRun(bed, permittedKey)];
+    await until('both programs run', () => plain.starts !== '' && permitted.starts !== '');
+
+    await bed.ok('PUT', '/api/v1/namespaces/shop/policy', { restricted: ['password'] });
+    await bed.ok('PUT', entryPath('shop', 'password'), { value: 'second' });
+    const late = previousRun(bed, plainKey);
+    await until(
+      'all have seen the change',
+      () => permitted.starts.includes('second') && plain.errors.includes('reveal') && late.code !== null,
+    );
+    expect(permitted.starts).toBe('[first]\n[second]\n');
+    expect(plain).toMatchObject({ starts: '[first]\n', code: null });
+    expect([late.starts, late.code === 0, late.errors]).toEqual(['', false, expect.stringContaining('reveal')]);
+  });
+});

@@ -1,0 +1,126 @@
+/** After a purge, no response and no file has the value, wherever moves and rewrites have taken it. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { entryPath } from '../../lib/contract/api-paths.ts';
+import { EventReader } from '../../server/http/testing/sse.ts';
+import { connectReader } from '../../server/state/database.ts';
+import { expectEqualContents } from '../cluster/agree.ts';
+import type { RawAnswer } from '../cluster/http.ts';
+import { changeRegistry } from '../cluster/registry.ts';
+import { until } from '../cluster/until.ts';
+import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
+import { LOGS, RAFT } from './logs.ts';
+import { Markers } from './markers.ts';
+import { envelopeTraces, findTraces } from './traces.ts';
+
+const PASSWORD = entryPath('shop', 'password');
+
+/** Writes the marker `leaked` as revisions 1 and 2, in a closed change request and in a refused write. */
+async function leak(bed: Bed, markers: Markers): Promise<{ readonly start: RawAnswer; readonly leaked: RawAnswer }> {
+  const start = await markers.put('kept');
+  await markers.put('password', 'leaked');
+  await bed.ok('POST', `${await markers.propose('password', 'leaked')}/close`, {});
+  if (bed.store === undefined) await bed.move('shop', 'removed');
+  const leaked = await markers.put('password', 'leaked');
+  await markers.refused('password', 'leaked');
+  if (bed.store === undefined) {
+    await bed.move('shop', 'last');
+    await changeRegistry(bed.cluster, '/groups/removed', 'DELETE');
+    for (const node of bed.running) await until('the group is gone', async () => (await bed.cluster.status(node)).groups.length === 2);
+  }
+  await markers.put('password', 'replacement');
+  return { start, leaked };
+}
+
+/** The requests that return the leaked value, on every node. */
+async function leakingReads(
+  bed: Bed,
+  markers: Markers,
+  { start, leaked }: Awaited<ReturnType<typeof leak>>,
+  token: string,
+): Promise<string[]> {
+  const paths = [
+    `${PASSWORD}?revision=1`,
+    `${PASSWORD}?revision=2`,
+    `${PASSWORD}/history`,
+    '/namespaces/shop/change-requests/1',
+    `/namespaces/shop/config?at=${encodeURIComponent(String(leaked.json['version']))}`,
+  ];
+  const found = new Set<string>();
+  for (const node of bed.running) {
+    for (const path of paths) {
+      const { status, text } = await bed.cluster.api(node, path, {
+        headers: { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' },
+      });
+      expect([200, 410], text).toContain(status);
+      if (text.includes(markers.value('leaked'))) found.add(path);
+    }
+    const watch = await EventReader.open(`${node.url}/api/v1/watch?namespace=shop&values=true`, {
+      'x-api-key': bed.cluster.adminKey,
+      'last-event-id': start.token,
+    });
+    const { event } = (await watch.next((one) => one.event === 'compacted' || JSON.stringify(one).includes(markers.value('leaked')))) ?? {};
+    if (event !== 'compacted') found.add('watch');
+    watch.close();
+  }
+  return [...found];
+}
+
+/** The number of envelopes of the password, in all tables of all states of the first node. */
+function storedEnvelopes({ cluster }: Bed): number {
+  const dir = join(cluster.node('n1').spec.data, 'state');
+  let count = 0;
+  for (const file of readdirSync(dir).filter((name) => /^state-.*\.db$/.test(name))) {
+    const { sqlite } = connectReader(join(dir, file));
+    for (const table of ['revisions', 'archived_events', 'request_changes'])
+      count += Number(sqlite.prepare(`SELECT count(envelope) FROM ${table} WHERE key = 'password'`).pluck().get());
+    sqlite.close();
+  }
+  return count;
+}
+
+for (const log of LOGS)
+  describe.runIf(log.isInstalled)(`${log.title}${log === RAFT ? ', after moves and the removal of a group' : ''}`, () => {
+    test('a purge leaves no plaintext', async () => {
+      const bed = await Bed.start(log);
+      const markers = new Markers(bed, 'shop');
+      const versions = await leak(bed, markers);
+      // `at` does not reach back before a move.
+      expect(await leakingReads(bed, markers, versions, (await markers.put('other')).token)).toHaveLength(log === RAFT ? 5 : 6);
+      const { token, json } = await bed.purge('shop', 'password', [1, 2]);
+      expect(json).toMatchObject({ pending: [], finishedRequests: [1] });
+      expect(await leakingReads(bed, markers, versions, token)).toEqual([]);
+      await bed.idle();
+      expect(await findTraces(bed, markers.tracesOf('leaked'))).toEqual([]);
+      expect(await markers.history('password')).toMatchObject([
+        { value: markers.value('replacement') },
+        { purged: true },
+        { purged: true },
+      ]);
+      await expectEqualContents(bed.running);
+    });
+
+    test('a purge during a rotation leaves no envelope', async () => {
+      const bed = await Bed.start(log, { keys: [OLD_KEY] });
+      const markers = new Markers(bed, 'shop');
+      const versions = await leak(bed, markers);
+      expect(storedEnvelopes(bed)).toBeGreaterThan(2);
+      // Without the old key the rewrite cannot finish.
+      await bed.distribute([NEW_KEY]);
+      await bed.activate(NEW_KEY);
+      const { token } = await bed.purge('shop', 'password', [1, 2]);
+      await bed.until('the rewrite is left', ({ phase }) => phase === 'rewriting');
+      await bed.distribute([OLD_KEY, NEW_KEY]);
+      await bed.idle();
+      expect(await leakingReads(bed, markers, versions, token)).toEqual([]);
+      expect(await findTraces(bed, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
+      expect(storedEnvelopes(bed)).toBe(1);
+      expect(await markers.history('password')).toMatchObject([
+        { value: markers.value('replacement') },
+        { purged: true },
+        { purged: true },
+      ]);
+      await expectEqualContents(bed.running);
+    });
+  });
