@@ -17,7 +17,7 @@ import { Policies } from './resources/policies.ts';
 import { Shards } from './resources/shards.ts';
 import type { Session } from './session.ts';
 import type { AuditEvent, AuditList } from '../contract/schemas/audit.ts';
-import type { Entry, EntryList } from '../contract/schemas/entries.ts';
+import type { Entry, SearchPage } from '../contract/schemas/entries.ts';
 import type { AuditAction } from '../contract/model.ts';
 import type { BackupDownload } from './backup.ts';
 import type { ConsoleEvent, EventsOptions } from './console-events.ts';
@@ -106,7 +106,7 @@ export class ConfmanClient {
   }
 
   /** Searches the entries of all namespaces that the key may read. */
-  search(options: SearchOptions = {}): Listing<Entry, EntryList> {
+  search(options: SearchOptions = {}): Listing<Entry, SearchPage> {
     const { prefix, search, values, limit } = options;
     const where = options.in?.join(',');
     return new Listing(

@@ -1,21 +1,21 @@
 import { infiniteQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../client/types.ts';
-import type { EntryList } from '../contract/schemas/entries.ts';
+import type { SearchPage } from '../contract/schemas/entries.ts';
 import { keys } from './keys.ts';
 import type { Reader } from './reader.ts';
 import { failuresOf } from './retry.ts';
 
-const PAGE = 50;
+export const SEARCH_PAGE = 50;
 
 /** Whether a search looks at keys, values or both. */
 export type SearchWhere = 'both' | 'key' | 'value';
 
 /** Query for the entries of all namespaces that contain a text, with their values. */
-export function searchQuery(reader: Reader, search: string, where: SearchWhere, limit = PAGE) {
+export function searchQuery(reader: Reader, search: string, where: SearchWhere, limit = SEARCH_PAGE) {
   return infiniteQueryOptions({
     queryKey: keys.search(search, where, limit),
     initialPageParam: undefined as string | undefined,
-    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<EntryList>> =>
+    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<SearchPage>> =>
       reader.client
         .search({
           ...reader.options(failuresOf(client, queryKey)),
@@ -27,6 +27,6 @@ export function searchQuery(reader: Reader, search: string, where: SearchWhere, 
           signal,
         })
         .page(),
-    getNextPageParam: (last: Answer<EntryList>) => last.data.nextCursor ?? undefined,
+    getNextPageParam: (last: Answer<SearchPage>) => last.data.nextCursor ?? undefined,
   });
 }

@@ -419,6 +419,8 @@ export interface Queries
       readonly search: string;
       readonly inKey: boolean;
       readonly inValue: boolean;
+      /** Number of groups that are asked together. In encrypted values they share the work of one call. */
+      readonly groups?: number | undefined;
       /** Values that never match. */
       readonly restrictions?: readonly Restriction[] | undefined;
       readonly after: { readonly namespace: string; readonly key: string } | null;
@@ -431,6 +433,8 @@ export interface Queries
       readonly more: boolean;
       readonly next: { readonly namespace: string; readonly key: string } | null;
       readonly asOfGone: boolean;
+      /** Only for encrypted values: the entries that were examined in all, and up to each row. */
+      readonly scanned?: { readonly all: number; readonly upToRow: readonly number[] } | undefined;
     };
   };
   /**

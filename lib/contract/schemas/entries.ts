@@ -70,6 +70,16 @@ export type Entry = model.Entry;
 export const EntryList = pageOf(Entry).meta({ id: 'EntryList' });
 export type EntryList = { readonly items: readonly Entry[]; readonly nextCursor: string | null };
 
+const SearchProgress = z
+  .object({
+    scanned: z.int().meta({ description: 'Entries examined by this page and the earlier ones' }),
+    total: z.int().meta({ description: 'Entries in the readable namespaces, whatever the `prefix`; on the last page, `scanned`' }),
+  })
+  .meta({ id: 'SearchProgress', description: 'Only in a search in encrypted values' });
+
+export const SearchPage = EntryList.extend({ progress: SearchProgress.optional() }).meta({ id: 'SearchPage' });
+export type SearchPage = EntryList & { readonly progress?: z.infer<typeof SearchProgress> | undefined };
+
 export const PutEntryRequest = z
   .strictObject({ value: Value, type: EntryType.optional(), description: EntryDescription.optional(), message: Message.optional() })
   .meta({ id: 'PutEntryRequest' });

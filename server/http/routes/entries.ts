@@ -254,7 +254,7 @@ export const entryRoutes = [
     summary: 'Search entries',
     description: 'Finds text in the keys and values of all readable namespaces.',
     query: queries.SearchQuery,
-    answers: { 200: { description: 'A page of entries; one that is empty may still have a next', schema: entries.EntryList } },
+    answers: { 200: { description: 'A page of entries; one that is empty may still have a next', schema: entries.SearchPage } },
     handle: async ({ api, call, query }) => {
       const { in: places, ...input } = query;
       return readAnswer(

@@ -43,7 +43,7 @@ export function keyRange(prefix: string, after: string | null): KeyRange {
 }
 
 /** The range from its start up to and including `key`. */
-function upTo(range: KeyRange, key: string): KeyRange {
+export function upTo(range: KeyRange, key: string): KeyRange {
   return { from: range.from, to: `${key}\0` };
 }
 

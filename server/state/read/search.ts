@@ -12,7 +12,7 @@ import { DirectSelect } from '../direct.ts';
 import type { Place, PlaceFinder } from '../find/places.ts';
 import { entries } from '../schema.ts';
 import type { AnswerOf, EntryRow, Query } from '../types.ts';
-import { type EntryScan, effectiveAsOf, keyRange } from './list.ts';
+import { type EntryScan, effectiveAsOf, keyRange, upTo } from './list.ts';
 import type { Moment } from './moment.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
 import { enclosingScope } from '../../../lib/contract/scope.ts';
@@ -23,6 +23,9 @@ import { isPurged } from '../stored-value.ts';
 export const SEARCH_SCAN_ROWS = 2000;
 /** Most bytes of values that one call reads, not counting the last value. */
 export const SEARCH_SCAN_BYTES = 16 * 1024 * 1024;
+/** The same limits for encrypted values. Such a search makes many calls in a row, and other reads wait for one of them. */
+const DECRYPT_ROWS = 64;
+const DECRYPT_BYTES = 256 * 1024;
 const PAGE_ROWS = 200;
 
 /** Returns the first name at or after `from` with a row in `entries`, live or not. */
@@ -53,6 +56,7 @@ export interface SearchTools {
 class Search {
   readonly rows: EntryRow[] = [];
   gone = false;
+  readonly scanned: { all: number; readonly upToRow: number[] } | undefined;
   /** Last entry that was read. */
   #seen: Place | null;
   #scanRows = SEARCH_SCAN_ROWS;
@@ -71,6 +75,13 @@ class Search {
     this.#asOf = effectiveAsOf(query.asOf, moment);
     this.#needle = query.search.toLowerCase();
     this.#seen = query.after;
+    if (query.inValue && query.search !== '' && tools.hasEnvelopes()) {
+      const { groups = 1 } = query;
+      this.scanned = { all: 0, upToRow: [] };
+      // One more for the namespace in which it continues.
+      this.#scanRows = Math.ceil(DECRYPT_ROWS / groups) + 1;
+      this.#scanBytes = DECRYPT_BYTES / groups;
+    }
     // The state cannot be searched any more if the group has received or lost whole namespaces since.
     this.gone = this.#asOf !== null && moment.ownership.hasChangedSince(this.#asOf);
   }
@@ -130,14 +141,17 @@ class Search {
     let cursor = after;
     for (;;) {
       const range = keyRange(this.#query.prefix, cursor);
-      const headers = this.#tools.scan.page(namespace, range, this.#asOf, PAGE_ROWS, this.#moment);
-      // The check covers the whole rest of the namespace, which is more than the page, but never less.
-      if (this.#tools.scan.isGone(namespace, range, this.#asOf, this.#moment)) this.gone = true;
+      const rows = Math.min(PAGE_ROWS, this.#scanRows + 1);
+      const headers = this.#tools.scan.page(namespace, range, this.#asOf, rows, this.#moment);
+      const last = headers[rows - 1];
+      // Checking the rest of the namespace for each page would take quadratic time.
+      if (this.#tools.scan.isGone(namespace, last === undefined ? range : upTo(range, last.key), this.#asOf, this.#moment))
+        this.gone = true;
       for (const header of headers) {
         if (!this.#take(header)) return false;
         cursor = header.key;
       }
-      if (headers.length < PAGE_ROWS) return true;
+      if (last === undefined) return true;
     }
   }
 
@@ -147,17 +161,21 @@ class Search {
     this.#scanRows--;
     const { inKey, inValue, restrictions = [] } = this.#query;
     const hitInKey = inKey && header.key.toLowerCase().includes(this.#needle);
+    const isHidden = (): boolean => isRestricted(restrictions, header.namespace, header.key);
     if (isPurged(header)) this.gone ||= hitInKey || inValue;
-    else if (hitInKey || inValue) {
+    // A restricted value is not decrypted, so that the progress does not depend on its length.
+    else if (hitInKey || (inValue && (this.scanned === undefined || !isHidden()))) {
       const value = this.#tools.valueOf(header);
       this.#scanBytes -= header.bytes ?? 0;
-      if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isRestricted(restrictions, header.namespace, header.key))) {
+      if (hitInKey || (value.toLowerCase().includes(this.#needle) && !isHidden())) {
         const bytes = answerBytes(header, true);
         if (this.rows.length > 0 && this.#answerBytes + bytes > this.#query.bytesMax) return this.#stopBefore(header);
         this.#answerBytes += bytes;
         this.rows.push(entryRow(header, value));
+        this.scanned?.upToRow.push(this.scanned.all + 1);
       }
     }
+    if (this.scanned !== undefined) this.scanned.all += 1;
     this.#seen = { namespace: header.namespace, key: header.key };
     return true;
   }
@@ -172,7 +190,8 @@ export function searchEntries(tools: SearchTools, query: Query<'search'>, moment
   const search = new Search(tools, query, moment);
   const { after } = query;
   const ranges = namespaceRanges(query.namespacePrefix ?? '', enclosingScope(query.scope));
-  const mustDecrypt = query.inValue && tools.hasEnvelopes();
+  const { scanned } = search;
+  const mustDecrypt = scanned !== undefined;
   // The index covers restricted values too, so the page boundaries of an indexed search would depend on them.
   const places =
     mustDecrypt || (query.restrictions ?? []).length > 0 ? null : tools.places.find(query, effectiveAsOf(query.asOf, moment), ranges);
@@ -189,7 +208,7 @@ export function searchEntries(tools: SearchTools, query: Query<'search'>, moment
       search.renew();
       isThrough = search.range(range);
     }
-    if (!isThrough) return { rows: search.rows, more: true, next: search.seen, asOfGone: search.gone };
+    if (!isThrough) return { rows: search.rows, more: true, next: search.seen, asOfGone: search.gone, scanned };
   }
-  return { rows: search.rows, more: false, next: null, asOfGone: search.gone };
+  return { rows: search.rows, more: false, next: null, asOfGone: search.gone, scanned };
 }

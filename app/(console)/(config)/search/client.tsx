@@ -1,6 +1,5 @@
 'use client';
 
-import { useInfiniteQuery } from '@tanstack/react-query';
 import { Search } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import type { ReactElement, SubmitEvent } from 'react';
@@ -16,12 +15,11 @@ import { fieldText, NativeSelect, TextInput } from '@/components/ui/field.tsx';
 import { useFocusAtStart } from '@/components/ui/focus.ts';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import type { SearchWhere } from '@/lib/queries/search.ts';
-import { searchQuery } from '@/lib/queries/search.ts';
-import { useConsole } from '@/app/_client/console.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
 import type { FirstFailure } from '@/app/_client/read-state.ts';
 import { readState } from '@/app/_client/read-state.ts';
-import { useMore } from '@/app/_client/use-more.ts';
+import { SearchProgress } from '@/components/config/search-progress.tsx';
+import { useSearch } from './use-search.ts';
 
 export interface SearchPageProps {
   readonly query: string;
@@ -31,20 +29,17 @@ export interface SearchPageProps {
 
 /** Page that searches for a text in the keys and values of all namespaces. */
 export function SearchPage({ query, where, failure }: SearchPageProps): ReactElement {
-  const { reader } = useConsole();
   const router = useRouter();
   const field = useRef<HTMLInputElement>(null);
   useFocusAtStart(field, query === '');
-  const options = searchQuery(reader, query, where);
-  const list = useInfiniteQuery({ ...options, enabled: query !== '' });
-  const more = useMore(list, options.queryKey);
+  const { list, queryKey, found, more, unfinished, resume } = useSearch(query, where);
   const state = readState(list, failure);
-  const found = list.data?.pages.flatMap(({ data }) => data.items);
   const read = list.data?.pages[0]?.meta;
 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
+    resume();
     router.push(paths.search(fieldText(form, 'q'), fieldText(form, 'in') as SearchWhere));
   };
 
@@ -84,9 +79,10 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
       </div>
       {state.waiting === null && state.failure === null ? null : (
         <div className="px-4 pt-3">
-          <ReadNotices state={state} queryKey={options.queryKey} data={list.data} />
+          <ReadNotices state={state} queryKey={queryKey} data={list.data} />
         </div>
       )}
+      {unfinished === null ? null : <SearchProgress {...unfinished} />}
       {query === '' ? (
         <EmptyState title={workText.search.empty} lead={workText.search.emptyHint} />
       ) : found === undefined ? (
@@ -94,7 +90,9 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
           <SkeletonLines lines={8} className="p-4" />
         ) : null
       ) : found.length === 0 ? (
-        <EmptyState title={workText.search.noMatch(query)} lead={workText.search.noMatchHint} />
+        list.hasNextPage ? null : (
+          <EmptyState title={workText.search.noMatch(query)} lead={workText.search.noMatchHint} />
+        )
       ) : (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto">
           <output className="tnum block px-4 pt-3 pb-2 text-xs text-ink-faint">
