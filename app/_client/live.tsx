@@ -1,7 +1,7 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
-import { usePathname } from 'next/navigation';
+import { usePathname, useRouter } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useContext, useEffect, useEffectEvent, useState, useSyncExternalStore } from 'react';
 import { needsAttention } from '@/components/cluster/attention.ts';
@@ -22,6 +22,7 @@ import { useConsole } from './console.tsx';
 import { EntryLists } from './entry-lists.ts';
 import type { LiveState } from './live-stream.ts';
 import { LiveStream } from './live-stream.ts';
+import { followPurge } from '@/lib/queries/purge.ts';
 
 /** Time span of the chart in the strip. */
 const STRIP_MS = 60_000;
@@ -54,6 +55,8 @@ export function LiveProvider({
 }): ReactElement {
   const { reader, clusterId } = useConsole();
   const queries = useQueryClient();
+  const router = useRouter();
+  const [purges] = useState(() => new Set<string>());
   const [lists] = useState(() => new EntryLists(queries, reader));
   const [stream] = useState(
     () =>
@@ -77,7 +80,12 @@ export function LiveProvider({
     else queries.setQueryData(keys.registry(), { ...known, data: { ...known.data, moves } });
   }
 
-  function invalidateToldBy({ action, namespace }: AuditEvent): void {
+  function invalidateToldBy({ action, namespace, version }: AuditEvent): void {
+    // A purge has an event for each revision. The router keeps the data of visited pages too.
+    if (action === 'config.purged' && !purges.has(version)) {
+      purges.add(version);
+      void followPurge(queries, reader).then(() => router.refresh());
+    }
     if (action === 'config.described' && namespace !== null) {
       invalidateMatrices(queries, namespace);
       void queries.invalidateQueries({ queryKey: ['entry', namespace] });

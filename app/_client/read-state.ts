@@ -37,6 +37,7 @@ export function readState(query: QueryView, first: FirstFailure | null): ReadSta
   if (error !== null) return { waiting: null, failure: failureOf(error) };
   if (data !== undefined || first === null) return { waiting: null, failure: null };
   if (first.code === 'version-not-reached') return { waiting: first.problem, failure: null };
+  if (first.code === 'encryption-key-missing') return { waiting: null, failure: first };
   // If the failure may be temporary, the browser tries again first. Otherwise it is shown at once.
   return { waiting: null, failure: first.problem !== null && !first.problem.retryable ? first : null };
 }

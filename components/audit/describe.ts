@@ -11,7 +11,7 @@ export function actionText(action: string): string {
 
 /** Returns the colour of an action: red for removing, green for adding, neutral for all others. */
 export function actionTone(action: string): Tone {
-  if (/\.(?:deleted|revoked|removed)$/.test(action)) return 'bad';
+  if (/\.(?:deleted|revoked|removed|purged)$/.test(action)) return 'bad';
   if (/\.(?:created|restored|added|formed)$/.test(action)) return 'ok';
   return 'neutral';
 }

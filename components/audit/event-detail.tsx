@@ -12,6 +12,7 @@ import { buttonStyle } from '../ui/button.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { actorText } from './describe.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
+import { PurgedNotice } from '../purge/purged.tsx';
 
 const said = auditText.detail;
 
@@ -20,6 +21,7 @@ export type Change =
   | { readonly kind: 'none' }
   | { readonly kind: 'loading' }
   | { readonly kind: 'gone' }
+  | { readonly kind: 'purged'; readonly revision: number }
   | { readonly kind: 'failed'; readonly reason: string }
   /** An access rule or a policy as JSON; empty where it did not exist. */
   | { readonly kind: 'document'; readonly revision: number; readonly before: string; readonly after: string }
@@ -97,6 +99,8 @@ function Difference({ change, nonce }: { readonly change: Change; readonly nonce
       return null;
     case 'gone':
       return <p className="text-sm text-ink-soft">{said.gone}</p>;
+    case 'purged':
+      return <PurgedNotice revision={change.revision} />;
     case 'failed':
       return <p className="text-sm text-ink-soft">{change.reason}</p>;
     case 'document':

@@ -19,6 +19,7 @@ import type { Content, Edit, EditBatch } from './edit.ts';
 import type { Excerpt } from './excerpt.ts';
 import { excerptsOf } from './excerpt.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
+import { PurgedTag } from '../purge/purged.tsx';
 
 /** Rows that are rendered at a time. */
 const PAGE = 100;
@@ -66,8 +67,7 @@ function EditRow({
   const [open, setOpen] = useState(few);
   const long =
     !masked &&
-    before?.restricted !== true &&
-    after?.restricted !== true &&
+    ![before, after].some(isWithheld) &&
     [before, after].some((side) => side !== null && (side.value.length > LINE_CHARS || side.value.trim().includes('\n')));
   const kind = before === null ? 'added' : after === null ? 'deleted' : 'changed';
   return (
@@ -80,7 +80,7 @@ function EditRow({
           <span className="min-w-0 font-mono text-[0.8125rem] font-medium break-words">{key}</span>
         </span>
         <span className="flex flex-wrap items-baseline gap-x-3 gap-y-1 text-xs">
-          {masked && [before, after].some((side) => side !== null && side.restricted !== true) ? (
+          {masked && [before, after].some((side) => side !== null && !isWithheld(side)) ? (
             <Button size="sm" look="quiet" className="-my-1 -ml-2" aria-label={text.table.reveal(key)} onClick={reveal}>
               {MASK}
               <Eye aria-hidden />
@@ -116,6 +116,10 @@ function EditRow({
   );
 }
 
+function isWithheld(side: Content | null): boolean {
+  return side?.restricted === true || side?.purged === true;
+}
+
 interface SidesProps {
   readonly before: Content | null;
   readonly after: Content | null;
@@ -141,7 +145,7 @@ function FullDiff({ before, after }: SidesProps): ReactElement {
 }
 
 function TypeChange({ before, after }: SidesProps): ReactElement | null {
-  if (after === null || before?.type === after.type) return null;
+  if (after === null || before?.type === after.type || before?.purged === true || after.purged === true) return null;
   if (before === null) return <span className="text-ink-faint">{text.types[after.type]}</span>;
   return <Badge tone="warn">{entryText.review.typeChange(text.types[before.type], text.types[after.type])}</Badge>;
 }
@@ -151,9 +155,21 @@ export function InlineDiff({ before, after }: SidesProps): ReactElement {
   const [old, young] = excerptsOf(before?.value ?? '', after?.value ?? '');
   return (
     <span className="min-w-0 font-mono text-xs leading-5 break-words text-ink-soft">
-      {before === null ? null : before.restricted === true ? <RestrictedTag /> : <Part excerpt={old} Tag="del" />}
+      {before === null ? null : before.purged === true ? (
+        <PurgedTag />
+      ) : before.restricted === true ? (
+        <RestrictedTag />
+      ) : (
+        <Part excerpt={old} Tag="del" />
+      )}
       {before === null || after === null ? null : ' → '}
-      {after === null ? null : after.restricted === true ? <RestrictedTag /> : <Part excerpt={young} Tag="ins" />}
+      {after === null ? null : after.purged === true ? (
+        <PurgedTag />
+      ) : after.restricted === true ? (
+        <RestrictedTag />
+      ) : (
+        <Part excerpt={young} Tag="ins" />
+      )}
     </span>
   );
 }

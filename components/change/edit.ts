@@ -9,6 +9,8 @@ import { type Withheld, haveSameSource, withheldOf } from '../../lib/contract/re
 export interface Content extends Withheld {
   readonly value: string;
   readonly type: EntryType;
+  /** The value was purged. Such content is only shown, and never written. */
+  readonly purged?: boolean | undefined;
 }
 
 export interface StoredContent extends Content {
@@ -58,6 +60,7 @@ export function storedOf(entry: Entry | Revision): StoredContent {
 }
 
 export function changesNothing({ before, after }: Pick<Edit, 'before' | 'after'>): boolean {
+  if (before?.purged === true || after?.purged === true) return false;
   if (before?.restricted === true || after?.restricted === true) return haveSameSource(before ?? {}, after ?? {});
   return before?.value === after?.value && before?.type === after?.type;
 }

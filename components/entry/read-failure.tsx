@@ -39,6 +39,24 @@ export function ReadFailure({ code, message, requestId, onRetry }: ReadFailurePr
       </Notice>
     );
   }
+  if (code === 'history-expired')
+    return (
+      <Notice look="info" live="polite" title={text.failure.pastGoneTitle}>
+        {message}
+      </Notice>
+    );
+  if (code === 'encryption-key-missing') {
+    const toCluster = (
+      <a href={paths.cluster} className={buttonStyle({ size: 'sm' })}>
+        {text.failure.toCluster}
+      </a>
+    );
+    return (
+      <Notice look="bad" live="assertive" title={text.failure.keyMissingTitle} actions={toCluster}>
+        {message}
+      </Notice>
+    );
+  }
   const unreachable = code === 'unreachable' || code === 'deadline';
   return (
     <Notice

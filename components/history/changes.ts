@@ -1,4 +1,5 @@
 import type { AuditEvent } from '../../lib/contract/model.ts';
+import { isChange } from '../../lib/queries/latest.ts';
 
 /** A write that has changed a namespace. It consists of a single event, or of one for each changed entry. */
 export interface NamespaceChange {
@@ -13,7 +14,7 @@ export interface NamespaceChange {
 export function changesOf(events: readonly AuditEvent[]): readonly NamespaceChange[] {
   const changes: (Omit<NamespaceChange, 'keys'> & { readonly keys: string[] })[] = [];
   for (const event of events) {
-    if (event.action === 'secret.revealed') continue;
+    if (!isChange(event)) continue;
     const last = changes.at(-1);
     const keys = event.key === null ? [] : [event.key];
     if (last?.version === event.version) last.keys.push(...keys);

@@ -1,6 +1,6 @@
 'use client';
 
-import { ArrowRight, RotateCcw } from 'lucide-react';
+import { ArrowRight, Eraser, RotateCcw } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { Revision } from '../../lib/contract/model.ts';
 import { text } from '../catalogue.ts';
@@ -12,12 +12,15 @@ import { NativeSelect } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { Pair } from './plan.ts';
+import { PurgedNotice } from '../purge/purged.tsx';
+import { purgeText } from '../catalogue/purge.ts';
 
 /** One side of a comparison; null for the time before the first revision. */
 export type Side =
   | { readonly kind: 'revision'; readonly revision: Revision }
   | { readonly kind: 'nothing' }
   | { readonly kind: 'loading' }
+  | { readonly kind: 'purged' }
   /** The revision was removed because of its age. */
   | { readonly kind: 'gone' };
 
@@ -34,10 +37,22 @@ export interface ComparisonProps {
   readonly onPair: (change: Partial<Pair>) => void;
   /** Restores the revision on the right; null if it cannot be restored, or the reader may not do this. */
   readonly onRestore: (() => void) | null;
+  /** Likewise for a purge. */
+  readonly onPurge: (() => void) | null;
 }
 
 /** Compares any two revisions. */
-export function Comparison({ pair, before, after, choices, nonce, renderRestricted, onPair, onRestore }: ComparisonProps): ReactElement {
+export function Comparison({
+  pair,
+  before,
+  after,
+  choices,
+  nonce,
+  renderRestricted,
+  onPair,
+  onRestore,
+  onPurge,
+}: ComparisonProps): ReactElement {
   const restricted = (pair.from === pair.to ? [after] : [before, after]).flatMap((side) =>
     side.kind === 'revision' && side.revision.restricted === true ? [side.revision] : [],
   );
@@ -48,13 +63,22 @@ export function Comparison({ pair, before, after, choices, nonce, renderRestrict
         <Choice label={historyText.from} value={pair.from} offered={[...offered, 0]} onChange={(from) => onPair({ from })} />
         <ArrowRight className="size-4 text-ink-faint" aria-hidden />
         <Choice label={historyText.to} value={pair.to} offered={offered} onChange={(to) => onPair({ to })} />
+        <span className="ml-auto" />
+        {onPurge === null ? null : (
+          <Button className="max-sm:w-full" aria-label={purgeText.action(pair.to)} onClick={onPurge}>
+            <Eraser aria-hidden />
+            {purgeText.purge}
+          </Button>
+        )}
         {onRestore === null ? null : (
-          <Button look="primary" className="ml-auto max-sm:w-full" onClick={onRestore}>
+          <Button look="primary" className="max-sm:w-full" onClick={onRestore}>
             <RotateCcw aria-hidden />
             {historyText.restoreThis(pair.to)}
           </Button>
         )}
       </div>
+      {before.kind === 'purged' && pair.from !== pair.to ? <PurgedNotice revision={pair.from} /> : null}
+      {after.kind === 'purged' ? <PurgedNotice revision={pair.to} /> : null}
       {restricted.length > 0 ? restricted.map(renderRestricted) : <Difference pair={pair} before={before} after={after} nonce={nonce} />}
     </section>
   );
@@ -79,7 +103,8 @@ function Choice({ label, value, offered, onChange }: ChoiceProps): ReactElement 
   );
 }
 
-function Difference({ pair, before, after, nonce }: Pick<ComparisonProps, 'pair' | 'before' | 'after' | 'nonce'>): ReactElement {
+function Difference({ pair, before, after, nonce }: Pick<ComparisonProps, 'pair' | 'before' | 'after' | 'nonce'>): ReactElement | null {
+  if (after.kind === 'purged') return null;
   if (before.kind === 'gone' || after.kind === 'gone') {
     const gone = before.kind === 'gone' ? pair.from : pair.to;
     return (
@@ -93,6 +118,19 @@ function Difference({ pair, before, after, nonce }: Pick<ComparisonProps, 'pair'
       <div className="flex-1 rounded-md border bg-surface p-4">
         <SkeletonLines lines={5} />
       </div>
+    );
+  }
+  if (before.kind === 'purged') {
+    const { namespace, key, value, revision, deleted } = after.revision;
+    return (
+      <>
+        <p className="text-sm font-medium">{historyText.side(revision, deleted)}</p>
+        {deleted ? null : (
+          <Secret namespace={namespace} entryKey={key} values={[value]}>
+            <pre className="rounded-md border bg-surface p-3 font-mono text-xs break-all whitespace-pre-wrap">{value}</pre>
+          </Secret>
+        )}
+      </>
     );
   }
   const [left, right] = [before.kind === 'nothing' ? null : before.revision, after.revision];

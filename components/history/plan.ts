@@ -23,7 +23,7 @@ export interface RestorePlan {
  * @returns null if the chosen revision has no value
  */
 export function planRestore(newest: Revision, chosen: Revision): RestorePlan | null {
-  if (chosen.deleted) return null;
+  if (chosen.deleted || chosen.purged === true) return null;
   const typeChanges = !newest.deleted && newest.type !== chosen.type;
   return {
     revision: chosen.revision,

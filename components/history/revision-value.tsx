@@ -4,14 +4,16 @@ import { historyText } from '../catalogue/history.ts';
 import { PlainValue } from '../config/plain-value.tsx';
 import { MASK, useMasking } from '../config/secret.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
+import { PurgedTag } from '../purge/purged.tsx';
 
 /** A value on one line of a list, masked if it is a secret. */
 export function RevisionValue({
-  revision: { namespace, key, value, type, restricted },
+  revision: { namespace, key, value, type, restricted, purged },
 }: {
-  readonly revision: Pick<Revision, 'namespace' | 'key' | 'value' | 'type' | 'restricted'>;
+  readonly revision: Pick<Revision, 'namespace' | 'key' | 'value' | 'type' | 'restricted' | 'purged'>;
 }): ReactElement {
   const { masked } = useMasking(namespace, key, [value]);
+  if (purged === true) return <PurgedTag />;
   if (restricted === true) return <RestrictedTag />;
   if (value === null || masked) return <span className="text-xs text-ink-soft">{value === null ? historyText.deleted : MASK}</span>;
   return <PlainValue value={value} type={type} />;

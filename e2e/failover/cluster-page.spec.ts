@@ -25,6 +25,7 @@ test('shows the lag as a chart and as a table, and can be paused', async ({ as }
   const cluster = new ClusterPage(page);
   await cluster.open();
   await expect(cluster.chart('Entries behind the leader').locator('canvas')).toBeVisible();
+  await expect(page.getByRole('main')).toContainText(/Values are stored unencrypted.*confman encryption keygen/);
   await page.getByRole('button', { name: 'Show as table' }).click();
   await expect(cluster.table('Entries behind the leader').getByRole('row')).toHaveCount(4);
   await page.getByRole('button', { name: 'Pause' }).click();

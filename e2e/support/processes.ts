@@ -12,12 +12,15 @@ interface WorkerFixtures {
 export const GONE = /Failed to load resource: (?:net::ERR_|the server responded with a status of 409)/;
 
 /** Tests of the console on a cluster whose nodes may die; those that are to join do not run yet. */
-export function testOnProcesses({ nodes = 3, joining = 0 }: Pick<RealClusterOptions, 'nodes' | 'joining'>) {
+export function testOnProcesses(
+  { nodes = 3, joining = 0 }: Pick<RealClusterOptions, 'nodes' | 'joining'>,
+  envOf?: () => RealClusterOptions['env'],
+) {
   return base.extend<object, WorkerFixtures>({
     processes: [
       // oxlint-disable-next-line no-empty-pattern -- Playwright reads the names of what a fixture needs from its first argument
       async ({}, provide) => {
-        const cluster = await RealCluster.prepare({ nodes, joining, env: { CONFMAN_WEB: 'true' } });
+        const cluster = await RealCluster.prepare({ nodes, joining, env: { CONFMAN_WEB: 'true', ...envOf?.() } });
         try {
           const founders = cluster.nodes.slice(0, nodes - joining);
           for (const node of founders) node.start();

@@ -4,6 +4,9 @@
  */
 import type { ActorKind } from './names.ts';
 
+/** Most revisions in one purge. */
+export const PURGED_REVISIONS_MAX = 100;
+
 export const ENTRY_TYPES = ['text', 'json', 'yaml', 'number', 'boolean'] as const;
 /** Declared type of an entry's value. The value itself is always a string. */
 export type EntryType = (typeof ENTRY_TYPES)[number];

@@ -6,6 +6,7 @@ import type { AuditEvent, Entry, Revision } from '../contract/model.ts';
 import type { Reader } from './reader.ts';
 import { failuresOf } from './retry.ts';
 import { type Withheld, withheldOf } from '../contract/restricted.ts';
+import { isChange } from './latest.ts';
 
 const CONCURRENCY = 6;
 
@@ -38,7 +39,10 @@ export async function currentEntries(
   );
 }
 
-type Kept = Pick<Revision, 'type' | 'version'> & Withheld & { readonly value: string };
+type Kept = Pick<Revision, 'type' | 'version' | 'purged'> & Withheld & { readonly value: string };
+
+/** The response for a purged revision has neither its type nor its version. */
+const PURGED: Kept = { purged: true, value: '', type: 'text', version: '' };
 
 export interface PastChange {
   readonly event: AuditEvent;
@@ -78,13 +82,17 @@ export function pastChangeQuery(
       if (event === undefined) return null;
       const kept = async (key: string, revision: number | null): Promise<Kept | null | 'expired'> => {
         if (revision === null) return null;
-        const found = await unlessMissing(reader.client.config.getRevision(namespace, key, revision, options));
+        const found = await unlessMissing(reader.client.config.getRevision(namespace, key, revision, options)).catch((error: unknown) => {
+          if (isConfmanError(error, 'revision-purged')) return 'purged' as const;
+          throw error;
+        });
+        if (found === 'purged') return PURGED;
         if (found === null) return 'expired';
         return found.deleted ? null : { ...withheldOf(found), value: found.value ?? '', type: found.type, version: found.version };
       };
       const expired: string[] = [];
-      const edits = await inChunks(events, async ({ action, key, oldRevision, newRevision }) => {
-        if (key === null || action === 'secret.revealed' || oldRevision === newRevision) return [];
+      const edits = await inChunks(events.filter(isChange), async ({ key, oldRevision, newRevision }) => {
+        if (key === null || oldRevision === newRevision) return [];
         const [before, after] = await Promise.all([kept(key, oldRevision), kept(key, newRevision)]);
         if (before !== 'expired' && after !== 'expired') return [{ namespace, key, before, after }];
         expired.push(key);

@@ -1,9 +1,10 @@
-import { queryOptions } from '@tanstack/react-query';
+import { type UseQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../contract/model.ts';
 import type { LabState } from '../contract/schemas/cluster.ts';
 import type { ReplicaJournal } from '../contract/schemas/journal.ts';
 import { keys } from './keys.ts';
 import type { Reader } from './reader.ts';
+import type { EncryptionStatus } from '../contract/schemas/encryption.ts';
 
 /** Time limit for one node, so that a dead one does not delay the others' answers. */
 const NODE_MS = 1500;
@@ -36,6 +37,18 @@ export function journalsQuery(reader: Reader, group: string, nodes: readonly str
         }),
       ),
   });
+}
+
+const ENCRYPTION_POLL_MS = 3000;
+
+/** Query for the encryption status. It waits for no version, so that it works on a node that is behind. */
+export function encryptionQuery(reader: Reader): UseQueryOptions<EncryptionStatus> {
+  return {
+    queryKey: keys.encryption(),
+    refetchInterval: ENCRYPTION_POLL_MS,
+    staleTime: 0,
+    queryFn: async ({ signal }) => (await reader.client.cluster.encryption({ consistency: 'eventual', signal })).data,
+  };
 }
 
 const ACTIONS: readonly AuditAction[] = ['cluster.formed', 'member.added', 'member.removed', 'cluster.level-raised'];

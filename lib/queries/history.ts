@@ -37,7 +37,7 @@ export function changesQuery(reader: Reader, namespace: string) {
   });
 }
 
-/** Query for one kept revision. It is read only once, because it never changes. */
+/** Query for one kept revision. It is read only once, because only a purge changes it. */
 export function revisionQuery(reader: Reader, namespace: string, key: string, revision: number) {
   return queryOptions({
     queryKey: keys.revision(namespace, key, revision),

@@ -28,6 +28,7 @@ export const keys = {
   search: (search: string, where: string, limit: number) => ['search', search, where, limit] as const,
   journals: (group: string) => ['journals', group] as const,
   clusterAudit: () => ['cluster-audit'] as const,
+  encryption: () => ['encryption'] as const,
   lab: () => ['lab'] as const,
   registry: () => ['registry'] as const,
   placement: (namespace: string) => ['placement', namespace] as const,

@@ -10,6 +10,11 @@ const PAGE = 200;
 /** Most pages of events that are read, because an import of ten thousand entries causes as many events. */
 const PAGES_MAX = 5;
 
+/** Reveals and purges name a key, but do not change it. */
+export function isChange({ action }: AuditEvent): boolean {
+  return action !== 'secret.revealed' && action !== 'config.purged';
+}
+
 /** The latest change in a namespace. */
 export interface LatestChange {
   readonly namespace: string;
@@ -25,7 +30,7 @@ export interface LatestChange {
 export function latestChanges(events: readonly AuditEvent[]): readonly LatestChange[] {
   const latest = new Map<string, { readonly event: AuditEvent; entries: number }>();
   for (const event of events) {
-    if (event.namespace === null) continue;
+    if (event.namespace === null || !isChange(event)) continue;
     const known = latest.get(event.namespace);
     if (known === undefined) latest.set(event.namespace, { event, entries: event.key === null ? 0 : 1 });
     else if (known.event.version === event.version && event.key !== null) known.entries += 1;

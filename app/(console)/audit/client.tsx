@@ -35,6 +35,7 @@ import { useMore } from '@/app/_client/use-more.ts';
 import { useAuditTail } from './use-audit-tail.ts';
 import { useExport } from './use-export.tsx';
 import { useDocumentChange } from './use-document-change.ts';
+import { isConfmanError } from '@/lib/client/errors.ts';
 
 /** Page with all changes to the cluster. They can be filtered, followed live, opened and exported. */
 export function AuditPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
@@ -294,7 +295,7 @@ function Detail({ event, filter, onFilter }: DetailProps): ReactElement {
 }
 
 /** Returns both sides of the change that an event describes. */
-function useChange({ namespace, key, oldRevision, newRevision }: AuditEvent): Change {
+function useChange({ action, namespace, key, oldRevision, newRevision }: AuditEvent): Change {
   const { reader } = useConsole();
   const about = namespace !== null && key !== null && newRevision !== null;
   const after = useQuery({ ...revisionQuery(reader, namespace ?? '', key ?? '', newRevision ?? 0), enabled: about });
@@ -302,7 +303,10 @@ function useChange({ namespace, key, oldRevision, newRevision }: AuditEvent): Ch
     ...revisionQuery(reader, namespace ?? '', key ?? '', oldRevision ?? 0),
     enabled: about && oldRevision !== null,
   });
+  if (oldRevision !== null && (action === 'config.purged' || isConfmanError(before.error, 'revision-purged')))
+    return { kind: 'purged', revision: oldRevision };
   if (!about) return { kind: 'none' };
+  if (isConfmanError(after.error, 'revision-purged')) return { kind: 'purged', revision: newRevision };
   if (after.error !== null || before.error !== null) return { kind: 'gone' };
   if (after.data === undefined || (oldRevision !== null && before.data === undefined)) return { kind: 'loading' };
   return { kind: 'change', before: before.data?.data ?? null, after: after.data.data };

@@ -24,7 +24,7 @@ import { Notice } from '@/components/ui/notice.tsx';
 import { Page, Panel } from '@/components/ui/page.tsx';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import type { ClusterStatus, GroupStatus } from '@/lib/contract/cluster.ts';
-import { clusterAuditQuery, journalsQuery } from '@/lib/queries/cluster.ts';
+import { clusterAuditQuery, encryptionQuery, journalsQuery } from '@/lib/queries/cluster.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import type { LiveState } from '@/app/_client/live-stream.ts';
@@ -32,6 +32,7 @@ import { useLive } from '@/app/_client/live.tsx';
 import { useMayAct } from '@/app/_client/use-may-act.ts';
 import { useVisible } from '@/app/_client/use-visible.ts';
 import { lazyPart } from '@/components/ui/lazy-part.ts';
+import { EncryptionPanel } from '@/components/cluster/encryption-panel.tsx';
 
 const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
 const TransferDialog = lazyPart(async () => (await import('./transfer-dialog.tsx')).TransferDialog);
@@ -147,6 +148,7 @@ function GroupView({
       </Panel>
       <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} />
       <Members status={status} mayAct={mayAct} />
+      <Encryption />
       <Timeline status={status} group={group} />
       {handTo === null ? null : (
         <Suspense>
@@ -155,6 +157,12 @@ function GroupView({
       )}
     </>
   );
+}
+
+function Encryption(): ReactElement {
+  const { data, error } = useQuery(encryptionQuery(useConsole().reader));
+  const fallback = error === null ? <SkeletonLines lines={3} /> : <p className="text-sm text-ink-soft">{error.message}</p>;
+  return <EncryptionPanel status={error === null ? data : undefined} fallback={fallback} />;
 }
 
 /** The nodes, the progress of newly added ones, and actions for administrators. */

@@ -24,6 +24,7 @@ import type { ReplicaJournal } from '../../contract/schemas/journal.ts';
 import type { Exchange } from '../exchange.ts';
 import type { PageOptions } from '../listing.ts';
 import type { Answer, CallOptions, ReadOptions, WriteOptions } from '../types.ts';
+import type { EncryptionStatus } from '../../contract/schemas/encryption.ts';
 
 /** Methods of `/cluster`. */
 export class Cluster {
@@ -36,6 +37,11 @@ export class Cluster {
   /** Returns the status of the whole cluster as the answering node sees it. */
   async status(options: ReadOptions = {}): Promise<Answer<ClusterStatus>> {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster', options, cacheable: false });
+  }
+
+  /** Returns the keys of each node, and the progress of rewrites, purges and scrubs. */
+  async encryption(options: ReadOptions = {}): Promise<Answer<EncryptionStatus>> {
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/encryption', options, cacheable: false });
   }
 
   /**

@@ -20,6 +20,7 @@ import type { Exchange } from '../exchange.ts';
 import type { PageOptions } from '../listing.ts';
 import type { PlainValueOptions, TypedValueOptions } from '../typed-value.ts';
 import type { Answer, ConditionalWriteOptions, ConfirmedWriteOptions, ReadOptions } from '../types.ts';
+import type { PurgeDryRun, PurgeRequest, Purged } from '../../contract/schemas/encryption.ts';
 
 export interface ListEntriesOptions extends ReadOptions, PageOptions {
   /** Only keys that start with this text. */
@@ -183,6 +184,31 @@ export class Config {
       repeatable: 'key',
       changes: { namespace, keys: [key] },
     });
+  }
+
+  /** Erases the values of old revisions. `confirm` has to name the namespace. */
+  async purge(
+    namespace: string,
+    key: string,
+    body: PurgeRequest,
+    { confirm, ...options }: ConfirmedWriteOptions = {},
+  ): Promise<Answer<Purged>> {
+    const path = `${entryPath(namespace, key)}/purge${query({ confirm })}`;
+    return this.#exchange.call({
+      kind: 'write',
+      method: 'POST',
+      path,
+      body,
+      options,
+      repeatable: 'key',
+      changes: { namespace, keys: [key] },
+    });
+  }
+
+  /** Returns what `purge` would erase. */
+  async dryRunPurge(namespace: string, key: string, body: PurgeRequest, options: ConfirmedWriteOptions = {}): Promise<Answer<PurgeDryRun>> {
+    const path = `${entryPath(namespace, key)}/purge?dryRun=true`;
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'always' });
   }
 
   /** Throws what `batch` would throw, but changes nothing. */

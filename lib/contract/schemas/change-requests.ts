@@ -186,10 +186,11 @@ const RequestChange = z
     currentRevision: z.int(),
     restricted: Restricted,
     purged: PurgedFlag,
+    basePurged: z.boolean().optional().meta({ description: 'The value of the base revision was erased by a purge' }),
     base: z
       .object({ type: EntryType, value: z.string() })
       .nullable()
-      .meta({ description: 'null for a new entry, an expired revision, and beyond 8 MiB of base values' }),
+      .meta({ description: 'null for a new entry, an expired or purged revision, and beyond 8 MiB of base values' }),
   })
   .meta({ id: 'RequestChange' });
 

@@ -1,8 +1,7 @@
 /** Schemas of encryption at rest, scrubs and purges. */
 import * as z from 'zod';
 import { Message } from './common.ts';
-
-const PURGED_REVISIONS_MAX = 100;
+import { PURGED_REVISIONS_MAX } from '../model.ts';
 
 const count = z.int().min(0);
 

@@ -16,7 +16,7 @@ export interface PastMoment {
 }
 
 export function historyExpired(namespace: string, at: string, read: ReadFacts): ServiceError {
-  const detail = `the history of ${namespace} no longer reaches back to ${at}: ask for a later version or time`;
+  const detail = `the history of ${namespace} no longer reaches back to ${at}, or a value of that time was purged: ask for a later version or time`;
   return new ServiceError('history-expired', detail, {}, { read });
 }
 

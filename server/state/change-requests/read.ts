@@ -73,7 +73,19 @@ export function prepareRequestReads(
       const currentRevision = liveEntry(head.namespace, key, moment)?.revision ?? 0;
       const value =
         op === 'put' && !change.isPurged ? keyring.decrypt({ namespace: head.namespace, key }, store.value(head, change)) : null;
-      return { op, key, type, value, description, revision, currentRevision, base, ...(change.isPurged ? { purged: true } : {}) };
+      const basePurged = header !== null && isPurged(header) ? { basePurged: true } : {};
+      return {
+        op,
+        key,
+        type,
+        value,
+        description,
+        revision,
+        currentRevision,
+        base,
+        ...basePurged,
+        ...(change.isPurged ? { purged: true } : {}),
+      };
     });
   }
 

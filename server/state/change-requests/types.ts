@@ -179,6 +179,7 @@ export interface RequestChangeRow extends ProposedChange {
   readonly op: Exclude<ProposedChange['op'], 'drop'>;
   readonly currentRevision: number;
   readonly purged?: boolean | undefined;
+  readonly basePurged?: boolean | undefined;
   /** Whether the value is left out because it is restricted. */
   readonly restricted?: boolean | undefined;
   readonly base: { readonly type: EntryType; readonly value: string } | null;

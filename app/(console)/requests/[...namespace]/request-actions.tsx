@@ -53,8 +53,12 @@ export function RequestActions(props: RequestProps): ReactElement {
     [ways.later, words.whenApproved, publish('whenApproved')],
     [allowed.includes('publish') && whenApproved !== null, words.cancelAuto, step('cancelAutoPublish')],
     [ways.emergency, words.publishEmergency, publish('publishEmergency'), 'danger'],
-    [allowed.includes('revert'), changeText.revert, step('revert')],
-    [allowed.includes('reopen'), words.reopen, step('reopen')],
+    [
+      allowed.includes('revert') && !request.changes.some(({ op, basePurged }) => op !== 'describe' && basePurged === true),
+      changeText.revert,
+      step('revert'),
+    ],
+    [allowed.includes('reopen') && !request.changes.some(({ purged }) => purged === true), words.reopen, step('reopen')],
     [allowed.includes('close'), words.close, step('close'), 'quiet'],
   ];
   return (

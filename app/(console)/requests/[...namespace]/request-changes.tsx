@@ -43,21 +43,21 @@ interface Open {
 
 function editOf(
   { namespace, outOfDate, allowed }: ChangeRequest,
-  { op, key, base, value, type, description, revision, restricted }: Change,
+  { op, key, base, value, type, description, revision, restricted, purged, basePurged }: Change,
 ): Edit {
   // A base that is no longer available must not look like a new key.
-  const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, value: '…', type: type ?? 'text' }) };
+  const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, purged: basePurged, value: '…', type: type ?? 'text' }) };
   const warning =
     allowed.includes('edit') && outOfDate.includes(key)
       ? words.changedSince
-      : revision > 0 && base === null && restricted !== true
+      : revision > 0 && base === null && restricted !== true && basePurged !== true
         ? words.noBase
         : undefined;
   return {
     namespace,
     key,
     before,
-    after: op === 'delete' ? null : op === 'describe' ? before : { restricted, value: value ?? '', type: type ?? 'text' },
+    after: op === 'delete' ? null : op === 'describe' ? before : { restricted, purged, value: value ?? '', type: type ?? 'text' },
     description: description ?? undefined,
     warning,
   };

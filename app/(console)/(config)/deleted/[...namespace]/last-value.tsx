@@ -13,6 +13,9 @@ import { isSecretKey } from '@/lib/contract/policy.ts';
 import type { Revision } from '@/lib/contract/model.ts';
 import { revisionQuery } from '@/lib/queries/history.ts';
 import { Restore } from '../../_parts/restore.tsx';
+import { isConfmanError } from '@/lib/client/errors.ts';
+import { PurgedNotice, PurgedTag } from '@/components/purge/purged.tsx';
+import { InfoDialog } from '@/components/ui/info-dialog.tsx';
 
 /** Last value of a deleted key. It is read when its row becomes visible. */
 export function LastValue({ deletion }: { readonly deletion: Revision }): ReactElement {
@@ -25,7 +28,11 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
   const value = last === undefined ? null : <PlainValue value={last.value ?? ''} type={last.type} />;
   return (
     <span ref={place} className="block min-h-5">
-      {error === null ? null : <span className="text-xs text-ink-faint">{historyText.deletedKeys.notKept}</span>}
+      {error === null ? null : isConfmanError(error, 'revision-purged') ? (
+        <PurgedTag />
+      ) : (
+        <span className="text-xs text-ink-faint">{historyText.deletedKeys.notKept}</span>
+      )}
       {last?.restricted === true ? <RestrictedTag /> : value !== null && isSecret ? <SecretLine entryKey={key}>{value}</SecretLine> : value}
     </span>
   );
@@ -33,7 +40,13 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
 
 /** Restores a deleted key with its last value. */
 export function RestoreLast({ deletion, onClose }: { readonly deletion: Revision; readonly onClose: () => void }): ReactElement | null {
-  const { data } = useLast(deletion, true);
+  const { data, error } = useLast(deletion, true);
+  if (error !== null)
+    return (
+      <InfoDialog onClose={onClose} title={historyText.deletedKeys.restore(deletion.key)}>
+        {isConfmanError(error, 'revision-purged') ? <PurgedNotice revision={deletion.revision - 1} /> : error.message}
+      </InfoDialog>
+    );
   return data === undefined ? null : <Restore newest={deletion} chosen={data.data} onClose={onClose} onRestored={() => undefined} />;
 }
 

@@ -25,6 +25,7 @@ import { toast } from '@/components/ui/toast.ts';
 import type { PastChange } from '@/lib/queries/change.ts';
 import { currentEntries, pastChangeQuery } from '@/lib/queries/change.ts';
 import type { Reader } from '@/lib/queries/reader.ts';
+import { purgeText } from '@/components/catalogue/purge.ts';
 
 export interface ChangeViewProps {
   readonly namespace: string;
@@ -53,6 +54,7 @@ export function ChangeView({ namespace, version, time, isLatest, onRestore }: Ch
       </div>
     );
   const { event, edits, expired } = change;
+  const purged = edits.filter(({ before }) => before?.purged === true).map(({ key }) => key);
   return (
     <section aria-label={changeText.detail} className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground p-4">
       <div className="flex flex-wrap items-start gap-2">
@@ -72,7 +74,7 @@ export function ChangeView({ namespace, version, time, isLatest, onRestore }: Ch
         ) : isLatest ? null : (
           <Button onClick={() => onRestore(version)}>{writes ? changeText.restoreHere : changeText.compareWithNow}</Button>
         )}
-        {writes && edits.length > 0 ? (
+        {writes && edits.length > purged.length ? (
           <Button look="primary" disabled={revert.isPending} onClick={() => revert.mutate(change)}>
             <Undo2 aria-hidden />
             {changeText.revert}
@@ -81,6 +83,7 @@ export function ChangeView({ namespace, version, time, isLatest, onRestore }: Ch
       </div>
       {revert.error === null ? null : <Notice look="bad" live="assertive" title={revert.error.message} />}
       {expired.length === 0 ? null : <Notice look="warn" title={changeText.expired(expired)} />}
+      {purged.length === 0 ? null : <Notice look="info" title={purgeText.notReverted(purged)} />}
       {edits.length === 0 ? null : <EditList namespace={namespace} edits={edits} />}
     </section>
   );
@@ -99,7 +102,7 @@ async function reviewRevert(reader: Reader, change: PastChange): Promise<void> {
           : changeText.changedBy(entry.updatedBy);
       return { namespace, key, before: current, after: before, warning };
     })
-    .filter((edit) => !changesNothing(edit));
+    .filter((edit) => edit.after?.purged !== true && !changesNothing(edit));
   const { message, version } = change.event;
   if (edits.length === 0) toast({ title: changeText.reverted });
   else

@@ -2,7 +2,7 @@
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { useMemo, useState } from 'react';
+import { Suspense, useMemo, useState } from 'react';
 import { Crumbs } from '@/app/(console)/(config)/_parts/crumbs.tsx';
 import { EntryTabs } from '@/app/(console)/(config)/_parts/entry-tabs.tsx';
 import { useAddress } from '@/app/_client/address.ts';
@@ -29,6 +29,10 @@ import { auditQuery } from '@/lib/queries/audit.ts';
 import { historyQuery, revisionQuery } from '@/lib/queries/history.ts';
 import { Restore } from '../../_parts/restore.tsx';
 import { VersionLine } from '../../_parts/version-line.tsx';
+import { isConfmanError } from '@/lib/client/errors.ts';
+import { lazyPart } from '@/components/ui/lazy-part.ts';
+
+const PurgeDialog = lazyPart(async () => (await import('./purge-dialog.tsx')).PurgeDialog);
 
 export interface HistoryPageProps {
   readonly namespace: string;
@@ -99,6 +103,8 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
   const after = useSide(namespace, entryKey, pair.to, revisions);
   const sources = useSources(namespace, entryKey, newest.version);
   const [restoring, setRestoring] = useState(false);
+  const [purging, setPurging] = useState<number | null>(null);
+  const administers = useMay('admin', namespace);
 
   const chosen = after.kind === 'revision' ? after.revision : null;
   const plan = chosen === null ? null : planRestore(newest, chosen);
@@ -147,9 +153,15 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
           choices={revisions.map(({ revision }) => revision)}
           nonce={nonce}
           onPair={show}
+          onPurge={administers && chosen?.deleted === false ? () => setPurging(chosen.revision) : null}
           onRestore={restorable ? () => setRestoring(true) : null}
         />
       </div>
+      {purging === null ? null : (
+        <Suspense>
+          <PurgeDialog newest={newest} revision={purging} onClose={() => setPurging(null)} />
+        </Suspense>
+      )}
       {restoring && chosen !== null ? (
         <Restore
           newest={newest}
@@ -169,6 +181,7 @@ function useSide(namespace: string, key: string, revision: number, loaded: reado
   const query = useQuery({ ...revisionQuery(reader, namespace, key, revision), enabled: revision > 0 && known === undefined });
   if (revision === 0) return { kind: 'nothing' };
   const found = known ?? query.data?.data;
+  if (found?.purged === true || isConfmanError(query.error, 'revision-purged')) return { kind: 'purged' };
   if (found !== undefined) return { kind: 'revision', revision: found };
   return query.error === null ? { kind: 'loading' } : { kind: 'gone' };
 }
