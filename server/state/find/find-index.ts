@@ -171,11 +171,15 @@ export class FindIndex {
   /** @returns id up to which revisions are in the index then */
   #takeRevisions(rows: number, isOver: () => boolean): number {
     let seen = this.seenRevision;
+    const superseded: number[] = [];
     for (const one of this.#unseenRevisions.iterate(seen, rows) as IterableIterator<UnseenRevision>) {
       this.#take(one);
+      if (one.before !== null) superseded.push(one.before);
       seen = one.id;
       if (isOver()) break;
     }
+    // A deletion makes FTS5 write its pending rows as a segment, so deletions between the inserts would cost a segment each.
+    for (const id of superseded) this.#dropText.run(...rowidRange(id * PIECES_MAX, (id + 1) * PIECES_MAX));
     return seen;
   }
 
@@ -188,8 +192,7 @@ export class FindIndex {
     return false;
   }
 
-  #take({ id, key, before, value }: UnseenRevision): void {
-    if (before !== null) this.#dropText.run(...rowidRange(before * PIECES_MAX, (before + 1) * PIECES_MAX));
+  #take({ id, key, value }: UnseenRevision): void {
     if (value === null) return;
     const text = folded(`${key}\n${value}`);
     for (let at = 0, piece = 0; piece === 0 || at + OVERLAP_LENGTH < text.length; at += PIECE_LENGTH, piece += 1)
