@@ -15,6 +15,11 @@ export const upTable = {
   lab: switched({ fallback: false, doc: 'Offer fault injection to administrators.' }),
   web: switched({ fallback: true, doc: 'Serve the console.' }),
   verbose: switched({ fallback: false, doc: 'Print what the nodes log.' }),
+  'encryption-key-file': optional({
+    placeholder: 'FILE',
+    parse: nonEmpty,
+    doc: 'Encrypt values at rest with the keys in this file, which is created if needed. The cluster remembers the path.',
+  }),
   log: nodeTable.log,
   'log-password': nodeTable['log-password'],
   'admin-key': adminKeySetting,

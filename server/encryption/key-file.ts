@@ -20,13 +20,20 @@ export function parseKeyFile(text: string): readonly Buffer[] {
     keys.add(line);
   }
   if (keys.size === 0) throw new Error(`it has no key: ${ADVICE}`);
-  if (keys.size > KEYS_MAX) throw new Error(`it has ${keys.size} keys, and at most ${KEYS_MAX} are allowed: remove unused ones`);
+  if (keys.size > KEYS_MAX) throw new Error(`${keys.size} keys are too many, at most ${KEYS_MAX} are allowed: remove unused ones`);
   return [...keys].map((key) => Buffer.from(key, 'base64'));
 }
 
-function isInside(path: string, directory: string): boolean {
+export function isInside(path: string, directory: string): boolean {
   if (resolve(path).startsWith(`${resolve(directory)}${sep}`)) return true;
-  return existsSync(directory) && realpathSync(path).startsWith(`${realpathSync(directory)}${sep}`);
+  return existsSync(directory) && existsSync(path) && realpathSync(path).startsWith(`${realpathSync(directory)}${sep}`);
+}
+
+export function readKeyText(path: string): string {
+  const file = statSync(path, { throwIfNoEntry: false });
+  if (file === undefined) throw new Error('there is no such file');
+  if (!file.isFile() || file.size > FILE_BYTES_MAX) throw new Error(`it is not a regular file of at most ${FILE_BYTES_MAX} bytes`);
+  return readFileSync(path, 'utf8');
 }
 
 /**
@@ -35,12 +42,10 @@ function isInside(path: string, directory: string): boolean {
  */
 export function readKeyFile(path: string, data: string | null): readonly Buffer[] {
   try {
-    const file = statSync(path, { throwIfNoEntry: false });
-    if (file === undefined) throw new Error('there is no such file');
-    if (!file.isFile() || file.size > FILE_BYTES_MAX) throw new Error(`it is not a regular file of at most ${FILE_BYTES_MAX} bytes`);
+    const text = readKeyText(path);
     if (data !== null && isInside(path, data))
       throw new Error('it is inside the data directory, so every copy of the data would include the keys: move it elsewhere');
-    return parseKeyFile(readFileSync(path, 'utf8'));
+    return parseKeyFile(text);
   } catch (error) {
     throw new Error(`${path}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
   }

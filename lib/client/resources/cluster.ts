@@ -24,7 +24,7 @@ import type { ReplicaJournal } from '../../contract/schemas/journal.ts';
 import type { Exchange } from '../exchange.ts';
 import type { PageOptions } from '../listing.ts';
 import type { Answer, CallOptions, ReadOptions, WriteOptions } from '../types.ts';
-import type { EncryptionStatus } from '../../contract/schemas/encryption.ts';
+import type { ActivateKeyRequest, EncryptionStatus, KeyActivated } from '../../contract/schemas/encryption.ts';
 
 /** Methods of `/cluster`. */
 export class Cluster {
@@ -42,6 +42,11 @@ export class Cluster {
   /** Returns the keys of each node, and the progress of rewrites, purges and scrubs. */
   async encryption(options: ReadOptions = {}): Promise<Answer<EncryptionStatus>> {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: '/api/v1/cluster/encryption', options, cacheable: false });
+  }
+
+  /** Enables encryption, or rotates the key. Every member needs the key in its key file. */
+  async activateKey(body: ActivateKeyRequest, options: WriteOptions = {}): Promise<Answer<KeyActivated>> {
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path: '/api/v1/cluster/encryption', body, options, repeatable: 'key' });
   }
 
   /**

@@ -54,7 +54,8 @@ async function twoRevisions(
   if (newest === undefined) throw new CommandError('the entry has no revisions', EXIT.notFound);
   if (from !== undefined) return [await one(from), newest];
   if (previous === undefined) throw new CommandError('the entry has a single revision: there is nothing to compare it with', EXIT.notFound);
-  return [previous, newest];
+  // Reading a purged revision fails, so that it is not compared as an empty value.
+  return [previous.purged === true ? await one(previous.revision) : previous, newest];
 }
 
 async function printDiff(io: Io, beforeName: string, before: string, afterName: string, after: string): Promise<void> {

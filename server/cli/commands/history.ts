@@ -7,6 +7,13 @@ import type { Run } from '../program.ts';
 import { isProposing, propose } from '../requests/propose.ts';
 import { CommandError, EXIT } from '../exit.ts';
 import { RESTRICTED } from '../restricted.ts';
+import type { Revision } from '../../../lib/contract/schemas/entries.ts';
+
+function valueCell({ deleted, purged, restricted, value }: Revision): string {
+  if (deleted) return '(deleted)';
+  if (purged === true) return '(purged)';
+  return restricted === true ? RESTRICTED : preview(value ?? '', 40);
+}
 
 export async function history(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
@@ -20,7 +27,7 @@ export async function history(run: Run, [namespaceText, keyText]: readonly strin
         revision.time,
         revision.author,
         revision.type,
-        revision.deleted ? '(deleted)' : revision.restricted === true ? RESTRICTED : preview(revision.value ?? '', 40),
+        valueCell(revision),
         preview(revision.message, 60),
       ],
     });

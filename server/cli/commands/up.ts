@@ -1,5 +1,5 @@
 import { join, resolve as resolvePath } from 'node:path';
-import { createClient } from '../../../lib/client/create-client.ts';
+import { type ConfmanClient, createClient } from '../../../lib/client/create-client.ts';
 import { everyName } from '../../config/every-name.ts';
 import { resolveSettings, variableName } from '../../config/sources.ts';
 import { upTable } from '../../config/up-table.ts';
@@ -18,6 +18,7 @@ import type { Run } from '../program.ts';
 import type { ClusterSecrets } from '../up/cluster-file.ts';
 import type { LocalNode } from '../up/ports.ts';
 import { signInLink } from '../up/sign-in-link.ts';
+import { ensureEncrypted, settleKeyFile } from '../up/encryption.ts';
 
 const readyMsMax = 120_000;
 /** How long the other nodes are waited for when one is ready. A node with a lost or damaged disk is not ready before somebody helps it. */
@@ -34,6 +35,8 @@ export async function up(run: Run): Promise<number> {
   const shape = settleShape(directory, values);
   const nodes = layOut(shape.nodes, shape.port, (id) => join(directory, id));
   await checkPortsAreFree(nodes, !shape.kept);
+  const keyFile = values['encryption-key-file'] === null ? shape.keyFile : resolvePath(io.cwd, values['encryption-key-file']);
+  const keyId = keyFile === undefined ? null : await settleKeyFile(io, keyFile, directory, shape.keyFile !== undefined);
   const secrets = settleSecrets(directory, { adminKey: values['admin-key'], clusterSecret: values['cluster-secret'] });
   if (secrets.adminKeyIgnored)
     await io.stderr.write(
@@ -48,16 +51,23 @@ export async function up(run: Run): Promise<number> {
       );
     }
   }
-  keepShape(directory, shape, nodes);
+  // Another key file is remembered only once the nodes have accepted it.
+  keepShape(directory, { ...shape, keyFile: shape.keyFile ?? keyFile }, nodes);
 
   const file = run.flags['config'];
   const env = file === undefined ? io.env : { ...io.env, [variableName('config')]: file };
-  const children = nodes.map((node) => startNode(node, nodes, { ...values, log: shape.log }, secrets, { ...io, env }));
+  const settled = { ...values, log: shape.log, 'encryption-key-file': keyFile ?? null };
+  const children = nodes.map((node) => startNode(node, nodes, settled, secrets, { ...io, env }));
   try {
     // Scripts rely on all nodes.
     const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
     const late = await untilReady(children, times, io.interrupted);
-    if (values.demo) await fillWithDemo(nodes, secrets, io);
+    const client = createClient({ endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' });
+    if (keyId !== null) {
+      keepShape(directory, { ...shape, keyFile }, nodes);
+      await ensureEncrypted(io, client, keyId);
+    }
+    if (values.demo) await fillWithDemo(client, io);
     await io.stdout.write(values.json ? readyLine(children, secrets) : await welcome(children, late, secrets, directory, values.web, io));
     for (const { reason } of late) await io.stderr.write(`confman: ${reason}\n`);
     return await superviseUntilInterrupted(children, io);
@@ -69,8 +79,8 @@ export async function up(run: Run): Promise<number> {
   }
 }
 
-async function fillWithDemo(nodes: readonly LocalNode[], { adminKey }: ClusterSecrets, io: Io): Promise<void> {
-  const loaded = await loadDemo(createClient({ endpoints: nodes.map(({ url }) => url), key: adminKey, source: 'cli' }));
+async function fillWithDemo(client: ConfmanClient, io: Io): Promise<void> {
+  const loaded = await loadDemo(client);
   await io.stderr.write(
     loaded ? 'confman: loaded the demo into shop/\n' : 'confman: the demo was not loaded, because this cluster already has data\n',
   );
@@ -79,8 +89,9 @@ async function fillWithDemo(nodes: readonly LocalNode[], { adminKey }: ClusterSe
 async function resolveUpSettings(run: Run): Promise<UpValues> {
   const flags: Record<string, string> = run.flags['config'] === undefined ? {} : { config: run.flags['config'] };
   for (const name of Object.keys(upTable)) {
-    const given = run.options[name];
-    if (given !== undefined && run.explicit(name)) flags[name] = String(given);
+    const option = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+    const given = run.options[option];
+    if (given !== undefined && run.explicit(option)) flags[name] = String(given);
   }
   const { parseSettingsYaml } = await import('../../config/settings-yaml.ts');
   return resolveSettings(upTable, { flags, env: run.io.env, parseYaml: parseSettingsYaml, otherNames: everyName }).values;
@@ -103,6 +114,7 @@ function startNode(node: LocalNode, all: readonly LocalNode[], values: UpValues,
     ...(values.log.length > 0
       ? ['--log', values.log.join(',')]
       : ['--initial-cluster', all.map(({ id, peer }) => `${id}=${peer}`).join(',')]),
+    ...(values['encryption-key-file'] === null ? [] : ['--encryption-key-file', values['encryption-key-file']]),
     '--stop-with-stdin',
     `--lab=${values.lab}`,
     `--web=${values.web}`,

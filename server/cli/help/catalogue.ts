@@ -90,6 +90,12 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     'users reset': ['write', 'ana'],
     'users rm': ['write', 'ana'],
   },
+  'Encryption and purge': {
+    'encryption keygen': ['local', 'encryption-keys'],
+    'encryption activate': ['write', '3f9a1c0e5b7d2468 --wait'],
+    'encryption status': ['read', '', '--wait'],
+    purge: ['write', 'shop/prod db/pool 1 --dry-run', "shop/prod db/password 3 4 -m 'Stored by mistake'"],
+  },
   Webhooks: {
     'webhooks list': ['read', ''],
     'webhooks put': [
@@ -105,7 +111,7 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     'webhooks rm': ['write', 'deploy'],
   },
   Cluster: {
-    up: ['server', '--nodes 3', '--demo'],
+    up: ['server', '--nodes 3', '--demo', '--encryption-key-file encryption-keys'],
     node: ['settings', '--config node.yaml'],
     status: ['status', ''],
     'transfer-leader': ['membership', 'n2'],

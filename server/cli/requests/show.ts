@@ -20,8 +20,9 @@ function indented(text: string): readonly string[] {
         .map((line) => `    ${line}`);
 }
 
-function diffOf({ op, value, revision, base, masked, restricted }: Change): string {
+function diffOf({ op, value, revision, base, masked, restricted, purged }: Change): string {
   if (op === 'describe') return '';
+  if (purged === true) return '(purged)';
   if (restricted === true) return '(restricted: --reveal shows it, with the reveal permission)';
   if (masked === true) return '(secret: --reveal shows it)';
   const lines = (text: string | null): string => (text === null ? '' : `${text}\n`);

@@ -12,6 +12,8 @@ export interface ClusterShape {
   readonly port: number;
   /** URLs of the store that keeps the cluster's log. If there are none, the nodes keep it. */
   readonly log: readonly string[];
+  /** Absolute path of the encryption keys. */
+  readonly keyFile?: string | undefined;
   /** Whether the cluster has been started here before. */
   readonly kept: boolean;
 }
@@ -34,6 +36,7 @@ export function settleShape(
     port: asked.port ?? kept?.port ?? shapeDefault.port,
     // The store may have moved, so its address can change.
     log: asked.log.length > 0 ? asked.log : (kept?.log ?? []),
+    keyFile: kept?.keyFile,
     kept: kept !== null,
   };
   if (kept === null) {
@@ -84,7 +87,8 @@ function readShape(directory: string): ClusterShape | null {
       Array.isArray(content.nodes)
     ) {
       const log = 'log' in content && Array.isArray(content.log) ? content.log.map(String) : [];
-      return { nodes: content.nodes.length, port: content.port, log, kept: true };
+      const keyFile = 'keyFile' in content ? String(content.keyFile) : undefined;
+      return { nodes: content.nodes.length, port: content.port, log, keyFile, kept: true };
     }
   } catch (cause) {
     if (cause instanceof CommandError) throw cause;
@@ -96,10 +100,10 @@ function readShape(directory: string): ClusterShape | null {
 /** Writes the shape before the first node starts. Other commands use it to find the cluster. */
 export function keepShape(
   directory: string,
-  { port, log }: ClusterShape,
+  { port, log, keyFile }: ClusterShape,
   nodes: readonly { readonly id: string; readonly url: string }[],
 ): void {
-  const shape = { format: FORMAT, port, nodes: nodes.map(({ id, url }) => ({ id, url })), ...(log.length > 0 ? { log } : {}) };
+  const shape = { format: FORMAT, port, nodes: nodes.map(({ id, url }) => ({ id, url })), ...(log.length > 0 ? { log } : {}), keyFile };
   replaceFile(join(directory, 'cluster.json'), `${JSON.stringify(shape, null, 2)}\n`);
 }
 

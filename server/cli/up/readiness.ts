@@ -76,6 +76,8 @@ async function pollUntilReady(http: NodeFetch, child: Starting, signal: AbortSig
       onReady();
       return null;
     }
+    // All nodes share the key file, so waiting does not help if only this check fails.
+    if (/^encryption: [^;]*$/.test(state)) throw new CommandError(`${child.node.id} cannot decrypt its data (${state})`);
     // The answer to a question that was called off says nothing about the node.
     if (!signal.aborted) reason = state;
     else if (signal.reason === 'interrupt') throw new CommandError('interrupted');

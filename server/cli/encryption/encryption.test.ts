@@ -1,0 +1,82 @@
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { readKeyFile } from '../../encryption/key-file.ts';
+import { idOfKey } from '../../encryption/keyring.ts';
+import { EncryptionBed, NEW_KEY, OLD_KEY } from '../../http/testing/encryption-bed.ts';
+import { type Ended, TestBed } from '../testing/test-io.ts';
+
+const bed = new TestBed();
+afterAll(() => bed.remove());
+
+async function cli(n: EncryptionBed, line: string): Promise<Ended> {
+  return bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.bed.apis.adminKey } });
+}
+
+test('keygen creates a private file, and appends up to eight keys', async () => {
+  const path = join(bed.cwd, 'new/keys');
+  const ids = [];
+  for (let count = 0; count < 8; count += 1) ids.push((await bed.run(['encryption', 'keygen', 'new/keys'])).stdout.trim());
+  expect((await bed.run(['encryption', 'keygen', 'new/keys'])).stderr).toContain('at most 8');
+  expect(readKeyFile(path, null).map(idOfKey)).toEqual(ids);
+  expect(statSync(path).mode & 0o777).toBe(0o600);
+});
+
+test.each([
+  ['', 1],
+  ['# production', 1],
+  [OLD_KEY.toString('base64'), 2],
+  [`\uFEFF${OLD_KEY.toString('base64')}\r\n`, 2],
+])('keygen extends the file %j and keeps its mode', async (text, count) => {
+  const path = join(bed.cwd, 'existing');
+  writeFileSync(path, text, { mode: 0o640 });
+  const { mode } = statSync(path);
+  await bed.run(['encryption', 'keygen', path]);
+  expect([readKeyFile(path, null).length, statSync(path).mode]).toEqual([count, mode]);
+});
+
+test('keygen leaves a file of another kind unchanged', async () => {
+  const path = join(bed.cwd, 'node.yaml');
+  writeFileSync(path, 'id: n1\n');
+  expect((await bed.run(['encryption', 'keygen', path])).stderr).toContain('line 1 is not a key');
+  expect(readFileSync(path, 'utf8')).toBe('id: n1\n');
+});
+
+test('enabling needs a confirmation, and a rotation needs the key on every node', async () => {
+  const n = await EncryptionBed.start();
+  const [old, next] = [idOfKey(OLD_KEY), idOfKey(NEW_KEY)];
+  expect((await cli(n, `encryption activate ${old}`)).stderr).toContain('needs --yes');
+  expect((await cli(n, 'encryption status')).stdout).toContain('Encryption: off');
+  expect((await cli(n, `encryption activate ${old} --yes`)).code).toBe(0);
+  await n.settle();
+  n.distribute([OLD_KEY]);
+  expect((await cli(n, `encryption activate ${next}`)).stderr).toContain(`n1 has only ${old}`);
+  n.distribute([OLD_KEY, NEW_KEY]);
+  expect((await cli(n, `encryption activate ${next}`)).code).toBe(0);
+  const { stdout } = await cli(n, 'encryption status');
+  expect(stdout).toContain(`on, with the key ${next}\nPhase: rewriting`);
+  expect(stdout).toMatch(new RegExp(`${old} +in-use`));
+});
+
+test('purge previews, asks and erases, and no command shows the value as empty', async () => {
+  const n = await EncryptionBed.start();
+  await n.write('leaked', 'other', 'leaked', 'safe');
+  await cli(n, 'put shop k leaked --propose');
+  const { stdout } = await cli(n, 'purge shop k 1 --dry-run');
+  expect(stdout).toContain('with the same value: 3');
+  expect(stdout).toContain('then purge): 1');
+  expect((await cli(n, 'purge shop k 1')).stderr).toContain('needs --yes');
+  expect((await cli(n, 'purge shop k --yes')).code).toBe(2);
+  expect((await cli(n, 'purge shop k 1 4 --yes')).stderr).toContain('revision-current');
+  expect((await cli(n, 'get shop k --revision 1')).stdout).toContain('leaked');
+
+  expect((await cli(n, 'purge shop k 1 3 --yes')).stderr).toContain('change it');
+  expect((await cli(n, 'history shop k')).stdout.match(/\(purged\)/g)).toHaveLength(2);
+  for (const line of ['diff shop k', 'diff shop k 1', 'get shop k --revision 1', 'restore shop k 1'])
+    expect((await cli(n, line)).stderr).toContain('revision-purged');
+
+  await cli(n, 'requests close shop 1');
+  await cli(n, 'purge shop k --requests-only --yes');
+  expect((await cli(n, 'requests show shop 1')).stdout).toContain('(purged)');
+  expect(n.tablesWith('leaked')).toEqual([]);
+});

@@ -1,0 +1,46 @@
+/** `purge`: previews, confirms and erases old values. */
+import type { PurgeDryRun } from '../../../lib/contract/schemas/encryption.ts';
+import { COMMAND } from '../../config/command-name.ts';
+import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../arguments.ts';
+import { withClient } from '../commands/with-client.ts';
+import { CommandError, UsageError } from '../exit.ts';
+import { confirm, print } from '../print.ts';
+import type { Run } from '../program.ts';
+
+function line(label: string, items: readonly (number | string)[]): string {
+  return items.length === 0 ? '' : `  ${label}: ${items.join(', ')}\n`;
+}
+
+function textOf(headline: string, { revisions, finishedRequests, openRequests, sameValue }: PurgeDryRun): string {
+  return [
+    `${headline}\n`,
+    line('revisions', revisions),
+    line('values in the finished change requests', finishedRequests),
+    line('NOT the open change requests (close them, then purge)', openRequests),
+    sameValue === null ? '  other revisions could not be read, and may have the same value\n' : '',
+    line('NOT these revisions with the same value', sameValue ?? []),
+  ].join('');
+}
+
+export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]: readonly string[]): Promise<undefined> {
+  const { io } = run;
+  const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
+  const revisions = revisionTexts.map((text) => numberArgument(text, 'a revision', 1));
+  if (flagOption(run, 'requestsOnly') === revisions.length > 0)
+    throw new UsageError(`either name the revisions to purge, which ${COMMAND} history lists, or use --requests-only`);
+  const body = { revisions, message: textOption(run, 'message') };
+  await withClient(run, async ({ client, write, output }) => {
+    const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
+    const preview = textOf(`${namespace} ${key}: would purge`, plan);
+    if (flagOption(run, 'dryRun')) return print(io, output, plan, () => preview);
+    if (!flagOption(run, 'yes') && !(await confirm(io, `${preview}This cannot be undone. Purge?`)))
+      throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
+    const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
+    const pending = line('NOT YET in these groups, which are retried', data.pending);
+    await print(io, output, data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
+    return io.stderr.write(
+      'confman: if the value is a credential, change it: clients and older backups still have it\n' +
+        `confman: the nodes scrub their files in the background; see ${COMMAND} encryption status --wait\n`,
+    );
+  });
+}
