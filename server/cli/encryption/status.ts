@@ -38,7 +38,8 @@ export async function untilIdle(io: Io, { client, read }: Connection): Promise<E
   for (let shown = ''; ; await delay(POLL_MS, undefined, { signal: io.interrupted })) {
     let progress;
     try {
-      const { data } = await client.cluster.encryption(read);
+      // A lagging node would report `idle` for work that it has not heard of.
+      const { data } = await client.cluster.encryption({ ...read, consistency: 'linearizable' });
       if (data.phase === 'idle') return data;
       progress = progressOf(data);
     } catch (error) {
