@@ -92,3 +92,17 @@ test('after a fork every entry counts as changed, by a number that the lost hist
   expect(seen[0]?.index).toBeGreaterThan(known.index + 2 ** 32);
   expect(seen[1]?.index).toBeGreaterThan((seen[0]?.index ?? 0) + 2 ** 32);
 });
+
+test('a group forgets its completed purges, whose ids a restored `default` may use again', () => {
+  const path = join(dir, 'state.db');
+  const before = new Harness(SqliteStateMachine.open(path, { create: { ...GENESIS, identity: { ...GENESIS.identity, group: 'a' } } }));
+  before.run({ type: 'raise-level', level: COMMAND_LEVEL_MAX });
+  before.log.level = COMMAND_LEVEL_MAX;
+  before.run({ type: 'purge-values', id: 9, oldestId: 7, isLast: true, target: { namespace: 'a', key: 'k', revisions: [] }, rows: [] });
+  expect(before.machine.encryption().purged).toEqual({ below: 7, ids: [9] });
+  before.machine.close();
+  forkState(path, { lineageId: '0000000f', member: member('2'), message: '', atMs: 1000 });
+  const after = SqliteStateMachine.open(path);
+  expect(after.encryption().purged).toEqual({ below: 0, ids: [] });
+  after.close();
+});

@@ -15,7 +15,7 @@ import { readApplied, readCluster } from './genesis.ts';
 import { AUDIT_ORDINALS, audit, cluster, lineages, meta, registry } from './schema.ts';
 import { confOfMembers, type MemberInfo } from './member-info.ts';
 import { prepareEncryptionRow } from './encryption/schema.ts';
-import { REWRITE_START } from './encryption/types.ts';
+import { REWRITE_START, UNENCRYPTED } from './encryption/types.ts';
 
 export interface Fork {
   /** New id of 8 lower-case hexadecimal digits. */
@@ -63,6 +63,7 @@ function writeFork(connection: Connection, { lineageId, member, message, atMs }:
     .run();
   forgetWhatIsOver(connection, identity.group, lineageId);
   repeatRewrite(connection, identity.group);
+  if (identity.group !== DEFAULT_GROUP) forgetPurges(connection);
   writeAudit(connection, applied, message, atMs);
   return applied;
 }
@@ -90,6 +91,13 @@ function repeatRewrite({ db }: Connection, group: string): void {
   if (state.keyId === null) return;
   if (group !== DEFAULT_GROUP) row.write({ ...state, epoch: 0, cursor: null });
   else if (db.select().from(registry).get() !== undefined) row.write({ ...state, cursor: REWRITE_START, isScrubDue: true });
+}
+
+/** Ids of purges are indexes of `default`, which may be restored to an earlier moment and use them again. */
+function forgetPurges({ db }: Connection): void {
+  const row = prepareEncryptionRow(db);
+  const state = row.read();
+  if (state.purged.ids.length > 0) row.write({ ...state, purged: UNENCRYPTED.purged });
 }
 
 /** Writes an event at the fork itself, after those of the entry there. Both lineages agree on everything before it. */

@@ -14,6 +14,9 @@ import { Scrubber } from './scrubber.ts';
 
 const purge = (revision: number): CommandBody => ({
   type: 'purge-values',
+  id: revision,
+  oldestId: revision,
+  isLast: true,
   target: { namespace: 'shop', key: 'k', revisions: [revision] },
   rows: [],
 });

@@ -23,7 +23,7 @@ const HANDOVER_MS = 2_000;
 export class EncryptionDriver {
   readonly #engine: Engine;
   readonly #ports: MovePorts;
-  /** Groups in which each unfinished purge is done. Repeating it there would make their nodes scrub again. */
+  /** Groups in which each unfinished purge is done. */
   #purged = new Map<number, Set<string>>();
   #nextHandoverMs = 0;
 
@@ -77,7 +77,7 @@ export class EncryptionDriver {
       await drivePurge(
         this.#ports,
         purge,
-        groups.filter((group) => !done.has(group)),
+        groups.filter((group) => purge.groups.includes(group) && !done.has(group)),
         (group) => done.add(group),
       );
     }

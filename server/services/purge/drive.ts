@@ -1,21 +1,22 @@
 /** Drives a recorded purge through groups. The request does that itself, and the leader of `default` finishes what it leaves. */
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import type { AnswerOf, PurgeRow, PurgeTarget, ReadAnswer } from '../../state/types.ts';
+import type { UnfinishedPurge } from '../../state/purge/types.ts';
+import type { PurgeRow, ReadAnswer } from '../../state/types.ts';
 import type { MovePorts } from '../moves/ports.ts';
 
 /** Number of rows from which a command is proposed before the search goes on. */
 const COMMAND_ROWS = 500;
 
 /** @returns the position from which the group has none of the values; null if it could not be reached */
-async function purgeGroup(ports: MovePorts, group: string, target: PurgeTarget): Promise<LogPosition | null> {
+async function purgeGroup(ports: MovePorts, group: string, { id, oldestId, target }: UnfinishedPurge): Promise<LogPosition | null> {
   let rows: readonly PurgeRow[] = [];
   for (let after: PurgeRow | null = null; ;) {
     const page: ReadAnswer<'purgeRows'> | null = await ports.readLatest(group, { type: 'purgeRows', target, after });
     if (page === null) return null;
     [rows, after] = [[...rows, ...page.data.rows], page.data.next];
     if (after !== null && rows.length < COMMAND_ROWS) continue;
-    const outcome = await ports.propose(group, { type: 'purge-values', target, rows });
+    const outcome = await ports.propose(group, { type: 'purge-values', id, oldestId, isLast: after === null, target, rows });
     if (outcome.kind !== 'applied') return null;
     if (after === null) return outcome.applied.position;
     rows = [];
@@ -23,21 +24,21 @@ async function purgeGroup(ports: MovePorts, group: string, target: PurgeTarget):
 }
 
 /**
- * @param groups all groups that have yet to erase the values. If all of them do, the purge is recorded as finished
+ * @param groups those of its groups that have yet to erase the values. If all of them do, the purge is recorded as finished
  * @param purged called for each group that has
  */
 export async function drivePurge(
   ports: MovePorts,
-  { id, target }: AnswerOf<'purges'>[number],
+  purge: UnfinishedPurge,
   groups: readonly string[],
   purged: (group: string, position: LogPosition) => void,
 ): Promise<void> {
   const reached = await Promise.all(
     groups.map(async (group) => {
-      const position = await purgeGroup(ports, group, target);
+      const position = await purgeGroup(ports, group, purge);
       if (position !== null) purged(group, position);
       return position !== null;
     }),
   );
-  if (reached.every(Boolean)) await ports.propose(DEFAULT_GROUP, { type: 'finish-purge', id });
+  if (reached.every(Boolean)) await ports.propose(DEFAULT_GROUP, { type: 'finish-purge', id: purge.id });
 }

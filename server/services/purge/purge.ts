@@ -65,6 +65,11 @@ export async function dryRunPurge(services: Services, call: Call, target: PurgeT
   return { ...plan, data: { dryRun: true, ...plan.data, sameValue } };
 }
 
+async function latestPositions(ports: EnginePorts, groups: readonly string[]): Promise<Map<string, LogPosition>> {
+  const reads = await Promise.all(groups.map(async (group) => ({ group, read: await ports.readLatest(group, { type: 'encryption' }) })));
+  return new Map(reads.flatMap(({ group, read }) => (read === null ? [] : [[group, read.applied] as const])));
+}
+
 export async function purge(services: Services, call: WriteCall, named: PurgeTarget, message: string): Promise<WriteResult<Purged>> {
   const { engine, remote, sources, waits } = services;
   const { data: plan } = await planPurge(services, call, named);
@@ -77,14 +82,18 @@ export async function purge(services: Services, call: WriteCall, named: PurgeTar
   const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
   const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.restMs(written.deadlineMs))));
   const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping });
-  // An older registry could lack a group that has the values.
-  const registry = (await ports.read(written.group, { type: 'registry' }, written.position.index))?.data;
-  const groups = registry?.groups.flatMap(({ id, state }) => (state === 'retired' ? [] : id)) ?? services.map.groups;
-  const reached = new Map<string, LogPosition>();
-  if (registry !== undefined)
-    await drivePurge(ports, { id: written.position.index, target }, groups, (group, at) => reached.set(group, at));
+  const unfinished = (await ports.read(written.group, { type: 'purges' }, written.position.index))?.data;
+  const recorded = unfinished?.find(({ id }) => id === written.position.index);
+  const isFinished = unfinished !== undefined && recorded === undefined;
+  services.map.refresh();
+  const groups = recorded?.groups ?? services.map.groups;
+  const reached = isFinished ? await latestPositions(ports, groups) : new Map<string, LogPosition>();
+  if (recorded !== undefined) await drivePurge(ports, recorded, groups, (group, at) => reached.set(group, at));
+  const pending = isFinished ? [] : groups.filter((group) => !reached.has(group));
+  // The plan of a late retry names requests that have ended since, and those keep their values.
+  const finishedRequests = isFinished && written.replayed ? [] : plan.finishedRequests;
   const position = reached.get(written.group) ?? written.position;
   const also = [...reached].flatMap(([group, applied]) => (group === written.group ? [] : { group, applied, waitedMs: 0 }));
   const version = [formatVersion(written.group, position), ...also.map(({ group, applied }) => formatVersion(group, applied))].join(',');
-  return { ...written, position, also, data: { ...plan, version, pending: groups.filter((group) => !reached.has(group)) } };
+  return { ...written, position, also, data: { ...plan, finishedRequests, version, pending } };
 }

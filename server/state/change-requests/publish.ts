@@ -7,7 +7,7 @@ import type { ApplyContext } from '../apply/context.ts';
 import { findHead } from '../apply/entries.ts';
 import { applyWrite } from '../apply/write.ts';
 import type { CommandResult, Operation } from '../types.ts';
-import { actorOf, findRequest, recordStep, refuse, resultOf, wrongState } from './record.ts';
+import { actorOf, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
 import type { StoredChange } from './store.ts';
 import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
 import { changed, findRollout, inProgress, isRolling } from '../rollouts/record.ts';
@@ -50,7 +50,7 @@ export function checkPublishable(context: ApplyContext, head: RequestHead, appro
   if (approvals !== null && !approvalsStand(head, approvals))
     return refuse('not-approved', `the reviews of change request ${head.number} have just changed: read it again`);
   const keys = outdatedKeys(context, head);
-  return keys.length === 0 ? null : { ...refuse('out-of-date', 'entries have changed'), keys };
+  return keys.length === 0 ? refusePurged(context, head) : { ...refuse('out-of-date', 'entries have changed'), keys };
 }
 
 export function applyPublish(context: ApplyContext, body: PublishBody): CommandResult {

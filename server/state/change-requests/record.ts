@@ -83,3 +83,8 @@ export function recordStep(
   if (!head.isPrivate) context.audit({ action, namespace, message: note === '' ? `#${number}` : `#${number}: ${note}` });
   return resultOf(head);
 }
+
+export function refusePurged({ statements }: ApplyContext, head: RequestHead): RequestRefusal | null {
+  if (!statements.requests.changes(head).some(({ isPurged }) => isPurged)) return null;
+  return refuse('request-state', `a value of change request ${head.number} was purged: open a new request`);
+}

@@ -1,7 +1,7 @@
 /** Applies `step-change`: everything that happens to a change request except its publication. The node has checked the actor's rights. */
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ApplyContext } from '../apply/context.ts';
-import { actorOf, findRequest, recordStep, refuse, wrongState } from './record.ts';
+import { actorOf, findRequest, recordStep, refuse, refusePurged, wrongState } from './record.ts';
 import { requestChanges } from './schema.ts';
 import { changeHash } from './store.ts';
 import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from './types.ts';
@@ -153,9 +153,8 @@ function acknowledge(context: ApplyContext, head: RequestHead, step: StepOf<'ack
 }
 
 function reopen(context: ApplyContext, head: RequestHead, step: StepOf<'reopen'>): RequestResult {
-  if (context.statements.requests.changes(head).some(({ isPurged }) => isPurged))
-    return refuse('request-state', `a value of change request ${head.number} was purged: open a new request`);
   return (
+    refusePurged(context, head) ??
     checkRoom(context, head.namespace) ??
     recordStep(context, { ...head, state: head.isPrivate ? 'draft' : 'open' }, { ...step, action: 'request.reopened' })
   );

@@ -24,6 +24,8 @@ export interface EncryptionState {
   readonly isScrubDue: boolean;
   /** In `default`: keys that were active since the last completed scrub. */
   readonly previousKeyIds: readonly string[];
+  /** Purges that this group has completed: all with an id below `below`, and `ids`. */
+  readonly purged: { readonly below: number; readonly ids: readonly number[] };
 }
 
 export const UNENCRYPTED: EncryptionState = {
@@ -34,6 +36,7 @@ export const UNENCRYPTED: EncryptionState = {
   scrubIndex: 0,
   isScrubDue: false,
   previousKeyIds: [],
+  purged: { below: 0, ids: [] },
 };
 
 export const ENCRYPTION_FIELDS = {

@@ -47,7 +47,13 @@ export function preparePurgeReads(db: BetterSQLite3Database): Readers {
   const scans = prepareScans(db);
   const head = db.select().from(entries).where(onKey).prepare();
   return {
-    purges: () => store.unfinished.all().map(({ id, target }) => ({ id, target: JSON.parse(target) as PurgeTarget })),
+    purges: () =>
+      store.unfinished.all().map(({ id, target, groups }, _, [oldest]) => ({
+        id,
+        oldestId: oldest?.id ?? id,
+        target: JSON.parse(target) as PurgeTarget,
+        groups: JSON.parse(groups) as string[],
+      })),
 
     purgeRows({ target, after }, { ownership }) {
       const { table, id } = after ?? { table: 'archived_events', id: 0 };

@@ -7,8 +7,12 @@ import type { TableDeclaration } from '../tables/declaration.ts';
 
 const p = sql.placeholder;
 
-/** `target` is a `PurgeTarget` as JSON. */
-const purges = sqliteTable('purges', { id: integer('id').primaryKey(), target: text('target').notNull() });
+/** `target` is a `PurgeTarget` and `groups` a list of ids, both as JSON. */
+const purges = sqliteTable('purges', {
+  id: integer('id').primaryKey(),
+  target: text('target').notNull(),
+  groups: text('group_ids').notNull(),
+});
 
 export const PURGES_TABLE: TableDeclaration = {
   table: purges,
@@ -24,7 +28,7 @@ export function preparePurgeStore(db: BetterSQLite3Database) {
     unfinished: db.select().from(purges).where(gt(purges.id, 0)).orderBy(purges.id).prepare(),
     begin: db
       .insert(purges)
-      .values({ id: p('id'), target: p('target') })
+      .values({ id: p('id'), target: p('target'), groups: p('groups') })
       .prepare(),
     finish: db
       .delete(purges)

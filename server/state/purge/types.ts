@@ -1,5 +1,5 @@
 /** Commands and queries of purges, from level 5 on. They are part of the contract in `../types.ts`. */
-import { type Infer, type InferShape, checked, count, list, object, oneOf, text } from '../commands/fields.ts';
+import { type Infer, type InferShape, checked, count, flag, list, object, oneOf, text } from '../commands/fields.ts';
 
 /** Most revisions in one command. Each takes an ordinal of the audit. */
 const REVISIONS_MAX = 200;
@@ -20,8 +20,11 @@ export type PurgeRow = Infer<typeof row>;
 export const PURGE_FIELDS = {
   /** Records a purge in `default`. Its id is the index of this command. */
   'begin-purge': { target, message: text },
-  /** Erases the target's values and these rows in one group, whether it keeps the namespace or not. Can be repeated. */
-  'purge-values': { target, rows: list(row) },
+  /**
+   * Erases the target's values and these rows in one group, whether it keeps the namespace or not. `isLast` completes the purge there, and
+   * later commands of it have no effect. All purges before `oldestId` are finished.
+   */
+  'purge-values': { id: count, oldestId: count, isLast: flag, target, rows: list(row) },
   /** Records in `default` that every group has erased the values. */
   'finish-purge': { id: count },
 };
@@ -30,9 +33,18 @@ export type PurgeCommandBody = {
   [T in keyof typeof PURGE_FIELDS]: { readonly type: T } & InferShape<(typeof PURGE_FIELDS)[T]>;
 }[keyof typeof PURGE_FIELDS];
 
+export interface UnfinishedPurge {
+  readonly id: number;
+  /** Id of the oldest unfinished purge. */
+  readonly oldestId: number;
+  readonly target: PurgeTarget;
+  /** The groups at its beginning. Nothing moves until it is finished, so newer groups never have the values. */
+  readonly groups: readonly string[];
+}
+
 export interface PurgeQueries {
   /** Unfinished purges, oldest first. For `default` only. */
-  purges: { readonly q: object; readonly a: readonly { readonly id: number; readonly target: PurgeTarget }[] };
+  purges: { readonly q: object; readonly a: readonly UnfinishedPurge[] };
   /** Rows to erase. A page may be empty and still have more: continue with `after` = `next`. */
   purgeRows: {
     readonly q: { readonly target: PurgeTarget; readonly after: PurgeRow | null };

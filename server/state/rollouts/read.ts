@@ -20,7 +20,9 @@ export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring)
       if (request?.rollout === undefined) return { rollout: null };
       const { rollout: head, iteration } = request;
       const isKnown = known?.id === head.id;
-      const changes = (isKnown || !isActive(head.state) ? [] : requests.changes(request)).flatMap((change) => {
+      const stored = isKnown || !isActive(head.state) ? [] : requests.changes(request);
+      // A part of a candidate was never reviewed, so one with a purged value changes nothing.
+      const changes = (stored.some(({ isPurged }) => isPurged) ? [] : stored).flatMap((change) => {
         const { op, key, revision, type } = change;
         return op === 'describe'
           ? []

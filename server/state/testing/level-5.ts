@@ -93,6 +93,6 @@ export const LEVEL_5_SAMPLES: readonly CommandBody[] = [
   },
   { type: 'finish-scrub', scrubIndex: 9 },
   { type: 'begin-purge', target, message: 'leaked' },
-  { type: 'purge-values', target, rows: [{ table: 'idempotency', id: 2 }] },
+  { type: 'purge-values', id: 8, oldestId: 6, isLast: true, target, rows: [{ table: 'idempotency', id: 2 }] },
   { type: 'finish-purge', id: 8 },
 ];
