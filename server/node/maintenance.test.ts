@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { PEOPLE_LEVEL } from '../state/levels.ts';
+import { ENCRYPTION_LEVEL, PEOPLE_LEVEL } from '../state/levels.ts';
 import { decodeCommand } from '../state/codec.ts';
 import type { StateMachine } from '../state/types.ts';
-import { Maintenance } from './maintenance.ts';
+import { Maintenance, type MaintenanceOptions } from './maintenance.ts';
 import type { Proposal } from './proposal-queue.ts';
 
 /** A leader whose group has `portions` left to sweep. The test controls its clock. */
-function leader(portions: number) {
+function leader(portions: number, options: Partial<MaintenanceOptions> = {}) {
   const proposed: string[] = [];
   const pending: Proposal[] = [];
   const timers: { readonly atMs: number; readonly run: () => void }[] = [];
@@ -42,6 +42,7 @@ function leader(portions: number) {
     retention: { revisionsPerKey: 1, revisionsMs: 1, auditMs: 1 },
     commonLevel: () => PEOPLE_LEVEL,
     logger: () => undefined,
+    ...options,
   });
   const pass = (ms: number): void => {
     world.nowMs += ms;
@@ -82,4 +83,15 @@ describe('the rest of a large deletion', () => {
     pass(100);
     expect(proposed).toHaveLength(1);
   });
+});
+
+test('nothing is proposed before a seed that waits for an absent member', () => {
+  let level: number | null = null;
+  const encryption = (() => ({ keyIds: ['0123456789abcdef'] })) as MaintenanceOptions['encryption'];
+  const { proposed, pass } = leader(0, { seedKeyHash: 'ab', encryption, commonLevel: () => level });
+  pass(120_000);
+  expect(proposed).toEqual([]);
+  level = ENCRYPTION_LEVEL;
+  pass(1);
+  expect(proposed).toEqual(['seed']);
 });

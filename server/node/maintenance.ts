@@ -62,13 +62,19 @@ export class Maintenance {
   /** Called at every tick of the node, for every group. */
   tick(): void {
     if (!this.#leads()) return;
-    this.#seedIfNew();
+    // Any other command would stamp the group, which then would never be seeded.
+    if (this.#awaitsSeed()) return this.#seedIfNew();
     this.#raiseLevel();
     this.#sweep();
     const { runtime } = this.#options;
     if (runtime.nowMs() < this.#nextExpireMs || this.#expiring || this.#idle()) return;
     this.#expiring = true;
     this.#expire();
+  }
+
+  #awaitsSeed(): boolean {
+    const { groups, group, seedKeyHash } = this.#options;
+    return seedKeyHash !== null && groups.machine(group)?.lastStamp() === null;
   }
 
   #idle(): boolean {
@@ -85,8 +91,8 @@ export class Maintenance {
    * Seeds a new group, which is one without any stamp in its log. If two leaders do so, the second command finds the key and does nothing.
    */
   #seedIfNew(): void {
-    const { groups, group, seedKeyHash, encryption, commonLevel } = this.#options;
-    if (seedKeyHash === null || this.#seeding || !this.#leads() || groups.machine(group)?.lastStamp() !== null) return;
+    const { seedKeyHash, encryption, commonLevel } = this.#options;
+    if (seedKeyHash === null || this.#seeding || !this.#leads() || !this.#awaitsSeed()) return;
     // Nobody can write before there is an API key, so a cluster whose seed activates an encryption key never stores plaintext.
     const encryptionKeyId = encryption?.()?.keyIds[0];
     if (encryptionKeyId !== undefined && (commonLevel() ?? 0) < ENCRYPTION_LEVEL) return;
@@ -98,12 +104,12 @@ export class Maintenance {
 
   /** Raises the level once every member runs a program that knows the next one. */
   #raiseLevel(): void {
-    const { groups, group, runtime, commonLevel, seedKeyHash, logger } = this.#options;
+    const { groups, group, runtime, commonLevel, logger } = this.#options;
     if (this.#raising || this.#seeding || runtime.nowMs() < this.#nextRaiseMs || !this.#leads()) return;
     this.#nextRaiseMs = runtime.nowMs() + RAISE_EVERY_MS;
     const machine = groups.machine(group);
     const level = commonLevel();
-    if (machine === null || (seedKeyHash !== null && machine.lastStamp() === null) || level === null || level <= machine.level()) return;
+    if (machine === null || level === null || level <= machine.level()) return;
     this.#raising = true;
     this.#propose({ type: 'raise-level', level }, (outcome) => {
       this.#raising = false;
