@@ -105,7 +105,7 @@ export class Snapshots implements ScrubbedLog {
   }
 
   /** Takes the next step towards a snapshot after the scrub index, behind which the usual rule trims the log. */
-  async #scrub(newest: SnapshotCard | undefined, trusted: SnapshotCard | null): Promise<void> {
+  async #scrub(newest: SnapshotCard | undefined, trusted: SnapshotCard | null, verdict: CompareVerdict | null): Promise<void> {
     const { self, machine, members, compareNow, proposeMarker } = this.#options;
     const { scrubIndex = 0 } = machine()?.encryption() ?? {};
     this.#scrubAwaits = '';
@@ -113,7 +113,9 @@ export class Snapshots implements ScrubbedLog {
     const newestIndex = newest?.position.index ?? 0;
     if (await this.#isCleanThrough(scrubIndex)) this.#scrubbed = scrubIndex;
     else if (newestIndex > scrubIndex && newest?.maker === self && newest !== trusted && members().length !== 1) {
-      if (!compareNow()) this.#scrubAwaits = 'a comparison of the replicas, which compare-interval 0 turns off';
+      if (verdict !== null && verdict.index >= newestIndex)
+        this.#scrubAwaits = `a comparison that confirms the snapshot: ${verdict.kind === 'differ' ? 'the replicas differ' : 'its maker was not in the last one'}`;
+      else if (!compareNow()) this.#scrubAwaits = 'a comparison of the replicas, which compare-interval 0 turns off';
     } else if ((machine()?.applied().index ?? 0) > Math.max(scrubIndex, newestIndex)) await this.#make();
     // The last record always stays, so the log has to grow first.
     else proposeMarker();
@@ -125,11 +127,12 @@ export class Snapshots implements ScrubbedLog {
     try {
       if (await this.#isDue()) await this.#make();
       const snapshots = await store.snapshots();
-      const trusted = trustedSnapshot(snapshots, this.#options.verdict(), this.#options.members());
+      const verdict = this.#options.verdict();
+      const trusted = trustedSnapshot(snapshots, verdict, this.#options.members());
       if (trusted !== null) await store.trim(trusted.id);
       const [first] = await store.read(1, 1);
       for (const { id } of surplus(snapshots, first?.first ?? 1)) await store.dropSnapshot(id);
-      await this.#scrub(snapshots.at(-1), trusted);
+      await this.#scrub(snapshots.at(-1), trusted, verdict);
     } catch (error) {
       this.#scrubAwaits = 'a snapshot in the log store, whose last attempt failed';
       // The next check tries again. Until then the log keeps everything.
