@@ -6,7 +6,7 @@ import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
-import { ServiceError } from '../errors.ts';
+import { asServiceError } from '../errors.ts';
 import { REVIEW_LEVEL } from '../levels.ts';
 import { EnginePorts } from '../moves/engine-ports.ts';
 import { Approvals } from './approvals.ts';
@@ -29,6 +29,7 @@ const PERMANENT: ReadonlySet<ProblemCode> = new Set([
   'no-instances',
   'unhealthy',
   'request-limit',
+  'decryption-failed',
 ]);
 
 export class AutoPublisher {
@@ -87,7 +88,7 @@ export class AutoPublisher {
         try {
           await this.#publish(row);
         } catch (error) {
-          if (!(error instanceof ServiceError)) throw error;
+          if (asServiceError(error) === null) throw error;
           isSettled = false;
         }
       }
@@ -105,8 +106,9 @@ export class AutoPublisher {
         row.plan === undefined ? publishBody(services, row, iteration, null) : await startBody(services, call, row, iteration, row.plan);
       await submit(services, call, { ...body, after }, 'open');
     } catch (error) {
-      if (!(error instanceof ServiceError) || !PERMANENT.has(error.code)) throw error;
-      const body = stepBody(row, iteration, { kind: 'cancel-auto-publish', text: error.message });
+      const refusal = asServiceError(error);
+      if (refusal === null || !PERMANENT.has(refusal.code)) throw error;
+      const body = stepBody(row, iteration, { kind: 'cancel-auto-publish', text: refusal.message });
       await submit(services, driverCall(this.#stopping, null, namespace), { ...body, after }, 'open');
     }
   }
