@@ -26,6 +26,10 @@ function associatedData(envelope: Buffer, { namespace, key }: ValueName): Buffer
   return Buffer.concat([envelope.subarray(0, KEY_ID_END), Buffer.from(`${namespace}\0${key}`)]);
 }
 
+export function keyMissing(id: string): EncryptionError {
+  return new EncryptionError('encryption-key-missing', `this node lacks the encryption key ${id}: add it to its encryption-key-file`);
+}
+
 export class Keyring {
   /** Another thread constructs its view of the same keys from this. */
   readonly buffer: SharedArrayBuffer;
@@ -83,7 +87,7 @@ export class Keyring {
   #key(id: string): Buffer {
     const key = this.#current().get(id);
     if (key !== undefined) return key;
-    throw new EncryptionError('encryption-key-missing', `this node lacks the encryption key ${id}: add it to its encryption-key-file`);
+    throw keyMissing(id);
   }
 
   #current(): ReadonlyMap<string, Buffer> {

@@ -189,3 +189,15 @@ test('a leader without the key hands over to a node that has it', async () => {
   await t.step();
   expect(cluster.leader).toBe('n3');
 });
+
+test('a node without the key refuses a watch with values, and serves one without', async () => {
+  const t = await EncryptionBed.start();
+  await t.activate(OLD_KEY);
+  t.distribute([NEW_KEY]);
+  const headers = { authorization: `Bearer ${t.bed.apis.adminKey}` };
+  const watch = async (values: boolean) => fetch(`${t.bed.urls[0]}/api/v1/watch?values=${values}`, { headers });
+  const [refused, served] = [await watch(true), await watch(false)];
+  await served.body?.cancel();
+  expect([refused.status, served.status]).toEqual([503, 200]);
+  expect(await refused.json()).toMatchObject({ code: 'encryption-key-missing' });
+});

@@ -4,9 +4,10 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { WatchEvent } from '../../../lib/contract/schemas/audit.ts';
-import { TokenError, formatVersion, parseToken } from '../../../lib/contract/token.ts';
+import { DEFAULT_GROUP, TokenError, formatVersion, parseToken } from '../../../lib/contract/token.ts';
 import type { Token } from '../../../lib/contract/token.ts';
 import type { Authenticator } from '../../auth/authenticate.ts';
+import { keyMissing, missingKeyIds } from '../../encryption/keyring.ts';
 import type { WatchChange as WatchChangeRow, WatchCommand } from '../../state/watch-types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -74,6 +75,11 @@ export async function streamStart(services: Services, call: Call, since: Token):
   return { ...factsOf(parts), positions: startPositions(services, since, parts) };
 }
 
+function requireKeys({ engine }: Services): void {
+  const [missing] = missingKeyIds(engine.read(DEFAULT_GROUP, { type: 'encryption' }).data, engine.keyring.ids());
+  if (missing !== undefined) throw keyMissing(missing);
+}
+
 /** Starts a watch. All errors of the request are thrown before the first event. */
 export async function startWatch(
   services: Services,
@@ -84,6 +90,7 @@ export async function startWatch(
   if (input.namespace === null) requireRight(call.principal, 'read');
   else requireNamespace(call.principal, 'read', input.namespace);
   const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since));
+  if (input.values) requireKeys(services);
   return { ...facts, data: changeEvents(services, call, input, stream, positions) };
 }
 
