@@ -75,10 +75,19 @@ const otherCommands = fc.tuple(namespace, key).chain(([name, one]) => {
     { type: 'release-range', move, rowsMax: 100 },
   );
 });
+const purges = fc
+  .record({ namespace, key, revisions: fc.subarray([1, 2, 3, 4]) })
+  .chain((target) =>
+    fc.constantFrom<CommandBody>(
+      { type: 'begin-purge', target, message: '' },
+      { type: 'purge-values', id: 1, oldestId: 1, isLast: false, target, rows: [] },
+    ),
+  );
 const step = fc.record({
   event: fc.oneof(
     { weight: 12, arbitrary: writes.map(([name, operations]) => write(name, operations)) },
     { weight: 5, arbitrary: otherCommands },
+    { weight: 3, arbitrary: purges },
     { weight: 1, arbitrary: fc.constantFrom('new-term' as const, 'snapshot' as const) },
   ),
   publishes: fc.boolean(),
