@@ -1,4 +1,5 @@
 import { paths } from '../../components/paths.ts';
+import { consolePages } from '../packages/console.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
@@ -15,13 +16,14 @@ test.afterEach(async ({ api, namespace }) => {
 });
 
 test('no page loads a restricted value, and Reveal fetches one', async ({ as, api, namespace }) => {
+  test.slow();
   const prod = `${namespace}/prod`;
   const { version } = (await api.client.config.delete(prod, 'pin-old')).data;
   await api.client.changeRequests.create(prod, { title: 'Rotate', operations: [{ op: 'put', key: 'pin', value: `${MARKER}-new` }] });
   const reveals = async (): Promise<unknown> =>
     api.client.audit({ namespace, subtree: true, action: 'secret.revealed', consistency: 'linearizable' }).all();
   const page = await as('admin');
-  for (const path of [
+  const withValues = [
     paths.service(namespace),
     paths.namespace(prod),
     paths.text(prod),
@@ -32,7 +34,15 @@ test('no page loads a restricted value, and Reveal fetches one', async ({ as, ap
     paths.search('pin'),
     paths.request({ namespace: prod, number: 1 }),
     paths.entry(prod, 'pin'),
-  ]) {
+  ];
+  for (const [path] of Object.values(consolePages(prod, 'pin', MARKER))) {
+    if (withValues.includes(path)) continue;
+    const response = await page.goto(path);
+    expect(response?.status(), path).toBe(200);
+    await expect(page.getByRole('heading', { level: 1 }), path).toBeVisible();
+    expect(await page.content(), path).not.toContain(MARKER);
+  }
+  for (const path of withValues) {
     await page.goto(path);
     await expect(page.getByRole('main'), path).toContainText(path === paths.text(prod) ? '••••' : 'Restricted');
     expect(await page.content(), path).not.toContain(MARKER);

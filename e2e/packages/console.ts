@@ -5,35 +5,42 @@ import { paths } from '../../components/paths.ts';
 import { rawRequest } from '../cluster/http.ts';
 import { until } from '../cluster/until.ts';
 
-/** Address of each page, with a text that only this page shows if `shop` contains the entry `greeting` = `hello`. */
-const PAGES: Readonly<Record<string, readonly [address: string, shows: string]>> = {
-  '/': [paths.home, 'shop'],
-  '/sign-in': [paths.signIn(), 'Sign in'],
-  '/namespace/[...namespace]': [paths.namespace('shop'), 'greeting'],
-  '/entry/[...namespace]': [paths.entry('shop', 'greeting'), 'hello'],
-  '/history/[...namespace]': [paths.history('shop', 'greeting'), 'hello'],
-  '/new/[...namespace]': [paths.newEntry('shop'), 'New entry'],
-  '/deleted/[...namespace]': [paths.deleted('shop'), 'Deleted'],
-  '/service/[...namespace]': [paths.service('shop'), '<title>shop'],
-  '/text/[...namespace]': [paths.text('shop'), 'Edit as text · shop'],
-  '/clients/[...namespace]': [paths.clients('shop'), 'Clients · shop'],
-  '/requests': [paths.requests, '<title>Change requests'],
-  '/requests/[...namespace]': [paths.request({ namespace: 'shop', number: 1 }), '<title>Change requests'],
-  '/sign-in/invitation': ['/sign-in/invitation', 'Set your password'],
-  '/compare': [paths.compare('shop', 'shop'), 'Compare'],
-  '/search': [paths.search('greeting'), 'greeting'],
-  '/audit': [paths.audit, 'greeting'],
-  '/cluster': [paths.cluster, 'n1'],
-  '/shards': [paths.shards(), 'default'],
-  '/webhooks': [paths.webhooks, 'Webhooks'],
-  '/lab': [paths.lab, 'Lab'],
-  '/access': [paths.access, 'admin'],
-  '/access/rules': [paths.accessRules, 'Rules'],
-  '/access/people': [paths.people, 'People'],
-  '/access/mine': [paths.ownKeys, 'keys'],
-  '/reference': [paths.reference, '/api/v1'],
-};
+/** Address of each page, with a text that only this page shows if the namespace contains the entry. */
+export function consolePages(
+  namespace: string,
+  key: string,
+  value: string,
+): Readonly<Record<string, readonly [address: string, shows: string]>> {
+  return {
+    '/': [paths.home, namespace],
+    '/sign-in': [paths.signIn(), 'Sign in'],
+    '/namespace/[...namespace]': [paths.namespace(namespace), key],
+    '/entry/[...namespace]': [paths.entry(namespace, key), value],
+    '/history/[...namespace]': [paths.history(namespace, key), value],
+    '/new/[...namespace]': [paths.newEntry(namespace), 'New entry'],
+    '/deleted/[...namespace]': [paths.deleted(namespace), 'Deleted'],
+    '/service/[...namespace]': [paths.service(namespace), `<title>${namespace}`],
+    '/text/[...namespace]': [paths.text(namespace), `Edit as text · ${namespace}`],
+    '/clients/[...namespace]': [paths.clients(namespace), `Clients · ${namespace}`],
+    '/requests': [paths.requests, '<title>Change requests'],
+    '/requests/[...namespace]': [paths.request({ namespace, number: 1 }), '<title>Change requests'],
+    '/sign-in/invitation': ['/sign-in/invitation', 'Set your password'],
+    '/compare': [paths.compare(namespace, namespace), 'Compare'],
+    '/search': [paths.search(key), key],
+    '/audit': [paths.audit, key],
+    '/cluster': [paths.cluster, 'n1'],
+    '/shards': [paths.shards(), 'default'],
+    '/webhooks': [paths.webhooks, 'Webhooks'],
+    '/lab': [paths.lab, 'Lab'],
+    '/access': [paths.access, 'admin'],
+    '/access/rules': [paths.accessRules, 'Rules'],
+    '/access/people': [paths.people, 'People'],
+    '/access/mine': [paths.ownKeys, 'keys'],
+    '/reference': [paths.reference, '/api/v1'],
+  };
+}
 
+const PAGES = consolePages('shop', 'greeting', 'hello');
 const SHOW_MS = 20_000;
 
 export class Console {
