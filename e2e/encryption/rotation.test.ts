@@ -144,7 +144,12 @@ for (const log of LOGS)
       const file = join(cluster.folder, 'rotating.confman-backup');
       writeFileSync(file, await bed.backup());
       const restored = await Bed.prepare(RAFT, { nodes: 1, adminKey: cluster.adminKey, keys: [OLD_KEY, NEW_KEY] });
-      expect(await confman(['restore-backup', file, ...restored.cluster.node('n1').spec.flags])).toMatchObject({ code: 0, err: '' });
+      const keyIds = [OLD_KEY, NEW_KEY].map(idOfKey).sort();
+      expect((await confman(['verify-backup', file])).out).toContain(`needs encryption keys ${keyIds.join(' and ')}`);
+      const refused = await confman(['restore-backup', file, '--data', join(cluster.folder, 'keyless')]);
+      expect([refused.code, refused.err]).toEqual([1, expect.stringContaining(keyIds.join(', '))]);
+      const made = await confman(['restore-backup', file, ...restored.cluster.node('n1').spec.flags]);
+      expect([made.code, made.err, made.out]).toEqual([0, '', expect.stringContaining('--encryption-key-file')]);
       writeFileSync(file, '');
 
       const n3 = cluster.node('n3');

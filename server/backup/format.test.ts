@@ -56,6 +56,14 @@ describe('a backup', () => {
     }
   });
 
+  test('has format 2 only if it names keys', () => {
+    const header = { ...headerOf(STATES), keyIds: ['0123456789abcdef'] };
+    const head = encodeHead(header);
+    expect(head.toString()).toMatch(/^CONFMAN BACKUP 2\n/);
+    expect(read(Buffer.concat([head, ...STATES, encodeTail(head)])).header).toEqual(header);
+    expect(fileOf().toString()).toMatch(/^CONFMAN BACKUP 1\n/);
+  });
+
   test('is refused when it ends at any byte before its last', () => {
     const file = fileOf();
     const problems = new Set<string>();
@@ -79,7 +87,7 @@ describe('a backup', () => {
   });
 
   test('of a newer format is named as one, and something else as something else', () => {
-    expect(problemOf(Buffer.from('CONFMAN BACKUP 2\n{"other":true}\n'))).toBe('newer-format');
+    expect(problemOf(Buffer.from('CONFMAN BACKUP 3\n{"other":true}\n'))).toBe('newer-format');
     for (const other of ['', 'SQLite format 3\0', 'CONFMAN BACKUP one\n', 'CONFMAN BACKUP 01\n', '{}\n'])
       expect([other, problemOf(Buffer.from(other))]).toEqual([other, 'foreign']);
     expect(problemOf(Buffer.from('CONFMAN BACKUP 1\n{"groups":[]}\n'))).toBe('damaged');

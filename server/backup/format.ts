@@ -3,12 +3,13 @@
  *
  * History of the format:
  * - 1: the first.
+ * - 2: the header has `keyIds`. A backup without them is still written in format 1.
  */
 import { createHash, type Hash } from 'node:crypto';
 import * as z from 'zod';
 
-/** Format that this program writes, and the newest that it reads. */
-export const BACKUP_FORMAT = 1;
+/** Newest format that this program reads and writes. */
+export const BACKUP_FORMAT = 2;
 
 const MAGIC = 'CONFMAN BACKUP ';
 const END = 'CONFMAN BACKUP END ';
@@ -45,6 +46,11 @@ export const BackupHeader = z.strictObject({
   node: z.string(),
   /** Version of the program that made the backup. */
   version: z.string(),
+  /** Ids of the encryption keys that a restore needs; absent without encryption. */
+  keyIds: z
+    .array(z.string().regex(/^[0-9a-f]{16}$/))
+    .min(1)
+    .optional(),
   /** Groups in the order in which their states follow. */
   groups: z.array(BackupGroup).min(1),
 });
@@ -66,7 +72,7 @@ export class BackupError extends Error {
 
 /** Returns the first two lines of a backup. */
 export function encodeHead(header: BackupHeader): Buffer {
-  return Buffer.from(`${MAGIC}${BACKUP_FORMAT}\n${JSON.stringify(header)}\n`);
+  return Buffer.from(`${MAGIC}${header.keyIds === undefined ? 1 : BACKUP_FORMAT}\n${JSON.stringify(header)}\n`);
 }
 
 /** Returns the last line of a backup. `head` is its first two lines. */

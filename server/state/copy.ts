@@ -9,6 +9,7 @@ import type { ConfState } from '../raft/types.ts';
 import { CONTENT_HASH_SCHEME, contentHash, verifyValues } from './content-hash.ts';
 import { type Connection, connectCopier } from './database.ts';
 import { checkFormat } from './ddl.ts';
+import { type KeyUse, readKeyUse } from './encryption/key-ids.ts';
 import { StateFormatError, withNamedErrors } from './errors.ts';
 import { type Genesis, readApplied, readCluster } from './genesis.ts';
 import { SqliteStateMachine, checkStructure } from './sqlite-state-machine.ts';
@@ -87,14 +88,14 @@ export function verifyCopy(path: string): StateCopy {
 }
 
 /**
- * Verifies a copy like `verifyCopy`, and hashes its content.
+ * Verifies a copy like `verifyCopy`, hashes its content, and finds the keys that it needs.
  *
  * @throws StateFormatError if it is no state, StateCorruptionError if it is damaged
  */
-export function verifyAndHash(path: string): StateCopy & { readonly stateHash: string } {
+export function verifyAndHash(path: string): StateCopy & { readonly stateHash: string; readonly keys: KeyUse } {
   return withConnection(path, (connection) => {
     checkStructure(connection);
-    return { ...describe(connection, path), stateHash: contentHash(connection) };
+    return { ...describe(connection, path), stateHash: contentHash(connection), keys: readKeyUse(connection) };
   });
 }
 

@@ -57,7 +57,9 @@ export async function verifyBackup(run: Run, [file = '']: readonly string[]): Pr
 
 function describe(header: BackupHeader, version: string | null): string {
   const [first] = header.groups;
-  return `${sizeOf(header)} bytes of state from ${header.clusterName} (${header.clusterId}), version ${version ?? `${first?.term}:${first?.index}`}, made by ${header.node}`;
+  const { keyIds } = header;
+  const keys = keyIds === undefined ? '' : `, needs encryption ${keyIds.length === 1 ? 'key' : 'keys'} ${keyIds.join(' and ')}`;
+  return `${sizeOf(header)} bytes of state from ${header.clusterName} (${header.clusterId}), version ${version ?? `${first?.term}:${first?.index}`}${keys}, made by ${header.node}`;
 }
 
 /** Writes a backup to standard output. What was written cannot be taken back, so the exit code tells whether it is complete. */

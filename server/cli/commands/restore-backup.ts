@@ -24,12 +24,13 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   });
   await (progress as Progress | null)?.end();
   const versions = header.groups.map(({ group, term, index }) => `${group === 'default' ? '' : `${group}=`}${term}:${index}`).join(',');
+  const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${settings.encryptionKeyFile}`;
   if (settings.log.length > 0) {
     await io.stdout.write(
       [
         `${settings.data} holds the backup of ${header.createdAt}, up to version ${versions}. It is NOT in the external log yet.`,
         `1. Load it, with the same log settings: ${COMMAND} log create --from ${settings.data} --log URL`,
-        '2. Start nodes with that --log and empty data directories.',
+        `2. Start nodes with that --log${keyFlag === '' ? '' : `,${keyFlag}`} and empty data directories.`,
         '',
       ].join('\n'),
     );
@@ -40,7 +41,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
       `${settings.data} is ${member.name}, the one node of ${header.clusterName} (${header.clusterId}) in its new lineage ${lineageId}.`,
       `It holds what the backup of ${header.createdAt} held, up to version ${versions}. API keys are those of the backup.`,
       `Versions up to that one stay valid; versions of later writes are refused as lost (409 version-lost-in-restore).`,
-      `Start it with: ${COMMAND} node --id ${member.name} --data ${settings.data} and its addresses (${member.url}, peers ${member.peer})`,
+      `Start it with: ${COMMAND} node --id ${member.name} --data ${settings.data}${keyFlag} and its addresses (${member.url}, peers ${member.peer})`,
       '',
     ].join('\n'),
   );
@@ -60,6 +61,7 @@ export function describeRestoreBackup(): string {
     'Makes the data directory of a one-node cluster from a backup, in a new lineage. Offline: no node runs on DIR,',
     `which must be empty. The file is checked as a whole before anything is changed. Takes the settings of ${COMMAND} node`,
     '(--config FILE, --id, --listen, --peer-listen, --advertise-url, --advertise-peer): the node is known by them.',
+    'A backup of an encrypted cluster needs --encryption-key-file, with all keys that verify-backup names.',
     `For an external log, continue with: ${COMMAND} log create --log URL --from DIR`,
     examplesText('restore-backup'),
     '',

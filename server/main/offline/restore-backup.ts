@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { type BackupGroup, type BackupHeader, BackupError, BackupReader, backupBytes } from '../../backup/format.ts';
 import type { NodeSettings } from '../../config/node-settings.ts';
 import { freeBytes } from '../../disk/durable.ts';
+import { readKeyFile } from '../../encryption/key-file.ts';
+import { idOfKey } from '../../encryption/keyring.ts';
 import { statePath, writeStatePointer } from '../../node/copies/state-pointer.ts';
 import { StateFormatError } from '../../state/errors.ts';
 import { forkState } from '../../state/fork.ts';
@@ -41,13 +43,14 @@ export class RestoreRefusedError extends Error {
 /**
  * Checks the whole file before anything is changed, then makes the directory.
  *
- * @throws BackupError if the file is damaged or no backup, RestoreRefusedError if the directory is not empty or the disk too small,
- *   StateFormatError if a state has a newer format
+ * @throws BackupError if the file is damaged or no backup, RestoreRefusedError if a key is missing, the directory is not empty or the
+ *   disk too small, StateFormatError if a state has a newer format
  */
 export async function restoreBackup({ file, settings, progress = () => undefined }: RestoreOptions): Promise<Restored> {
   const { data } = settings;
   const read = { done: 0 };
   const header = await readBackup(file, {}, (bytes, known) => progress((read.done += bytes), 2 * known));
+  requireKeys(header, settings);
   const inside = existsSync(data) ? readdirSync(data).filter((name) => !IGNORED.has(name)) : [];
   if (inside.length > 0) throw new RestoreRefusedError(`${data} is not empty: a restore needs a directory of its own`);
   const made = !existsSync(data);
@@ -82,6 +85,14 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     if (!done) for (const name of ['lock.db', 'lock.pid']) rmSync(join(data, name), { force: true });
     if (!done && made) rmSync(data, { recursive: true, force: true });
   }
+}
+
+function requireKeys({ keyIds = [] }: BackupHeader, { encryptionKeyFile: file, data }: NodeSettings): void {
+  const present = file === null ? [] : readKeyFile(file, data).map(idOfKey);
+  const missing = keyIds.filter((id) => !present.includes(id));
+  if (missing.length === 0) return;
+  const advice = file === null ? 'set encryption-key-file to a file that has them' : `add them to the encryption-key-file ${file}`;
+  throw new RestoreRefusedError(`the backup needs encryption keys that are missing (${missing.join(', ')}): ${advice}`);
 }
 
 /** @throws BackupError */

@@ -26,6 +26,7 @@ function copyOf(group: string): BackupCopy {
     sizeBytes: group.length,
     sha256: '0'.repeat(64),
     stateHash: '1'.repeat(64),
+    keys: { epoch: 0, recorded: [], stored: [] },
   };
 }
 

@@ -120,6 +120,7 @@ export class Backups {
     const { node, version, clusterName, wallMs } = this.#options;
     const [first] = copies as readonly [BackupCopy];
     const { clusterId, lineages } = first.identity;
+    const keyIds = [...new Set(copies.flatMap(({ keys }) => [...keys.recorded, ...keys.stored]))].sort();
     return {
       clusterId,
       clusterName,
@@ -127,6 +128,7 @@ export class Backups {
       createdAt: new Date(wallMs()).toISOString(),
       node,
       version,
+      ...(keyIds.length === 0 ? {} : { keyIds }),
       groups: copies.map(({ identity, applied, sizeBytes, sha256, stateHash }): BackupGroup => ({
         group: identity.group,
         ...applied,
