@@ -28,7 +28,7 @@ async function backUp({ bed }: EncryptionBed, before?: (group: string) => Promis
     node: 'n1',
     clusterName: 'confman',
     version: '0',
-    groups: () => engine.groups().map((group) => ({ group, sizeBytes: 0 })),
+    groups: () => [...new Set(['default', ...engine.groups()])].map((group) => ({ group, sizeBytes: 0 })),
     moment: () => ({ epoch: 0, missing: [], moving: false }),
     copy: async (group) => {
       await before?.(group);
@@ -91,4 +91,22 @@ test('a restore does not begin without all keys, and names the missing ones', as
   expect(existsSync(join(dir, 'data'))).toBe(false);
   await restore(NEW_KEY, OLD_KEY);
   expect(existsSync(join(dir, 'data', 'identity.json'))).toBe(true);
+});
+
+test.each([
+  ['has only received a write', false],
+  ['has been rewritten', true],
+])('a backup is refused if a key is activated after the copy of default, and another group %s', async (_, isRewritten) => {
+  const bed = await EncryptionBed.start();
+  await bed.scatter('one', 'two', 'three');
+  for (const key of [OLD_KEY, NEW_KEY]) {
+    const overtaken = backUp(bed, async (group) => {
+      if (group !== 'b') return;
+      await bed.activate(key);
+      await (isRewritten ? bed.settle() : bed.write(idOfKey(key)));
+    });
+    await expect(overtaken).rejects.toThrow(/group b: .*encryption/);
+    expect(existsSync(join(dir, 'default'))).toBe(false);
+    expect((await backUp(bed)).keyIds).toContain(idOfKey(key));
+  }
 });

@@ -75,6 +75,19 @@ describe('what a backup of several groups means together', () => {
     expect(await made.begin('b')).not.toEqual({ kind: 'busy' });
   });
 
+  test.each([
+    ['ready', 5, ['old', 'new']],
+    ['failed', 12, ['new']],
+    ['failed', 5, ['unknown']],
+  ])('is %s if a group is at the activation %i with the keys %j', async (kind, epoch, stored) => {
+    const ofDefault = { epoch: 9, recorded: ['new', 'old'], stored: [] };
+    const { made } = backups({
+      copy: (group) => Promise.resolve({ ...copyOf(group), keys: group === 'default' ? ofDefault : { epoch, recorded: [], stored } }),
+    });
+    expect((await made.begin('a')).kind).toBe(kind);
+    expect((await made.begin('b')).kind).toBe(kind === 'ready' ? 'busy' : kind);
+  });
+
   test('is judged by the registry that this node has applied', () => {
     const group = { members: null, createdEpoch: 1, createdIndex: 5, first: [], level: 2 } as const;
     const range = [{ prefix: 'a', except: [], partitions: null }];

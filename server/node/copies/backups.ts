@@ -3,6 +3,7 @@
  * thread that serves the client opens the copies and unlinks them at once, so that nothing is left behind if the process ends.
  */
 import { rmSync } from 'node:fs';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { BackupGroup, BackupHeader } from '../../backup/format.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import { CopySpaceError } from './copy-thread-client.ts';
@@ -42,6 +43,23 @@ interface UnderWay {
   copying: boolean;
 }
 
+/**
+ * After a restore, `default` decides which keys are in use, so its copy has to know those of all others. The copies themselves are
+ * compared, because this node's replica of `default` may lag throughout the backup.
+ */
+function keyMismatch(copies: readonly BackupCopy[]): BackupBegun | null {
+  const known = copies.find(({ identity }) => identity.group === DEFAULT_GROUP)?.keys;
+  if (known === undefined) return null;
+  for (const { identity, keys } of copies) {
+    if (identity.group === DEFAULT_GROUP) continue;
+    const unknown = keys.stored.find((id) => !known.recorded.includes(id));
+    if (unknown === undefined && keys.epoch <= known.epoch) continue;
+    const what = unknown === undefined ? 'its latest encryption key' : `its encryption key ${unknown}`;
+    return { kind: 'failed', detail: `group ${identity.group}: the snapshot of ${DEFAULT_GROUP} does not record ${what}; try again` };
+  }
+  return null;
+}
+
 export class Backups {
   readonly #options: BackupsOptions;
   /** The running backup, from `begin` to `end`; null if there is none. */
@@ -79,11 +97,12 @@ export class Backups {
       return failure;
     }
     current.copying = false;
-    // The copies were made at different moments. They belong together only if the registry has not changed meanwhile.
-    if (this.#options.moment().epoch !== before.epoch) {
+    // The copies were made at different moments. They belong together only if the registry has not changed, and their keys agree.
+    const refusal: BackupBegun | null = this.#options.moment().epoch === before.epoch ? keyMismatch(copies) : { kind: 'moving' };
+    if (refusal !== null) {
       for (const { path } of copies) rmSync(path, { force: true });
       this.#current = null;
-      return { kind: 'moving' };
+      return refusal;
     }
     const header = this.#header(copies);
     this.#options.logger('info', 'backup-made', {
