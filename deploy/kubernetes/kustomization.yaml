@@ -9,6 +9,7 @@ images:
   - { name: confman, newName: confman, newTag: 0.1.0 }
 secretGenerator:
   - name: confman
+    # For encryption at rest, run make-secrets.sh with --encryption, and add secrets/encryption-keys.
     files: [secrets/cluster-secret, secrets/admin-key, secrets/tls.crt, secrets/tls.key, secrets/ca.crt]
 # One name whatever is in it: certificates that are renewed are read again by running nodes.
 generatorOptions: { disableNameSuffixHash: true }

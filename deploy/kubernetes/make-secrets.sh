@@ -2,8 +2,14 @@
 # Makes what the nodes need to trust each other, in secrets/: a cluster secret, the first key, an authority and one certificate for all
 # nodes. What is there already stays. With certificates of your own, put them there first, as ca.crt, tls.crt and tls.key.
 #
-# Usage: sh make-secrets.sh [NAMESPACE [CLUSTER_DOMAIN]]
+# Usage: sh make-secrets.sh [--encryption] [NAMESPACE [CLUSTER_DOMAIN]]
+#   --encryption  also create a key for encryption at rest
 set -eu
+encryption=false
+if [ "${1:-}" = --encryption ]; then encryption=true; shift; fi
+for argument; do
+  case $argument in -*) echo 'Usage: sh make-secrets.sh [--encryption] [NAMESPACE [CLUSTER_DOMAIN]]' >&2; exit 2 ;; esac
+done
 namespace=${1:-default}
 domain=${2:-cluster.local}
 case $namespace$domain in *[!a-z0-9.-]*) echo 'Namespace and cluster domain consist of a-z, 0-9, "." and "-".' >&2; exit 2 ;; esac
@@ -15,6 +21,10 @@ cd secrets
 umask 077
 [ -s cluster-secret ] || openssl rand -hex 32 > cluster-secret
 [ -s admin-key ] || printf 'confman_%s\n' "$(openssl rand -hex 24)" > admin-key
+if $encryption; then
+  [ -s encryption-keys ] || openssl rand -base64 32 > encryption-keys
+  echo 'List secrets/encryption-keys in kustomization.yaml, and keep a copy: without it, the values cannot be recovered.'
+fi
 if [ ! -s tls.crt ]; then
   [ -s ca.key ] || openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj '/CN=Confman authority' -keyout ca.key -out ca.crt 2>/dev/null
   openssl req -newkey rsa:3072 -nodes -subj '/CN=confman' -keyout tls.key -out tls.csr 2>/dev/null

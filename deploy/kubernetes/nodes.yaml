@@ -49,6 +49,9 @@ spec:
               # This file exists only while the cluster secret is rotated.
               accepted=/etc/confman/cluster-secret-accepted
               if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
+              # This file exists only with encryption at rest.
+              keys=/etc/confman/encryption-keys
+              if [ -s "$keys" ]; then export CONFMAN_ENCRYPTION_KEY_FILE="$keys"; fi
               exec confman node
           env:
             - { name: CONFMAN_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }

@@ -93,6 +93,20 @@ groups:
         annotations:
           summary: Replicas of {{ $labels.group }} hold different states.
           runbook_url: docs/operating/troubleshooting.md#replicas-hold-different-states
+      - alert: ConfmanEncryptionKeyMissing
+        expr: max by (job, member) (confman_cluster_reason{code="encryption-key-missing"})
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Node {{ $labels.member }} lacks an encryption key.
+          runbook_url: docs/operating/troubleshooting.md#an-encryption-key-is-missing
+      - alert: ConfmanScrubBlocked
+        expr: max by (job, member) (confman_cluster_reason{code="scrub-blocked"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Node {{ $labels.member }} cannot erase rewritten or purged values.
+          runbook_url: docs/operating/troubleshooting.md#a-scrub-is-blocked
       - alert: ConfmanClockSkew
         expr: max by (job) (confman_cluster_reason{code="clock-ahead"} or increase(confman_clock_ignored_total[5m])) > 0
         for: 10m

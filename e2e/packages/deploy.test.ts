@@ -13,6 +13,7 @@ import { PodDisruptionBudget } from 'kubernetes-models/policy/v1';
 import { Service } from 'kubernetes-models/v1';
 import { expect, test } from 'vitest';
 import { loadNodeSettings } from '../../server/config/load-node-settings.ts';
+import { readKeyFile } from '../../server/encryption/key-file.ts';
 import { DEPLOY, documents, podProcess } from './manifests.ts';
 import type { Resource } from './manifests.ts';
 
@@ -133,6 +134,26 @@ test('the generated certificate is valid for the advertised names and for the se
     for (const host of [...advertised, 'confman', 'confman.default.svc', 'confman.default.svc.cluster.local'])
       expect(checkServerIdentity(host, certificate)?.message).toBeUndefined();
     expect(spawnSync('sh', [script, 'shop'], { encoding: 'utf8' }).stderr).toContain('not valid for *.confman-nodes.shop.svc');
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test('an encryption key is created only on request, is never replaced, and is used by pods if it exists', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'confman-secrets-'));
+  try {
+    const [script, file] = [join(folder, 'make-secrets.sh'), join(folder, 'secrets', 'encryption-keys')];
+    cpSync(join(DEPLOY, 'kubernetes', 'make-secrets.sh'), script);
+    const prelude = podProcess('confman-0').command.at(-1)!.replaceAll('/etc/confman', dirname(file)).replace('exec confman node', 'env');
+    const podEnv = (): string => spawnSync('sh', ['-c', prelude], { encoding: 'utf8' }).stdout;
+    expect(spawnSync('sh', [script]).status).toBe(0);
+    expect(spawnSync('sh', [script, 'default', '--encryption']).status).toBe(2);
+    expect(podEnv()).not.toContain('CONFMAN_ENCRYPTION_KEY_FILE');
+    expect(spawnSync('sh', [script, '--encryption']).status).toBe(0);
+    const keys = readKeyFile(file, null);
+    expect(spawnSync('sh', [script, '--encryption', 'default']).status).toBe(0);
+    expect(readKeyFile(file, null)).toEqual(keys);
+    expect(podEnv()).toContain(`CONFMAN_ENCRYPTION_KEY_FILE=${file}`);
   } finally {
     rmSync(folder, { recursive: true });
   }
