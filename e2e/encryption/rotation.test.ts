@@ -80,6 +80,7 @@ for (const log of LOGS)
         await expectReadsToFail(bed, n2, 503, 'encryption-key-missing');
         expect((await cluster.put(n2, 'shop', 'a', markers.value('unwritten'))).code).toBe('encryption-key-missing');
         expect(await cluster.api(n2, '/health/ready')).toMatchObject({ status: 503, json: { failing: ['encryption'] } });
+        await until('n2 logs the key', () => JSON.stringify(n2.logged('encryption-key-missing')).includes(idOfKey(OLD_KEY)));
         await bed.until('the status names n2', ({ keys }) => String(keys[0]?.missingOn) === 'n2');
       };
 

@@ -1,12 +1,15 @@
 /** Starts the scrubber of a node on its consensus thread. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { Keyring } from '../encryption/keyring.ts';
+import { Keyring, missingKeyIds } from '../encryption/keyring.ts';
 import { Scrubber, type ScrubberOptions } from '../node/copies/scrubber.ts';
 import type { EncryptionReporter } from '../node/node-encryption.ts';
 import type { EngineHost } from '../node/threads/engine-host.ts';
 import { type NodeFiles, fatal, logger, runtime } from './engine-thread.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+
+const KEY_CHECK_MS = 1_000;
 
 /** Old states and logs that recoveries have kept for analysis. */
 function asideFiles(data: string): string[] {
@@ -41,6 +44,15 @@ export function startScrubber(
     logger,
     signal: closing,
   });
+  const logMissingKeys = (logged: string): void => {
+    if (closing.aborted) return;
+    const groups = node.node()?.groups;
+    const state = groups?.groups().includes(DEFAULT_GROUP) === true ? groups.machine(DEFAULT_GROUP)?.encryption() : undefined;
+    const keyIds = state === undefined ? [] : missingKeyIds(state, keyring.ids());
+    if (keyIds.length > 0 && keyIds.join() !== logged) logger('error', 'encryption-key-missing', { keyIds });
+    runtime.after(KEY_CHECK_MS, () => logMissingKeys(keyIds.join()));
+  };
+  runtime.after(KEY_CHECK_MS, () => logMissingKeys(''));
   return () => {
     const [keyIds, report] = [[...keyring.ids()], scrubber.report()];
     const isUnused = keyIds.length === 0 && report.scrub === 'done' && Object.values(report.scrubbed).every((index) => index === 0);

@@ -9,11 +9,15 @@ export type EncryptionReporter = () => NodeEncryption | undefined;
 
 /** @param state that of `default`; undefined if this node has no replica of it in service */
 export function encryptionReasons(node: string, report: NodeEncryption | undefined, state: EncryptionState | undefined): readonly Reason[] {
-  const reasons = (state === undefined ? [] : missingKeyIds(state, report?.keyIds ?? [])).map((id) => ({
+  const loaded = report?.keyIds ?? [];
+  const reasons = (state === undefined ? [] : missingKeyIds(state, loaded)).map((id) => ({
     code: 'encryption-key-missing',
     node,
     text: `Node ${node} lacks the encryption key ${id}: it replicates and votes, but cannot read or write values.`,
-    help: 'Add the key to its encryption-key-file. The node reloads that file by itself.',
+    help:
+      loaded.length === 0
+        ? 'Restart it with the setting encryption-key-file.'
+        : 'Add the key to its encryption-key-file. The node reloads that file by itself.',
   }));
   if (report?.scrub !== 'blocked') return reasons;
   const help = 'Its files may still hold rewritten or purged values. The scrub resumes by itself once the cause is removed.';

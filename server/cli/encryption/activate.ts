@@ -3,11 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { WriteOptions } from '../../../lib/client/types.ts';
-import type { KeyActivated } from '../../../lib/contract/schemas/encryption.ts';
+import { ActivateKeyRequest, type KeyActivated } from '../../../lib/contract/schemas/encryption.ts';
 import { COMMAND } from '../../config/command-name.ts';
 import { flagOption } from '../arguments.ts';
 import { withClient } from '../commands/with-client.ts';
-import { CommandError } from '../exit.ts';
+import { CommandError, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import type { Run } from '../program.ts';
 import { untilIdle } from './status.ts';
@@ -30,6 +30,8 @@ export async function activateKey(client: ConfmanClient, keyId: string, waitMs: 
 
 export async function activate(run: Run, [keyId = '']: readonly string[]): Promise<undefined> {
   const { io } = run;
+  const fault = ActivateKeyRequest.safeParse({ keyId }).error?.issues[0];
+  if (fault !== undefined) throw new UsageError(fault.message);
   await withClient(run, async (connection) => {
     const { client, write, output } = connection;
     const asks = !flagOption(run, 'yes') && (await client.cluster.encryption(write)).data.activeKeyId === null;

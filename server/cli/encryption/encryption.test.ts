@@ -31,7 +31,7 @@ test.each([
   const path = join(bed.cwd, 'existing');
   writeFileSync(path, text, { mode: 0o640 });
   const { mode } = statSync(path);
-  await bed.run(['encryption', 'keygen', path]);
+  expect((await bed.run(['encryption', 'keygen', path])).stderr).toContain(count === 1 ? 'the only key' : 'now has 2 keys');
   expect([readKeyFile(path, null).length, statSync(path).mode]).toEqual([count, mode]);
 });
 
@@ -63,8 +63,8 @@ test('purge previews, asks and erases, and no command shows the value as empty',
   await n.write('leaked', 'other', 'leaked', 'safe');
   await cli(n, 'put shop k leaked --propose');
   const { stdout } = await cli(n, 'purge shop k 1 --dry-run');
-  expect(stdout).toContain('with the same value: 3');
-  expect(stdout).toContain('then purge): 1');
+  expect(stdout).toContain('revision 3 has the same value');
+  expect(stdout).toContain('change request #1 is open');
   expect((await cli(n, 'purge shop k 1')).stderr).toContain('needs --yes');
   expect((await cli(n, 'purge shop k --yes')).code).toBe(2);
   expect((await cli(n, 'purge shop k 1 4 --yes')).stderr).toContain('revision-current');

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fstatSync, fsyncSync, ftruncateSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { makeDirectory } from '../../../lib/client/node/make-directory.ts';
-import { parseKeyFile, readKeyText } from '../../encryption/key-file.ts';
+import { parseKeyFile, readKeyFile, readKeyText } from '../../encryption/key-file.ts';
 import { idOfKey, KEY_BYTES } from '../../encryption/keyring.ts';
 import { CommandError, EXIT } from '../exit.ts';
 import type { Run } from '../program.ts';
@@ -48,5 +48,8 @@ export function addKey(path: string): string {
 export async function keygen({ io }: Run, [file = '']: readonly string[]): Promise<undefined> {
   const path = resolve(io.cwd, file);
   await io.stdout.write(`${addKey(path)}\n`);
-  await io.stderr.write(`confman: added this key to ${path}. ${KEEP_A_COPY}\n`);
+  const { length } = readKeyFile(path, null);
+  const result =
+    length === 1 ? `this is the only key in ${path}; to rotate, name the file that the nodes use` : `${path} now has ${length} keys`;
+  await io.stderr.write(`confman: ${result}. ${KEEP_A_COPY}\n`);
 }

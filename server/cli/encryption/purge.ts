@@ -7,19 +7,18 @@ import { CommandError, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import type { Run } from '../program.ts';
 
-function line(label: string, items: readonly (number | string)[]): string {
-  return items.length === 0 ? '' : `  ${label}: ${items.join(', ')}\n`;
-}
-
 function textOf(headline: string, { revisions, finishedRequests, openRequests, sameValue }: PurgeDryRun): string {
+  const remaining = [
+    ...openRequests.map((number) => `  change request #${number} is open: close it, then purge`),
+    ...(sameValue?.map((revision) => `  revision ${revision} has the same value`) ?? ['  other revisions, which could not be compared']),
+  ];
   return [
-    `${headline}\n`,
-    line('revisions', revisions),
-    line('values in the finished change requests', finishedRequests),
-    line('NOT the open change requests (close them, then purge)', openRequests),
-    sameValue === null ? '  other revisions could not be read, and may have the same value\n' : '',
-    line('NOT these revisions with the same value', sameValue ?? []),
-  ].join('');
+    headline,
+    ...revisions.map((revision) => `  revision ${revision}`),
+    ...finishedRequests.map((number) => `  its values in change request #${number}`),
+    ...(remaining.length === 0 ? [] : ['Not included:', ...remaining]),
+    '',
+  ].join('\n');
 }
 
 export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]: readonly string[]): Promise<undefined> {
@@ -36,7 +35,7 @@ export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]
     if (!flagOption(run, 'yes') && !(await confirm(io, `${preview}This cannot be undone. Purge?`)))
       throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
     const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
-    const pending = line('NOT YET in these groups, which are retried', data.pending);
+    const pending = data.pending.map((group) => `Pending: group ${group} has not confirmed, and is retried\n`).join('');
     await print(io, output, data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
     return io.stderr.write(
       'confman: if the value is a credential, change it: clients and older backups still have it\n' +

@@ -12,9 +12,10 @@ import { printable, textTable } from '../text-table.ts';
 
 const POLL_MS = 500;
 
-function progressOf({ phase, rowsLeft, waitingFor }: EncryptionStatus): string {
+function progressOf({ phase, rowsLeft, waitingFor, nodes }: EncryptionStatus): string {
+  const behind = phase === 'scrubbing' ? nodes.filter(({ scrub }) => scrub !== 'done') : [];
   const lines = [
-    `Phase: ${phase}${rowsLeft > 0 ? `, at most ${rowsLeft} rows left` : ''}`,
+    `Phase: ${phase}${rowsLeft > 0 ? `, at most ${rowsLeft} rows left` : ''}${behind.map(({ id, scrub }) => `, ${id} ${scrub}`).join('')}`,
     ...waitingFor.map((what) => `Waiting: ${what}`),
   ];
   return `${lines.map(printable).join('\n')}\n`;
@@ -23,7 +24,12 @@ function progressOf({ phase, rowsLeft, waitingFor }: EncryptionStatus): string {
 function textOf(state: EncryptionStatus, bold: boolean): string {
   const listed = (ids: readonly string[]): string => ids.join(', ') || '-';
   const keys = state.keys.map((key) => [key.id, key.state, listed(key.missingOn)]);
-  const nodes = state.nodes.map((node) => [node.id, node.reachable ? 'yes' : 'no', node.scrub, listed(node.keyIds)]);
+  const nodes = state.nodes.map((node) => [
+    node.id,
+    node.reachable ? 'yes' : 'no',
+    node.scrub,
+    node.reachable ? listed(node.keyIds) : 'unknown',
+  ]);
   const aside = state.nodes.flatMap(({ id, asideFiles }) => asideFiles.map((file) => [id, file]));
   return [
     `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressOf(state)}`,
