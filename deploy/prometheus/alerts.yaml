@@ -94,11 +94,11 @@ groups:
           summary: Replicas of {{ $labels.group }} hold different states.
           runbook_url: docs/operating/troubleshooting.md#replicas-hold-different-states
       - alert: ConfmanEncryptionKeyMissing
-        expr: max by (job, member) (confman_cluster_reason{code="encryption-key-missing"})
+        expr: max by (job, member) (confman_cluster_reason{code=~"encryption-key-missing|encryption-keys-not-reloaded"})
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: Node {{ $labels.member }} lacks an encryption key.
+          summary: Node {{ $labels.member }} lacks an encryption key, or would after a restart.
           runbook_url: docs/operating/troubleshooting.md#an-encryption-key-is-missing
       - alert: ConfmanScrubBlocked
         expr: max by (job, member) (confman_cluster_reason{code="scrub-blocked"})

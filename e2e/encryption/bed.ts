@@ -112,6 +112,21 @@ export class Bed {
     );
   }
 
+  /** Restarts nodes with only these keys, because a reload never drops a key in use. They replicate, but do not become ready. */
+  async restartWithOnly(keys: readonly Buffer[], nodes: readonly NodeProcess[] = this.running): Promise<void> {
+    for (const node of nodes) {
+      await node.kill();
+      this.writeKeys(node, keys);
+      node.start();
+    }
+    for (const node of nodes)
+      await until(`${node.id} lacks only a key`, async () => {
+        const response = await this.cluster.api(node, '/health/ready').catch(() => null);
+        return String(response?.json['failing']) === 'encryption';
+      });
+    await this.cluster.leader(this.running);
+  }
+
   /** Sends a request to the running nodes in turn. Like a client, it retries a 503 or a lost connection under one idempotency key. */
   async send(method: string, path: string, body?: unknown, more: ApiRequest['headers'] = {}): Promise<RawAnswer> {
     const usual = method === 'GET' ? LATEST : { 'idempotency-key': randomUUID(), 'x-confman-max-wait': '30s' };

@@ -107,7 +107,7 @@ for (const log of LOGS)
       const versions = await leak(bed, markers);
       expect(storedEnvelopes(bed)).toBeGreaterThan(2);
       // Without the old key the rewrite cannot finish.
-      await bed.distribute([NEW_KEY]);
+      await bed.restartWithOnly([NEW_KEY]);
       await bed.activate(NEW_KEY);
       const { token } = await bed.purge('shop', 'password', [1, 2]);
       await bed.until('the rewrite is left', ({ phase }) => phase === 'rewriting');

@@ -106,10 +106,14 @@ for (const log of LOGS)
       expect(await findStored(bed, markers.traces)).toEqual([]);
     });
 
-    test('a leader whose key file loses the key hands over', async () => {
+    test('a leader that lacks a key hands over', async () => {
       const bed = await Bed.start(log, { nodes: 2, keys: [OLD_KEY] });
+      await bed.restartWithOnly([NEW_KEY]);
       const leader = await bed.cluster.leader();
-      await bed.distribute([NEW_KEY], [leader]);
+      await bed.distribute(
+        [OLD_KEY],
+        bed.running.filter((node) => node !== leader),
+      );
       await expect.poll(async () => (await bed.cluster.leader()).id, { timeout: 30_000 }).not.toBe(leader.id);
     });
 
@@ -138,7 +142,8 @@ for (const log of LOGS)
       if (log === RAFT) await bed.move('shop', 'other');
       const before = await markers.readAll();
       // Without the old key the rewrite cannot finish.
-      await bed.distribute([NEW_KEY]);
+      bed.writeKeys(cluster.node('n3'), [NEW_KEY]);
+      await bed.restartWithOnly([NEW_KEY]);
       await bed.activate(NEW_KEY);
       const later = new Markers(bed, 'later');
       await later.put('k');

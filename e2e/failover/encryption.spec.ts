@@ -6,6 +6,7 @@ import { expect, expectAccessible } from '../support/fixtures.ts';
 import { testOnProcesses } from '../support/processes.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
+import { pagesAnswer } from '../support/cluster.ts';
 
 const [FIRST, SECOND] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
 const LEAK = 'hunter2-leak';
@@ -103,7 +104,7 @@ test('a search in values shows its progress, and can be cancelled and continued'
   await expect(page.getByRole('progressbar')).toHaveCount(0);
 });
 
-test('a node that lacks a key says so, and its cluster page names the key', async ({ as, api, namespace }) => {
+test('a node that lacks a key says so, and its cluster page names the key', async ({ as, api, namespace, processes }) => {
   await api.fill(namespace, { host: 'db' });
   const { activeKeyId } = (await api.client.cluster.encryption()).data;
   const page = await as('viewer', { at: paths.cluster });
@@ -111,7 +112,20 @@ test('a node that lacks a key says so, and its cluster page names the key', asyn
   await expect(active).not.toContainText('n1');
   await expect(page.getByRole('table', { name: 'Scrubs' }).getByRole('row', { name: 'n1 done' })).toBeVisible();
 
-  distribute(SECOND);
+  // The node keeps a key in use until it restarts, and warns of that.
+  for (const lose of [() => rmSync(join(folder, 'keys')), () => distribute(SECOND)]) {
+    distribute(FIRST);
+    await expect(page.getByRole('main')).not.toContainText('The key file of n1');
+    lose();
+    await expect(page.getByRole('main')).toContainText('The key file of n1');
+    await api.fill(namespace, { port: '1' });
+  }
+  await page.goto('about:blank');
+  const node = processes.node('n1');
+  await node.kill();
+  node.start();
+  await expect(async () => pagesAnswer(node)).toPass();
+  await page.goto(paths.cluster);
   await expect(active).toContainText('n1');
   for (const path of [paths.service('e2e'), paths.namespace(namespace), paths.history(namespace, 'host'), paths.entry(namespace, 'host')]) {
     await page.goto(path);

@@ -14,7 +14,7 @@ import { UnreadableLog } from '../replica/loop/unreadable-log.ts';
 import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, takeOrders, tell, transportOf } from './engine-thread.ts';
 import { findPeers } from './find-peers.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
-import { startScrubber } from './start-scrubber.ts';
+import { startEncryption } from './start-encryption.ts';
 
 const data = workerData as ConsensusThreadData;
 const { settings, secret, seedKeyHash, version } = data;
@@ -60,7 +60,7 @@ async function start(): Promise<void> {
     },
     copyAhead,
     comparing,
-    encryption: startScrubber(data, files, () => engine, {
+    encryption: startEncryption(data, files, () => engine, {
       node: () => node.host && { groups: node.host, log: node.host.scrubbedLog },
       status: () => node.status(),
     }),

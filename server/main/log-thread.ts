@@ -10,7 +10,7 @@ import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, takeOrders, 
 import { openStore } from './open-store.ts';
 import { packing } from './packing.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
-import { startScrubber } from './start-scrubber.ts';
+import { startEncryption } from './start-encryption.ts';
 
 const data = workerData as ConsensusThreadData;
 const { settings, seedKeyHash, version } = data;
@@ -33,7 +33,7 @@ async function start(): Promise<void> {
     checkpoints: { ...CHECKPOINT_LIMITS, intervalMs: settings.checkpointIntervalMs },
     copyAhead,
     comparing,
-    encryption: startScrubber(data, files, () => engine, {
+    encryption: startEncryption(data, files, () => engine, {
       node: () => ({ groups: node.group, log: node.snapshots }),
       status: () => node.status(),
     }),

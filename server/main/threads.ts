@@ -5,7 +5,7 @@ import type { NodeSettings } from '../config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
 import { Keyring } from '../encryption/keyring.ts';
-import { loadKeys } from './key-reload.ts';
+import { readKeyFile } from '../encryption/key-file.ts';
 
 export interface ThreadsOptions {
   readonly settings: NodeSettings;
@@ -38,7 +38,6 @@ export class NodeThreads {
   readonly #options: ThreadsOptions;
   readonly #connecting = new Map<number, (init: EngineClientInit) => void>();
   readonly #keyring = new Keyring();
-  readonly #stopReloading: () => void;
   #nextId = 1;
   #started: (() => void) | null = null;
   #stopped: (() => void) | null = null;
@@ -47,9 +46,10 @@ export class NodeThreads {
   constructor(options: ThreadsOptions) {
     this.#options = options;
     const { settings, secret, seedKeyHash, version } = options;
-    this.#stopReloading = loadKeys(settings, this.#keyring, (level, event, fields = {}) =>
-      options.onLog({ type: 'log', level, event, fields }),
-    );
+    if (settings.encryptionKeyFile !== null) {
+      const keyIds = this.#keyring.replace(readKeyFile(settings.encryptionKeyFile, settings.data)).ids();
+      options.onLog({ type: 'log', level: 'info', event: 'encryption-keys-loaded', fields: { keyIds } });
+    }
     const keys = this.#keyring.buffer;
     const data: ConsensusThreadData = { settings, keys, secret, seedKeyHash, version, copyScript: fileURLToPath(script('copy-thread')) };
     this.#consensus = new Worker(script(settings.log.length > 0 ? 'log-thread' : 'consensus-thread'), {
@@ -121,7 +121,6 @@ export class NodeThreads {
   /** Hands leadership over, ends the consensus thread and waits for it. */
   async stop(graceMs: number): Promise<void> {
     this.#ending = true;
-    this.#stopReloading();
     const stopped = new Promise<void>((resolve) => {
       this.#stopped = resolve;
     });

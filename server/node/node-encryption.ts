@@ -19,6 +19,13 @@ export function encryptionReasons(node: string, report: NodeEncryption | undefin
         ? 'Restart it with the setting encryption-key-file.'
         : 'Add the key to its encryption-key-file. The node reloads that file by itself.',
   }));
+  if (report?.reloadFailed === true)
+    reasons.push({
+      code: 'encryption-keys-not-reloaded',
+      node,
+      text: `The key file of ${node} is missing or invalid, or lacks a key in use. The node works with the keys in its memory.`,
+      help: 'Fix the file before you restart the node. Its log has the cause.',
+    });
   if (report?.scrub !== 'blocked') return reasons;
   const help = 'Its files may still hold rewritten or purged values. The scrub resumes by itself once the cause is removed.';
   return [...reasons, { code: 'scrub-blocked', node, text: `The scrub of ${node} is blocked: ${report.detail}.`, help }];

@@ -7,7 +7,8 @@ const count = z.int().min(0);
 
 export const NodeEncryption = z
   .object({
-    keyIds: z.array(z.string()).meta({ description: 'Keys in the key file of the node' }),
+    keyIds: z.array(z.string()).meta({ description: 'Keys that the node has loaded' }),
+    reloadFailed: z.boolean().optional().meta({ description: 'Its key file is missing or invalid, or lacks a loaded key in use' }),
     scrub: z.enum(['done', 'queued', 'copying', 'cleaning-log', 'blocked']),
     detail: z.string().nullable().meta({ description: 'What the scrub waits for' }),
     scrubbed: z.record(z.string(), count).meta({ description: 'Log index up to which each replica is scrubbed, by group' }),
@@ -29,7 +30,7 @@ export const EncryptionStatus = z
       }),
     ),
     nodes: z.array(
-      NodeEncryption.pick({ keyIds: true, asideFiles: true }).extend({
+      NodeEncryption.pick({ keyIds: true, reloadFailed: true, asideFiles: true }).extend({
         id: z.string(),
         reachable: z.boolean().meta({ description: 'false: the other fields are the last that was known' }),
         scrub: NodeEncryption.shape.scrub,

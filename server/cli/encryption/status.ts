@@ -35,6 +35,11 @@ function textOf(state: EncryptionStatus, bold: boolean): string {
     `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressOf(state)}`,
     ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys, bold)]),
     textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes, bold),
+    ...state.nodes.flatMap(({ id, reloadFailed }) =>
+      reloadFailed === true
+        ? `Warning: ${id} cannot reload its key file. Fix the file before a restart; the node's log has the cause.\n`
+        : [],
+    ),
     ...(aside.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], aside, bold)]),
   ].join('\n');
 }

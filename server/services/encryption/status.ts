@@ -81,8 +81,8 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
     return own === 'done' && (isRewriting || !hasScrubbed(node, states)) ? 'queued' : own;
   };
   const nodes = status.nodes.map((node) => {
-    const { keyIds = [], asideFiles = [] } = node.encryption ?? {};
-    return { id: node.id, reachable: isReachable(node), keyIds, scrub: scrubOf(node), asideFiles };
+    const { keyIds = [], reloadFailed, asideFiles = [] } = node.encryption ?? {};
+    return { id: node.id, reachable: isReachable(node), keyIds, reloadFailed, scrub: scrubOf(node), asideFiles };
   });
   const behind = status.nodes.filter((node) => scrubOf(node) !== 'done');
   const waitingFor = [

@@ -1,4 +1,4 @@
-/** Starts the scrubber of a node on its consensus thread. */
+/** Starts the scrubber and the reloading of keys on the consensus thread. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Keyring, missingKeyIds } from '../encryption/keyring.ts';
@@ -7,9 +7,10 @@ import type { EncryptionReporter } from '../node/node-encryption.ts';
 import type { EngineHost } from '../node/threads/engine-host.ts';
 import { type NodeFiles, fatal, logger, runtime } from './engine-thread.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
+import { keyReloader } from './key-reload.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 
-const KEY_CHECK_MS = 1_000;
+const RELOAD_MS = 1_000;
 
 /** Old states and logs that recoveries have kept for analysis. */
 function asideFiles(data: string): string[] {
@@ -22,7 +23,7 @@ function asideFiles(data: string): string[] {
   }
 }
 
-export function startScrubber(
+export function startEncryption(
   { settings, keys }: Pick<ConsensusThreadData, 'settings' | 'keys'>,
   { storage, disk, closing }: NodeFiles,
   engine: () => EngineHost,
@@ -44,18 +45,21 @@ export function startScrubber(
     logger,
     signal: closing,
   });
-  const logMissingKeys = (logged: string): void => {
+  const reload = keyReloader(settings, keyring, logger);
+  let reloadFailed = false;
+  let inUse: readonly string[] = [];
+  const poll = (): void => {
     if (closing.aborted) return;
     const groups = node.node()?.groups;
     const state = groups?.groups().includes(DEFAULT_GROUP) === true ? groups.machine(DEFAULT_GROUP)?.encryption() : undefined;
-    const keyIds = state === undefined ? [] : missingKeyIds(state, keyring.ids());
-    if (keyIds.length > 0 && keyIds.join() !== logged) logger('error', 'encryption-key-missing', { keyIds });
-    runtime.after(KEY_CHECK_MS, () => logMissingKeys(keyIds.join()));
+    if (state !== undefined) inUse = missingKeyIds(state, []);
+    reloadFailed = !reload(inUse);
+    runtime.after(RELOAD_MS, poll);
   };
-  runtime.after(KEY_CHECK_MS, () => logMissingKeys(''));
+  runtime.after(RELOAD_MS, poll);
   return () => {
     const [keyIds, report] = [[...keyring.ids()], scrubber.report()];
     const isUnused = keyIds.length === 0 && report.scrub === 'done' && Object.values(report.scrubbed).every((index) => index === 0);
-    return isUnused ? undefined : { keyIds, ...report, asideFiles: asideFiles(settings.data) };
+    return isUnused ? undefined : { keyIds, reloadFailed, ...report, asideFiles: asideFiles(settings.data) };
   };
 }
