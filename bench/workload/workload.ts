@@ -53,9 +53,11 @@ export async function measureWorkload(context: Context): Promise<Workload | null
   const stores = [confman.byKey, ...others];
   for (const store of [...stores, confman.byToken]) await checkReads(store);
   say('warming up, and waiting for background work');
-  const { port } = (await confman.cluster.roles()).follower;
-  for (const scenario of scenarios.filter(({ part }) => part === 'consistency' || part === 'overwrites'))
-    await generator.run({ port, connections: scenario.connections, seconds: 2, plan: planOf(confman.byToken, scenario) });
+  for (const { cluster, byToken } of [confman, against, encrypted].filter((one) => one !== null)) {
+    const { port } = (await cluster.roles()).follower;
+    for (const scenario of scenarios.filter(({ part }) => part === 'consistency' || part === 'overwrites'))
+      await generator.run({ port, connections: scenario.connections, seconds: 2, plan: planOf(byToken, scenario) });
+  }
   for (const store of stores.toReversed()) {
     const seconds = store.token === undefined ? WARM_UP_SECONDS.others : WARM_UP_SECONDS.confman;
     await subjectOf(generator, store, MIXED, seconds).run(MIXED.connections);
