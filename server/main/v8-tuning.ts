@@ -1,4 +1,4 @@
-/** Works around two heuristics of V8 that cost a long-running node memory and CPU time. Neither changes any behavior. */
+/** Works around heuristics of V8 that cost a long-running node memory and CPU time. None changes any behavior. */
 import { createHook } from 'node:async_hooks';
 import { setFlagsFromString } from 'node:v8';
 
@@ -9,6 +9,10 @@ export function tuneV8(): void {
   // While the read cache fills, nearly all rows survive. V8 would from then on allocate every row in the old generation, where those that
   // are not cached pile up until a full collection.
   setFlagsFromString('--no-allocation-site-pretenuring');
+  // After a few idle seconds V8 shrinks a heap, and discards optimized code with the unused hidden classes. The next burst of writes is
+  // then slow. The flag is read when a thread starts: consensus starts first, and later threads, such as the console's, still shrink.
+  setFlagsFromString('--no-memory-reducer');
+  process.once('worker', (first) => first.once('online', () => setFlagsFromString('--memory-reducer')));
   // A full collection on an idle node frees the hidden class of `process.nextTick`'s records. Creating them then stays on a slow path for
   // good, and each request creates several. One live record keeps the class alive.
   const hook = createHook({ init: (_id, _type, _trigger, record) => void retained.push(record) }).enable();
