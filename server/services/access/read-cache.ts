@@ -103,20 +103,16 @@ export class ReadCache {
     const answer = await this.#engine.scan(group, query);
     const { rows, more } = (answer as ReadAnswer<'entries'>).data;
     if (more || this.#items.peek(name) !== pending) return answer;
-    return this.#store(
-      view,
-      name,
-      variant,
-      answer,
-      rows.reduce((sum, row) => sum + bytesOf(row), ROW_BYTES),
-    );
+    const bytes = rows.reduce((sum, row) => sum + bytesOf(row), ROW_BYTES);
+    // The placeholder of an earlier miss shows that the list is in demand.
+    return this.#store(view, name, variant, answer, bytes, pending === found);
   }
 
-  #store<N extends QueryName>(view: View, name: string, variant: string, answer: ReadAnswer<N>, bytes: number): CachedAnswer<N> {
+  #store<N extends QueryName>(view: View, name: string, variant: string, answer: ReadAnswer<N>, bytes: number, isHot = false): CachedAnswer<N> {
     // Just after a snapshot, this thread may still read the previous state file.
     if (answer.moved === true || answer.applied.index < view.appliedIndex) return answer;
     const size = bytes + 2 * (name.length + variant.length);
-    if (this.#items.calculatedSize + size > this.#items.maxSize) {
+    if (!isHot && this.#items.calculatedSize + size > this.#items.maxSize) {
       this.#refused = (this.#refused + 1) % ADMIT_EVERY;
       if (this.#refused !== 0) return answer;
     }
