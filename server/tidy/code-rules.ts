@@ -28,7 +28,7 @@ const BANNED_NAMES = new Set([
  * Modules of Node.js that the state machine may import. It hashes values and opens its database file, and both have the same result for the
  * same input.
  */
-const STATE_MAY_IMPORT = new Set(['node:buffer', 'node:crypto', 'node:path', 'node:fs']);
+const STATE_MAY_IMPORT = new Set(['node:buffer', 'node:crypto', 'node:path', 'node:fs', 'node:vm']);
 
 /** Matches files that need a default export for some tool. */
 const DEFAULT_EXPORTS =
