@@ -367,7 +367,7 @@ export interface Queries
     PeopleQueries,
     PathQueries {
   entry: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryRow | null };
-  /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if there are more than `rowsMax`, or the state does not have them all. */
+  /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if they exceed `rowsMax`, or may not name every changed entry. */
   touched: {
     readonly q: { readonly afterIndex: number; readonly toIndex: number; readonly rowsMax: number };
     readonly a: { readonly position: LogPosition; readonly rows: readonly Readonly<Record<'namespace' | 'key', string | null>>[] } | null;

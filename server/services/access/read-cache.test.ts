@@ -180,6 +180,20 @@ test.each<CommandBody>([
   expect(replica.misses).toBe(1);
 });
 
+test('a full cache admits a list on its second miss', async () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, 20_000);
+  replica.run(write('a', [put('x', '1')]));
+  for (let n = 0; n < 30; n += 1) cache.read(replica.view, entry('c', `cold-${n}`));
+  replica.misses = 0;
+  for (let n = 0; n < 5; n += 1) {
+    const answer = cache.scan(replica.view, list('a'));
+    replica.scans.pop()?.();
+    await answer;
+  }
+  expect(replica.misses).toBe(2);
+});
+
 test('a full cache evicts cold entries, keeps hot ones, and admits new hot ones', () => {
   const replica = new Replica();
   const cache = new ReadCache(replica, 10_000);
