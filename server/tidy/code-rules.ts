@@ -25,8 +25,8 @@ const BANNED_NAMES = new Set([
 ]);
 
 /**
- * Modules of Node.js that the state machine may import. It hashes values and opens its database file, and both have the same result for the
- * same input.
+ * Modules of Node.js that the state machine may import. It hashes values, compiles row mappings and opens its database file, all with the
+ * same result for the same input.
  */
 const STATE_MAY_IMPORT = new Set(['node:buffer', 'node:crypto', 'node:path', 'node:fs', 'node:vm']);
 
