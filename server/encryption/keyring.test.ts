@@ -14,6 +14,11 @@ test('reads an envelope of an independent implementation', () => {
   expect([keyring.ids(), keyIdOf(ENVELOPE), keyring.decrypt(NAME, ENVELOPE)]).toEqual([[ID], ID, 'pässword']);
 });
 
+test('a subkey does not depend on earlier derivations', () => {
+  const first = keyring.encrypt(ID, NAME, 'first');
+  expect([keyring.decrypt(NAME, ENVELOPE), new Keyring(keyring.buffer).decrypt(NAME, first)]).toEqual(['pässword', 'first']);
+});
+
 test('every text comes back unchanged, and never has the same envelope twice', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (value) => {
