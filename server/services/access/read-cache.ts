@@ -108,7 +108,14 @@ export class ReadCache {
     return this.#store(view, name, variant, answer, bytes, pending === found);
   }
 
-  #store<N extends QueryName>(view: View, name: string, variant: string, answer: ReadAnswer<N>, bytes: number, isHot = false): CachedAnswer<N> {
+  #store<N extends QueryName>(
+    view: View,
+    name: string,
+    variant: string,
+    answer: ReadAnswer<N>,
+    bytes: number,
+    isHot = false,
+  ): CachedAnswer<N> {
     // Just after a snapshot, this thread may still read the previous state file.
     if (answer.moved === true || answer.applied.index < view.appliedIndex) return answer;
     const size = bytes + 2 * (name.length + variant.length);
