@@ -34,10 +34,11 @@ export async function activate(run: Run, [keyId = '']: readonly string[]): Promi
   if (fault !== undefined) throw new UsageError(fault.message);
   await withClient(run, async (connection) => {
     const { client, write, output } = connection;
-    const asks = !flagOption(run, 'yes') && (await client.cluster.encryption(write)).data.activeKeyId === null;
+    const { activeKeyId, keys } = (await client.cluster.encryption(write)).data;
+    const asks = activeKeyId === null && !flagOption(run, 'yes');
     if (asks && !(await confirm(io, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
       throw new CommandError(io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, enabling encryption needs --yes');
-    const activated = await activateKey(client, keyId, RELOAD_MS, write);
+    const activated = await activateKey(client, keyId, keys.length === 0 ? 0 : RELOAD_MS, write);
     await print(io, output, activated, () => `the key ${keyId} is active, version ${activated.version}\n`);
     if (activated.pending.length > 0)
       await io.stderr.write(`confman: these groups have not confirmed, and are retried: ${activated.pending.join(', ')}\n`);

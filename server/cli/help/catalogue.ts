@@ -92,7 +92,7 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   },
   'Encryption and purge': {
     'encryption keygen': ['local', 'encryption-keys'],
-    'encryption activate': ['write', '3f9a1c0e5b7d2468 --wait'],
+    'encryption activate': ['write', '3f9a1c0e5b7d2468 --yes --wait'],
     'encryption status': ['read', '', '--wait'],
     purge: ['write', 'shop/prod db/pool 1 --dry-run', "shop/prod db/password 3 4 -m 'Stored by mistake'"],
   },
