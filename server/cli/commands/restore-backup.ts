@@ -25,6 +25,10 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   await (progress as Progress | null)?.end();
   const versions = header.groups.map(({ group, term, index }) => `${group === 'default' ? '' : `${group}=`}${term}:${index}`).join(',');
   const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${settings.encryptionKeyFile}`;
+  if (keyFlag !== '' && header.keyIds === undefined)
+    await io.stderr.write(
+      `confman: this backup is not encrypted, and neither is its cluster until you run ${COMMAND} encryption activate\n`,
+    );
   if (settings.log.length > 0) {
     await io.stdout.write(
       [
