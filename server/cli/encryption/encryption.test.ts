@@ -1,6 +1,6 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { readKeyFile } from '../../encryption/key-file.ts';
 import { idOfKey } from '../../encryption/keyring.ts';
 import { EncryptionBed, NEW_KEY, OLD_KEY } from '../../http/testing/encryption-bed.ts';
@@ -79,4 +79,18 @@ test('purge previews, asks and erases, and no command shows the value as empty',
   await cli(n, 'purge shop k --requests-only --yes');
   expect((await cli(n, 'requests show shop 1')).stdout).toContain('(purged)');
   expect(n.tablesWith('leaked')).toEqual([]);
+});
+
+test('a key that a node has only in memory is not activated', async () => {
+  const n = await EncryptionBed.start();
+  for (const engine of n.bed.apis.cluster.engines) {
+    const status = await engine.status();
+    const nodes = status.nodes.map((node) => ({
+      ...node,
+      encryption: node.encryption && { ...node.encryption, reloadFailed: node.id === 'n2' },
+    }));
+    vi.spyOn(engine, 'status').mockResolvedValue({ ...status, nodes });
+  }
+  expect((await cli(n, `encryption activate ${idOfKey(OLD_KEY)} --yes`)).stderr).toContain('n2 cannot reload');
+  expect((await cli(n, 'encryption status')).stdout).toMatch(/Encryption: off.*Warning: n2 cannot reload/s);
 });

@@ -13,6 +13,8 @@ import { isReachable } from './status.ts';
 async function requireDistributed({ engine }: Services, keyId: string): Promise<void> {
   const faults = (await engine.status()).nodes.flatMap((node) => {
     if (!isReachable(node)) return `${node.id} does not respond`;
+    // A key that is only in memory is lost at the next restart, with all that it encrypts.
+    if (node.encryption?.reloadFailed === true) return `${node.id} cannot reload its key file`;
     const loaded = node.encryption?.keyIds ?? [];
     return loaded.includes(keyId) ? [] : `${node.id} has ${loaded.length === 0 ? 'no encryption-key-file' : `only ${loaded.join(', ')}`}`;
   });
