@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, fstatSync, fsyncSync, ftruncateSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { makeDirectory } from '../../../lib/client/node/make-directory.ts';
+import { fsyncDir } from '../../disk/durable.ts';
 import { parseKeyFile, readKeyFile, readKeyText } from '../../encryption/key-file.ts';
 import { idOfKey, KEY_BYTES } from '../../encryption/keyring.ts';
 import { CommandError, EXIT } from '../exit.ts';
@@ -24,9 +25,7 @@ function appendDurably(path: string, text: string): void {
   } finally {
     closeSync(file);
   }
-  const directory = openSync(dirname(path), 'r');
-  fsyncSync(directory);
-  closeSync(directory);
+  fsyncDir(dirname(path));
 }
 
 /** Adds a key after a comment with its id, and returns the id. A file that would not be valid afterwards stays unchanged. */
