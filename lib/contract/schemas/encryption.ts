@@ -76,7 +76,10 @@ export const PurgeDryRun = purge
     sameValue: z
       .array(count)
       .nullable()
-      .meta({ description: 'Other revisions of the key with one of these values; null if the caller may not read them' }),
+      .meta({
+        description:
+          'Other revisions of the key with one of these values; null if the caller may not read them, or one cannot be decrypted',
+      }),
   })
   .meta({ id: 'PurgeDryRun' });
 export type PurgeDryRun = z.infer<typeof PurgeDryRun>;
