@@ -73,13 +73,9 @@ const purge = z.object({
 export const PurgeDryRun = purge
   .extend({
     dryRun: z.literal(true),
-    sameValue: z
-      .array(count)
-      .nullable()
-      .meta({
-        description:
-          'Other revisions of the key with one of these values; null if the caller may not read them, or one cannot be decrypted',
-      }),
+    sameValue: z.array(count).nullable().meta({
+      description: 'Other revisions of the key with one of these values; null if the caller may not read them, or one cannot be decrypted',
+    }),
   })
   .meta({ id: 'PurgeDryRun' });
 export type PurgeDryRun = z.infer<typeof PurgeDryRun>;
