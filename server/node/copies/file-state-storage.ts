@@ -6,7 +6,6 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { open, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { fsyncDir, writeFileDurable } from '../../disk/durable.ts';
 import { StateCorruptionError, StateFormatError } from '../../state/errors.ts';
@@ -37,8 +36,6 @@ export interface StateSwitch {
   readonly fatal: (reason: string, error: Error) => never;
 }
 
-/** Time for which a replaced file stays, because another thread may be about to open it. */
-const REPLACED_MS = 200;
 const CHUNK_BYTES = 64 * 1024;
 /** Size up to which states are verified completely at every start. In larger ones, the hash of each value is checked when it is read. */
 const QUICK_CHECK_BYTES_MAX = 256 * 1024 * 1024;
@@ -239,7 +236,6 @@ export class FileStateStorage implements StateStorage {
       } finally {
         catchUp.end();
       }
-      await sleep(REPLACED_MS);
       await this.removeStale(group);
     });
   }

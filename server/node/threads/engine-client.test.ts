@@ -5,6 +5,7 @@ import { EngineClient } from './engine-client.ts';
 import type { GroupOpened, HostMessage } from './protocol.ts';
 import type { ScanClient } from './scan.ts';
 import { Keyring } from '../../encryption/keyring.ts';
+import { StateCorruptionError } from '../../state/errors.ts';
 
 const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation: 0, identity: null };
 
@@ -28,14 +29,17 @@ test('a new state that is on the board before its path has arrived is none to re
   expect(() => client.read('default', { type: 'registry' })).toThrow('no readable state: joining');
 });
 
-async function serving(board: Board): Promise<EngineClient> {
+async function serving(board: Board, opening: (path: string) => void = () => undefined): Promise<EngineClient> {
   channel = new MessageChannel();
   const client = new EngineClient({
     port: channel.port2,
     init: { nodeId: 'n1', client: 0, board: board.buffer, hasOneGroup: false, lab: false, staleAfterMs: 1, waitersMax: 1 },
-    openReader: (path) => ({ read: () => path, close: () => undefined }) as never,
+    openReader: (path) => {
+      opening(path);
+      return { read: () => path, close: () => undefined } as never;
+    },
     keyring: new Keyring(),
-    scans: { close: () => undefined } as ScanClient,
+    scans: { scan: async (path: string) => Promise.resolve(path).finally(() => opening(path)), close: () => undefined } as never,
   });
   channel.port1.postMessage([
     { type: 'opened', opened: { ...OPENED, path: 'state/state-default-1.db', generation: 1 } },
@@ -50,6 +54,23 @@ test('a replaced state file is not read once the board names its successor', asy
   expect(client.read('default', { type: 'guard' })).toBe('state/state-default-1.db');
   board.write(0, { ...board.read(0), generation: 3 });
   expect(client.read('default', { type: 'guard' })).toBe('state/state-default-3.db');
+});
+
+test.each([
+  ['read', 'stale'],
+  ['read', 'damaged'],
+  ['scan', 'stale'],
+  ['scan', 'damaged'],
+] as const)('a %s uses the successor of a file that looks %s because it is removed while being opened', async (method, looks) => {
+  const board = new Board();
+  // A scan opens the file on this thread first.
+  let opensBefore = method === 'scan' ? 1 : 0;
+  const client = await serving(board, () => {
+    if (opensBefore-- !== 0) return;
+    board.write(0, { ...board.read(0), generation: 2 });
+    if (looks === 'damaged') throw new StateCorruptionError('the file lacks its write-ahead log');
+  });
+  expect(await client[method]('default', { type: 'guard' })).toBe('state/state-default-2.db');
 });
 
 test('a command above the level of its group is refused as not ready', async () => {

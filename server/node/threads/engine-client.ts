@@ -314,15 +314,15 @@ export class EngineClient implements Engine {
 
   async scan<N extends QueryName>(group: string, query: Query<N>): Promise<ReadAnswer<N>> {
     this.#readable(group);
-    const { path, generation } = this.#groups.get(group)?.opened ?? { path: null, generation: 0 };
-    if (path === null) throw new ReplicaUnavailableError('joining');
+    const opened = this.#groups.get(group)?.opened;
+    if (opened === undefined || opened.path === null) throw new ReplicaUnavailableError('joining');
     try {
-      return await this.#scans.scan(path, generation, query);
+      const answer = await this.#scans.scan(opened.path, opened.generation, query);
+      if (!this.#groups.isReplaced(opened)) return answer;
     } catch (error) {
-      // The file was replaced and removed while the question waited.
-      if ((this.#groups.get(group)?.opened.generation ?? 0) > generation) return this.scan(group, query);
-      throw this.#damaged(group, error);
+      if (!this.#groups.isReplaced(opened)) throw this.#damaged(group, error);
     }
+    return this.scan(group, query);
   }
 
   #orDamage<T>(group: string, run: () => T): T {

@@ -98,8 +98,19 @@ export class OpenGroups {
       open.reader?.close();
       open.reader = null;
     }
-    open.reader ??= this.#options.openReader(path);
-    return open.reader;
+    if (open.reader !== null) return open.reader;
+    try {
+      open.reader = this.#options.openReader(path);
+    } catch (error) {
+      if (!this.isReplaced(open.opened)) throw error;
+    }
+    // The file may have been replaced meanwhile.
+    return this.reader(open);
+  }
+
+  /** Whether a state file has a successor. If it was opened during its removal, it may lack its WAL, and look stale or damaged. */
+  isReplaced({ slot, generation }: GroupOpened): boolean {
+    return this.#options.board.generation(slot) > generation;
   }
 
   /** Ends every wait. */
