@@ -99,6 +99,11 @@ export function verifyAndHash(path: string): StateCopy & { readonly stateHash: s
   });
 }
 
+/** Finds the keys that a copy needs. */
+export function keyUseOf(path: string): KeyUse {
+  return withConnection(path, readKeyUse);
+}
+
 /** A live state that is hashed as of a moment which the caller chooses. */
 export class StateSnapshot {
   readonly #connection: Connection;

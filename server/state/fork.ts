@@ -16,6 +16,7 @@ import { AUDIT_ORDINALS, audit, cluster, lineages, meta, registry } from './sche
 import { confOfMembers, type MemberInfo } from './member-info.ts';
 import { prepareEncryptionRow } from './encryption/schema.ts';
 import { REWRITE_START, UNENCRYPTED } from './encryption/types.ts';
+import type { KeyUse } from './encryption/key-ids.ts';
 
 export interface Fork {
   /** New id of 8 lower-case hexadecimal digits. */
@@ -26,6 +27,8 @@ export interface Fork {
   readonly message: string;
   /** Wall time of the fork. */
   readonly atMs: number;
+  /** Encryption keys of all groups, unless `default` is known to record them. */
+  readonly keys?: readonly KeyUse[];
 }
 
 /**
@@ -45,7 +48,7 @@ export function forkState(path: string, fork: Fork): LogPosition {
   });
 }
 
-function writeFork(connection: Connection, { lineageId, member, message, atMs }: Fork): LogPosition {
+function writeFork(connection: Connection, { lineageId, member, message, atMs, keys = [] }: Fork): LogPosition {
   const { db } = connection;
   const applied = readApplied(connection);
   const { identity } = readCluster(connection);
@@ -62,8 +65,9 @@ function writeFork(connection: Connection, { lineageId, member, message, atMs }:
     .set({ confState: JSON.stringify(confState), members: JSON.stringify(members) })
     .run();
   forgetWhatIsOver(connection, identity.group, lineageId);
+  if (identity.group === DEFAULT_GROUP) adoptKeys(connection, keys, applied.index);
+  else forgetPurges(connection);
   repeatRewrite(connection, identity.group);
-  if (identity.group !== DEFAULT_GROUP) forgetPurges(connection);
   writeAudit(connection, applied, message, atMs);
   return applied;
 }
@@ -82,6 +86,23 @@ function forgetWhatIsOver({ db }: Connection, group: string, lineageId: string):
     db.update(meta).set({ lastChange: change, changeFloor: change }).run();
   }
   if (group !== DEFAULT_GROUP) db.update(meta).set({ guard: 0, readGuard: 0 }).run();
+}
+
+/**
+ * Any group of a survivor may have missed an activation. The newest one that a group knows counts, and every other key of a stored value
+ * stays in use until the rewrite has finished.
+ */
+function adoptKeys({ db }: Connection, groups: readonly KeyUse[], epoch: number): void {
+  const row = prepareEncryptionRow(db);
+  const state = row.read();
+  const [newer] = groups.filter((group) => group.epoch > state.epoch).toSorted((a, b) => b.epoch - a.epoch);
+  const ids = [...(newer?.recorded ?? []), state.keyId, ...state.previousKeyIds, ...groups.flatMap(({ stored }) => stored)];
+  const [keyId, ...previousKeyIds] = new Set(ids.filter((id) => id !== null));
+  if (keyId === undefined) return;
+  if (keyId === state.keyId) return row.write({ ...state, previousKeyIds });
+  // An activation begins an epoch of the rules.
+  db.update(meta).set({ guard: epoch }).run();
+  row.write({ ...state, hasEnvelopes: true, keyId, previousKeyIds, epoch, cursor: REWRITE_START, isScrubDue: true });
 }
 
 /** The groups of a backup are copied one after another, so `default` cannot vouch for the rewrite of the others. All are checked again. */

@@ -14,7 +14,7 @@ import type { Entry } from '../../raft/types.ts';
 import { decodeConfContext, membersAfter } from '../../replica/group/conf-context.ts';
 import type { NodeIdentity } from '../../replica/loop/identity.ts';
 import { readStatePointer, statePath, writeStatePointer } from '../../node/copies/state-pointer.ts';
-import { copyTo, type StateCopy, verifyCopy } from '../../state/copy.ts';
+import { copyTo, keyUseOf, type StateCopy, verifyCopy } from '../../state/copy.ts';
 import { StateFormatError } from '../../state/errors.ts';
 import { forkState } from '../../state/fork.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
@@ -138,14 +138,18 @@ export class Recovery {
       const before = [...this.#groups.flatMap(({ copy }) => copy.members), ...members].find(({ name }) => name === nodeId);
       const member = drawMember(nodeId, before?.peer ?? '', before?.url ?? '');
       const message = `recovered at ${new Date().toISOString()} from the disk of ${nodeId} alone`;
-      const starts = this.#groups.map((opened): GroupStart => {
-        const path = statePath(stateDirOf(staging), opened.findings.group, 1);
+      const replayed = this.#groups.map((opened) => {
+        const { group } = opened.findings;
+        const path = statePath(stateDirOf(staging), group, 1);
         copyTo(opened.path, path);
-        const oldTerm = replay(opened, path);
-        const fork = forkState(path, { lineageId, member, message, atMs: Date.now() });
-        makeDurable(path, opened.findings.group);
-        writeStatePointer(stateDirOf(staging), opened.findings.group, { format: 1, generation: 1, installedAt: null });
-        return { group: opened.findings.group, fork, term: raisedTerm(Math.max(oldTerm, fork.term)) };
+        return { group, path, oldTerm: replay(opened, path) };
+      });
+      const keys = replayed.map(({ path }) => keyUseOf(path));
+      const starts = replayed.map(({ group, path, oldTerm }): GroupStart => {
+        const fork = forkState(path, { lineageId, member, message, atMs: Date.now(), keys });
+        makeDurable(path, group);
+        writeStatePointer(stateDirOf(staging), group, { format: 1, generation: 1, installedAt: null });
+        return { group, fork, term: raisedTerm(Math.max(oldTerm, fork.term)) };
       });
       await writeLog(join(staging, 'log'), starts, member);
       writeNewIdentity(
@@ -243,11 +247,11 @@ function contradiction(stored: GroupLog, applied: LogPosition): string | null {
   return `the log has term ${term} at ${applied.index}, but the state has applied ${applied.term}:${applied.index}`;
 }
 
-/** Applies the rest of the log to the copy. @returns the last term that this disk knew */
+/** Migrates the copy, and applies the rest of the log to it. @returns the last term that this disk knew */
 function replay({ log, findings }: OpenedGroup, path: string): number {
-  if (log === null) return findings.applied.term;
   const machine = SqliteStateMachine.open(path);
   try {
+    if (log === null) return findings.applied.term;
     for (let next = machine.applied().index + 1; next <= log.lastIndex();) {
       const entries = log.entries(next, log.lastIndex() + 1, BATCH_BYTES);
       if (typeof entries === 'string') throw new RecoveryRefusedError(`entries of group ${findings.group} from ${next} are ${entries}`);

@@ -1,0 +1,51 @@
+/** `confman recover` on a survivor whose groups stand on both sides of an activation. */
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { idOfKey } from '../../server/encryption/keyring.ts';
+import { confman } from '../cluster/cli.ts';
+import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
+import { RAFT } from './logs.ts';
+import { Markers } from './markers.ts';
+import { envelopeTraces, findTraces } from './traces.ts';
+
+test.each([
+  { behind: 'default', what: 'the first activation', options: {} },
+  { behind: 'default', what: 'a rotation', options: { keys: [OLD_KEY] } },
+  { behind: 'other', what: 'a rotation', options: { keys: [OLD_KEY] } },
+])('a recovery completes $what that group $behind has missed', async ({ behind, options }) => {
+  const bed = await Bed.start(RAFT, { nodes: 1, ...options });
+  const node = bed.cluster.node('n1');
+  const { data } = node.spec;
+  const named = (dir: string, prefix: string): string[] =>
+    readdirSync(dir).flatMap((name) => (name.startsWith(prefix) ? join(dir, name) : []));
+  const stateFiles = (): string[] => named(join(data, 'state'), `state-${behind}`);
+  const all = [new Markers(bed, 'shop'), new Markers(bed, 'billing')];
+  for (const markers of all) await markers.put('k');
+  await bed.move('shop', 'other');
+  await node.terminate();
+  const saved = stateFiles().map((file) => [file, readFileSync(file)] as const);
+  bed.writeKeys(node, [OLD_KEY, NEW_KEY]);
+  await bed.restart();
+  await bed.activate(NEW_KEY);
+  await bed.idle();
+  await node.terminate();
+  // The scrub has cut the log, so the recovery cannot bring this state up to date.
+  for (const file of stateFiles()) rmSync(file);
+  for (const [file, bytes] of saved) writeFileSync(file, bytes);
+  expect(await confman(['recover', '--data', data, '--yes'])).toMatchObject({ code: 0, err: expect.stringContaining('is left out') });
+  for (const folder of named(data, 'before-')) rmSync(folder, { recursive: true });
+
+  if (options.keys !== undefined) {
+    await bed.restartWithOnly([NEW_KEY], [node]);
+    expect((await bed.status()).keys).toContainEqual({ id: idOfKey(OLD_KEY), state: 'in-use', missingOn: ['n1'] });
+    bed.writeKeys(node, [OLD_KEY, NEW_KEY]);
+  }
+  await bed.restart();
+  expect((await bed.idle()).activeKeyId).toBe(idOfKey(NEW_KEY));
+  for (const markers of all) await markers.put('later');
+  expect(await findTraces(bed, [...all.flatMap(({ traces }) => traces), ...envelopeTraces(OLD_KEY)])).toEqual([]);
+  bed.writeKeys(node, [NEW_KEY]);
+  await bed.restart();
+  for (const markers of all) expect(await markers.history('k')).toMatchObject([{ value: markers.value('k') }]);
+});
