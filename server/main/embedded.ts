@@ -11,6 +11,7 @@ import { publishHandle } from './handle.ts';
 import { nodeLogger } from './logger.ts';
 import { programVersion } from './run-node.ts';
 import { NodeThreads } from './threads.ts';
+import { Keyring } from '../encryption/keyring.ts';
 
 /** Starts a one-node cluster on CONFMAN_DATA and puts its handle on `globalThis`. Next serves its API through the route handler. */
 export async function startEmbedded(): Promise<void> {
@@ -24,6 +25,7 @@ export async function startEmbedded(): Promise<void> {
     process.exit(1);
   };
   const threads = new NodeThreads({
+    keyring: new Keyring(),
     settings,
     secret,
     seedKeyHash: hashSecret(adminKey),

@@ -1,20 +1,24 @@
 /** Reloads the encryption keys of a node when their file changes, and logs the keys that it lacks. */
 import type { NodeSettings } from '../config/node-settings.ts';
 import { readKeyFile } from '../encryption/key-file.ts';
-import { type Keyring, idOfKey } from '../encryption/keyring.ts';
+import { type Keyring, idOfKey, missingKeyIds } from '../encryption/keyring.ts';
 import type { Logger } from '../node/runtime.ts';
+import type { EncryptionState } from '../state/types.ts';
 
 /**
- * Returns a function to call periodically with the ids of the keys in use. The content is polled, because secret volumes replace a file by
+ * Returns a function to call periodically with the state of `default`. The content is polled, because secret volumes replace a file by
  * swapping a link above it. That function returns false if the reload failed, which keeps the loaded keys.
+ *
+ * @param inherited keys that count as in use until a state has an active key
  */
 export function keyReloader(
   { encryptionKeyFile: file, data }: Pick<NodeSettings, 'encryptionKeyFile' | 'data'>,
   keyring: Keyring,
+  inherited: readonly string[],
   logger: Logger,
-): (inUse: readonly string[]) => boolean {
-  let [failure, missing] = ['', ''];
-  const load = (path: string, inUse: readonly string[]): void => {
+): (state: EncryptionState | undefined) => boolean {
+  let [failure, missing, inUse] = ['', '', inherited];
+  const load = (path: string): void => {
     const keys = readKeyFile(path, data);
     const [before, after] = [keyring.ids(), keys.map(idOfKey)];
     // Memory may hold the last copy of such a key.
@@ -24,14 +28,15 @@ export function keyReloader(
     failure = '';
     logger('info', 'encryption-keys-loaded', { keyIds: keyring.replace(keys).ids() });
   };
-  return (inUse) => {
+  return (state) => {
+    if (state !== undefined && state.keyId !== null) inUse = [state.keyId, ...state.previousKeyIds];
     try {
-      if (file !== null) load(file, inUse);
+      if (file !== null) load(file);
     } catch (error) {
       if (failure !== String(error)) logger('error', 'encryption-keys-not-reloaded', { error: String(error) });
       failure = String(error);
     }
-    const keyIds = inUse.filter((id) => !keyring.ids().includes(id));
+    const keyIds = state === undefined ? [] : missingKeyIds(state, keyring.ids());
     if (keyIds.length > 0 && keyIds.join() !== missing) logger('error', 'encryption-key-missing', { keyIds });
     missing = keyIds.join();
     return failure === '';

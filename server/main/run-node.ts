@@ -11,6 +11,7 @@ import { offeredKey, showFirstKey } from './first-key.ts';
 import { nodeLogger } from './logger.ts';
 import { connectionsWithin, openFilesMax } from './open-files.ts';
 import { NodeThreads } from './threads.ts';
+import type { Keyring } from '../encryption/keyring.ts';
 
 /** Time that a stopping node allows for handing over leadership and for ending requests. */
 const HAND_OVER_MS = 2_000;
@@ -47,7 +48,7 @@ export interface NodeEvents {
 }
 
 /** Starts a node. Resolves when its public port listens; the cluster may still be forming. */
-export async function runNode(settings: NodeSettings, events: NodeEvents): Promise<RunningNode> {
+export async function runNode(settings: NodeSettings, keyring: Keyring, events: NodeEvents): Promise<RunningNode> {
   const logger = nodeLogger(settings);
   const version = programVersion();
   const marked = markedSecretAdvice(settings.clusterSecret);
@@ -57,6 +58,7 @@ export async function runNode(settings: NodeSettings, events: NodeEvents): Promi
   const seedKeyHash = hashSecret(settings.adminKey ?? drawnKey ?? '');
   const threads = new NodeThreads({
     settings,
+    keyring,
     secret,
     seedKeyHash,
     version,

@@ -2,6 +2,7 @@ import type { NodeSettings } from '../config/node-settings.ts';
 import { describeFailure } from './describe-failure.ts';
 import { type RunningNode, runNode } from './run-node.ts';
 import { tuneV8 } from './v8-tuning.ts';
+import { Keyring } from '../encryption/keyring.ts';
 
 /** Time after which a stop is ended by force. This is safe, because acknowledged data is always durable. */
 const STOP_MS_MAX = 20_000;
@@ -44,7 +45,8 @@ export async function serveNode(settings: NodeSettings): Promise<never> {
     setTimeout(() => process.exit(), STOP_MS_MAX).unref();
     void end(node);
   };
-  const begin = (): Promise<RunningNode> => runNode(settings, { onFatal: fail, onRemoved: removed, onBeginAnew: beginAnew });
+  const keyring = new Keyring();
+  const begin = (): Promise<RunningNode> => runNode(settings, keyring, { onFatal: fail, onRemoved: removed, onBeginAnew: beginAnew });
   let running = begin();
   process.on('SIGTERM', stop);
   process.on('SIGINT', stop);

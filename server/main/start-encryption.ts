@@ -1,7 +1,7 @@
 /** Starts the scrubber and the reloading of keys on the consensus thread. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { Keyring, missingKeyIds } from '../encryption/keyring.ts';
+import { Keyring } from '../encryption/keyring.ts';
 import { Scrubber, type ScrubberOptions } from '../node/copies/scrubber.ts';
 import type { EncryptionReporter } from '../node/node-encryption.ts';
 import type { EngineHost } from '../node/threads/engine-host.ts';
@@ -24,7 +24,7 @@ function asideFiles(data: string): string[] {
 }
 
 export function startEncryption(
-  { settings, keys }: Pick<ConsensusThreadData, 'settings' | 'keys'>,
+  { settings, keys, inheritedKeyIds }: Pick<ConsensusThreadData, 'settings' | 'keys' | 'inheritedKeyIds'>,
   { storage, disk, closing }: NodeFiles,
   engine: () => EngineHost,
   node: Pick<ScrubberOptions, 'node' | 'status'>,
@@ -45,15 +45,13 @@ export function startEncryption(
     logger,
     signal: closing,
   });
-  const reload = keyReloader(settings, keyring, logger);
+  const reload = keyReloader(settings, keyring, inheritedKeyIds, logger);
   let reloadFailed = false;
-  let inUse: readonly string[] = [];
   const poll = (): void => {
     if (closing.aborted) return;
     const groups = node.node()?.groups;
     const state = groups?.groups().includes(DEFAULT_GROUP) === true ? groups.machine(DEFAULT_GROUP)?.encryption() : undefined;
-    if (state !== undefined) inUse = missingKeyIds(state, []);
-    reloadFailed = !reload(inUse);
+    reloadFailed = !reload(state);
     runtime.after(RELOAD_MS, poll);
   };
   runtime.after(RELOAD_MS, poll);

@@ -12,6 +12,8 @@ export interface ConsensusThreadData {
   readonly copyScript: string;
   /** Shared memory of the node's keyring. */
   readonly keys: SharedArrayBuffer;
+  /** Keys that were loaded before the node restarted within this process. */
+  readonly inheritedKeyIds: readonly string[];
 }
 
 export type ToConsensus =

@@ -1,14 +1,17 @@
 /** Starts the threads of a node, and connects them by message ports. */
+import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import type { NodeSettings } from '../config/node-settings.ts';
 import type { EngineClientInit } from '../node/threads/protocol.ts';
 import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
-import { Keyring } from '../encryption/keyring.ts';
+import type { Keyring } from '../encryption/keyring.ts';
 import { readKeyFile } from '../encryption/key-file.ts';
 
 export interface ThreadsOptions {
   readonly settings: NodeSettings;
+  /** It outlives a restart within the process, because it may hold the last copy of a key. If it is empty, the key file is loaded. */
+  readonly keyring: Keyring;
   readonly secret: string;
   readonly seedKeyHash: string;
   readonly version: string;
@@ -34,10 +37,9 @@ const script = (name: string): URL => new URL(`./${name}.mjs`, import.meta.url);
 
 export class NodeThreads {
   readonly #consensus: Worker;
-  readonly #reader: Worker;
+  readonly #reader: Promise<Worker>;
   readonly #options: ThreadsOptions;
   readonly #connecting = new Map<number, (init: EngineClientInit) => void>();
-  readonly #keyring = new Keyring();
   #nextId = 1;
   #started: (() => void) | null = null;
   #stopped: (() => void) | null = null;
@@ -45,30 +47,37 @@ export class NodeThreads {
 
   constructor(options: ThreadsOptions) {
     this.#options = options;
-    const { settings, secret, seedKeyHash, version } = options;
-    if (settings.encryptionKeyFile !== null) {
-      const keyIds = this.#keyring.replace(readKeyFile(settings.encryptionKeyFile, settings.data)).ids();
+    const { settings, keyring, secret, seedKeyHash, version } = options;
+    const inheritedKeyIds = keyring.ids();
+    if (settings.encryptionKeyFile !== null && inheritedKeyIds.length === 0) {
+      const keyIds = keyring.replace(readKeyFile(settings.encryptionKeyFile, settings.data)).ids();
       options.onLog({ type: 'log', level: 'info', event: 'encryption-keys-loaded', fields: { keyIds } });
     }
-    const keys = this.#keyring.buffer;
-    const data: ConsensusThreadData = { settings, keys, secret, seedKeyHash, version, copyScript: fileURLToPath(script('copy-thread')) };
-    this.#consensus = new Worker(script(settings.log.length > 0 ? 'log-thread' : 'consensus-thread'), {
-      workerData: data,
-      name: 'consensus',
-    });
-    this.#reader = new Worker(script('reader-thread'), { name: 'reader', workerData: keys });
+    const keys = keyring.buffer;
+    const data: ConsensusThreadData = {
+      settings,
+      keys,
+      inheritedKeyIds,
+      secret,
+      seedKeyHash,
+      version,
+      copyScript: fileURLToPath(script('copy-thread')),
+    };
+    this.#consensus = this.#start('consensus', settings.log.length > 0 ? 'log-thread' : 'consensus-thread', data);
     this.#consensus.on('message', (message: FromConsensus) => this.#receive(message));
-    for (const [name, worker] of [
-      ['consensus', this.#consensus],
-      ['reader', this.#reader],
-    ] as const) {
-      worker.on('error', (error) =>
-        options.onFatal(`the ${name} thread failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`),
-      );
-      worker.on('exit', (code) => {
-        if (!this.#ending) options.onFatal(`the ${name} thread ended with ${code}`);
+    // Until consensus is online, new threads would get its V8 flags and never shrink their heaps (`v8-tuning.ts`).
+    this.#reader = once(this.#consensus, 'online').then(() => this.#start('reader', 'reader-thread', keys));
+  }
+
+  #start(name: string, file: string, workerData: unknown): Worker {
+    const { onFatal } = this.#options;
+    return new Worker(script(file), { name, workerData })
+      .on('error', (error) =>
+        onFatal(`the ${name} thread failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`),
+      )
+      .on('exit', (code) => {
+        if (!this.#ending) onFatal(`the ${name} thread ended with ${code}`);
       });
-    }
   }
 
   #receive(message: FromConsensus): void {
@@ -106,8 +115,8 @@ export class NodeThreads {
     this.#nextId += 1;
     const init = new Promise<EngineClientInit>((resolve) => this.#connecting.set(id, resolve));
     this.#send({ type: 'connect', id, port: engine.port2 }, [engine.port2]);
-    this.#reader.postMessage({ type: 'serve', port: scan.port2 }, [scan.port2]);
-    return { enginePort: engine.port1, scanPort: scan.port1, init: await init, keys: this.#keyring.buffer };
+    (await this.#reader).postMessage({ type: 'serve', port: scan.port2 }, [scan.port2]);
+    return { enginePort: engine.port1, scanPort: scan.port1, init: await init, keys: this.#options.keyring.buffer };
   }
 
   #send(message: ToConsensus, transfer: readonly MessagePort[] = []): void {
@@ -126,6 +135,6 @@ export class NodeThreads {
     });
     this.#send({ type: 'stop', graceMs });
     await stopped;
-    await Promise.all([this.#consensus.terminate(), this.#reader.terminate()]);
+    await Promise.all([this.#consensus.terminate(), (await this.#reader).terminate()]);
   }
 }
