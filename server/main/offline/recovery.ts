@@ -2,7 +2,7 @@
  * Makes a one-node cluster from a surviving node, if the majority is lost for good or every replica is quarantined. Only the data on this
  * disk is left: first the state is taken, then every later entry of its log is applied.
  */
-import { readdirSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { readIdentity } from '../../disk/identity-file.ts';
@@ -181,8 +181,12 @@ export class Recovery {
       throw new RecoveryRefusedError(
         `${this.#dir} holds ${this.#groups.length} groups, and a log in a store has one: move all namespaces to default, and remove the other groups first`,
       );
-    copyTo(opened.path, path);
-    const term = replay(opened, path);
+    const replayed = `${path}.replayed`;
+    copyTo(opened.path, replayed);
+    const term = replay(opened, replayed);
+    // The store never scrubs its first snapshot, and the replay leaves purged and rewritten values in free pages.
+    copyTo(replayed, path);
+    rmSync(replayed);
     const fork = forkState(path, {
       lineageId,
       member: null,
