@@ -61,6 +61,12 @@ describe('what a backup of several groups means together', () => {
     expect(await incomplete.made.begin('a')).toEqual({ kind: 'incomplete', missing: ['orders'] });
   });
 
+  test('is dated by its start, because its first copy lacks what happens later', async () => {
+    let nowMs = 0;
+    const { made } = backups({ wallMs: () => nowMs, copy: async (group) => Promise.resolve(copyOf(group)).finally(() => (nowMs += 1000)) });
+    expect(await made.begin('a')).toMatchObject({ header: { createdAt: '1970-01-01T00:00:00.000Z' } });
+  });
+
   test('is given up when something has changed hands between its copies, and leaves nothing', async () => {
     let epoch = 3;
     const { made } = backups({

@@ -88,6 +88,8 @@ export class Backups {
     if (before.moving) return { kind: 'moving' };
     const current: UnderWay = { ticket, stop: new AbortController(), copying: true };
     this.#current = current;
+    // The backup is dated by its start: a purge that finishes later may be missing from the first copies.
+    const createdAt = new Date(this.#options.wallMs()).toISOString();
     const copies: BackupCopy[] = [];
     for (const { group } of groups) {
       const failure = await this.#copyOf(group, current.stop.signal, neededBytes, copies);
@@ -104,7 +106,7 @@ export class Backups {
       this.#current = null;
       return refusal;
     }
-    const header = this.#header(copies);
+    const header = this.#header(copies, createdAt);
     this.#options.logger('info', 'backup-made', {
       groups: header.groups.map(({ group, term, index, bytes }) => ({ group, term, index, bytes })),
     });
@@ -135,8 +137,8 @@ export class Backups {
     }
   }
 
-  #header(copies: readonly BackupCopy[]): BackupHeader {
-    const { node, version, clusterName, wallMs } = this.#options;
+  #header(copies: readonly BackupCopy[], createdAt: string): BackupHeader {
+    const { node, version, clusterName } = this.#options;
     const [first] = copies as readonly [BackupCopy];
     const { clusterId, lineages } = first.identity;
     const keyIds = [...new Set(copies.flatMap(({ keys }) => [...keys.recorded, ...keys.stored]))].sort();
@@ -144,7 +146,7 @@ export class Backups {
       clusterId,
       clusterName,
       lineageId: lineages.at(-1)?.id ?? '',
-      createdAt: new Date(wallMs()).toISOString(),
+      createdAt,
       node,
       version,
       ...(keyIds.length === 0 ? {} : { keyIds }),
