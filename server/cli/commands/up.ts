@@ -19,6 +19,7 @@ import type { ClusterSecrets } from '../up/cluster-file.ts';
 import type { LocalNode } from '../up/ports.ts';
 import { signInLink } from '../up/sign-in-link.ts';
 import { ensureEncrypted, settleKeyFile } from '../up/encryption.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
 
 const readyMsMax = 120_000;
 /** How long the other nodes are waited for when one is ready. A node with a lost or damaged disk is not ready before somebody helps it. */
@@ -65,7 +66,14 @@ export async function up(run: Run): Promise<number> {
     const client = createClient({ endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' });
     if (keyId !== null) {
       keepShape(directory, { ...shape, keyFile }, nodes);
-      await ensureEncrypted(io, client, keyId);
+      await ensureEncrypted(io, client, keyId).catch((error: unknown) => {
+        if (!(isConfmanError(error) && error.status === 409)) throw error;
+        // Removing the cause needs a running cluster.
+        keepShape(directory, { ...shape, keyFile: undefined }, nodes);
+        throw new CommandError(
+          `encryption was not enabled: ${error.message}. Run ${COMMAND} up without --encryption-key-file until that is resolved`,
+        );
+      });
     }
     if (values.demo) await fillWithDemo(client, io);
     await io.stdout.write(values.json ? readyLine(children, secrets) : await welcome(children, late, secrets, directory, values.web, io));
