@@ -102,6 +102,9 @@ test('a search in values shows its progress, and can be cancelled and continued'
   await page.getByRole('button', { name: 'Continue' }).click();
   await expect(main.getByRole('link', { name: /last/ })).toBeVisible();
   await expect(page.getByRole('progressbar')).toHaveCount(0);
+  await api.fill(namespace, { last: 'replacement' });
+  await api.client.config.purge(namespace, 'last', { revisions: [1] }, { confirm: namespace });
+  await expect(main).toContainText('No results');
 });
 
 test('a node that lacks a key says so, and its cluster page names the key', async ({ as, api, namespace, processes }) => {

@@ -6,9 +6,10 @@ const POLL_MS = 1000;
 
 /** Queries that fail after a purge. A failed refetch would keep their data. */
 const FAILING = ['revision', 'past'];
-const HISTORIC = ['history', 'past-change', 'requests'];
+/** Queries that can show old values. Search results do not follow changes. */
+const HISTORIC = ['history', 'past-change', 'requests', 'search'];
 /** Queries of current values, which may be outdated while they are not on the screen. */
-const CURRENT = ['entry', 'entries', 'whole', 'matrix', 'search'];
+const CURRENT = ['entry', 'entries', 'whole', 'matrix'];
 
 function among(...roots: readonly unknown[]): (query: Query) => boolean {
   return ({ queryKey }) => roots.includes(queryKey[0]);

@@ -28,8 +28,8 @@ export function useSearch(query: string, where: SearchWhere): Search {
   const list = useInfiniteQuery({
     ...options,
     enabled: query !== '',
-    // A scan of encrypted values is too expensive to repeat in the background.
-    staleTime: ({ state }) => (state.error === null && state.data?.pages[0]?.data.progress !== undefined ? 'static' : STALE_MS),
+    // A scan of encrypted values is too expensive to repeat unless it is invalidated.
+    staleTime: ({ state }) => (state.error === null && state.data?.pages[0]?.data.progress !== undefined ? Infinity : STALE_MS),
   });
   const queries = useQueryClient();
   const [wanted, setWanted] = useState(SEARCH_PAGE);
