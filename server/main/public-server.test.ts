@@ -175,6 +175,11 @@ describe('raw connections to the API', () => {
     await expect(responses(1)).resolves.toBeUndefined();
   });
 
+  test('get their response if invalid bytes follow the request', async () => {
+    const socket = connect(await serve(null), HOST).end('GET /health HTTP/1.1\r\nHost: a\r\n\r\nzz');
+    expect((await socket.toArray()).join('').match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 200', 'HTTP/1.1 400']);
+  });
+
   test('get their responses if a burst of clients half-close', async () => {
     const port = await serve(null);
     const sockets = Array.from({ length: 20 }, () => connect(port, HOST).end('GET /health HTTP/1.1\r\nHost: a\r\n\r\n'));

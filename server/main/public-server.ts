@@ -63,8 +63,8 @@ export class PublicServer {
     this.#server.maxConnections = connectionsMax;
     this.#server.on('connection', () => batches.accepted());
     this.#server.on('drop', onRefused);
-    // Node reports bytes here that it could not parse as a request.
-    this.#server.on('clientError', answerClientError);
+    // Node reports bytes here that it could not parse as a request. Requests before them are served first.
+    this.#server.on('clientError', (error, socket) => batches.add(socket, () => answerClientError(error, socket)));
   }
 
   listen(): Promise<void> {
