@@ -179,8 +179,8 @@ export class Bed {
   }
 
   /** Writes so many entries that a rewrite takes several commands. */
-  async fill(): Promise<void> {
-    for (let batch = 0; batch < 25; batch += 1) {
+  async fill(batches = 25): Promise<void> {
+    for (let batch = 0; batch < batches; batch += 1) {
       const operations = Array.from({ length: 120 }, (_, at) => ({ op: 'put', key: `k${batch}-${at}`, value: `filler ${at}` }));
       await this.ok('POST', '/api/v1/namespaces/filler/batch', { operations });
     }

@@ -35,7 +35,8 @@ function rowsLeftBelow(rows: number): Step {
   return async (_, bed) => {
     for (;;) {
       const { phase, rowsLeft } = await bed.status();
-      if (phase !== 'idle' && rowsLeft < rows) return;
+      expect(phase, 'the rewrite has ended before the crash').not.toBe('scrubbing');
+      if (phase === 'rewriting' && rowsLeft < rows) return;
     }
   };
 }
@@ -46,7 +47,7 @@ const SCRUB_STEPS: Readonly<Record<string, Step>> = {
   'switching to the copy': fileAppears(/^state-default\.json$/),
   'cleaning the log': logs('scrub-cleaning-log'),
 };
-const REWRITE_STEPS: Readonly<Record<string, Step>> = { rewriting: rowsLeftBelow(2500), activating: rowsLeftBelow(Infinity) };
+const REWRITE_STEPS: Readonly<Record<string, Step>> = { rewriting: rowsLeftBelow(11_000), activating: rowsLeftBelow(Infinity) };
 
 /** Restarts the victims when the leader reaches a step of the work, and waits until the work is done. */
 async function crash(bed: Bed, victims: string, step: Step, work: () => Promise<unknown>): Promise<void> {
@@ -62,7 +63,7 @@ describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
         const bed = await Bed.start(log);
         const markers = await Markers.byEveryRoute(bed, 'shop');
         const before = await markers.readAll();
-        await bed.fill();
+        await bed.fill(100);
         const load = bed.load(markers.value('load'));
         const keys = Object.keys(REWRITE_STEPS).map(() => randomBytes(32));
         for (const node of bed.running) bed.writeKeys(node, keys);

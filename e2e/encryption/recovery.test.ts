@@ -33,7 +33,8 @@ test.each([
   // The scrub has cut the log, so the recovery cannot bring this state up to date.
   for (const file of stateFiles()) rmSync(file);
   for (const [file, bytes] of saved) writeFileSync(file, bytes);
-  expect(await confman(['recover', '--data', data, '--yes'])).toMatchObject({ code: 0, err: expect.stringContaining('is left out') });
+  const { code, err } = await confman(['recover', '--data', data, '--yes']);
+  expect([code, err]).toEqual([0, expect.stringContaining('is left out')]);
   for (const folder of named(data, 'before-')) rmSync(folder, { recursive: true });
 
   if (options.keys !== undefined) {

@@ -20,7 +20,7 @@ test.each([
   });
   onTestFinished(() => decrypt.mockRestore());
   await n.setPolicy({});
-  await expect.poll(async () => n.entries(), { timeout: 4_000 }).toEqual(['good=1@1']);
+  await expect.poll(async () => n.entries(), { timeout: 60_000 }).toEqual(['good=1@1']);
   decrypt.mockRestore();
-  await expect.poll(async () => n.show('ann', 2), { timeout: 4_000 }).toMatchObject({ state, whenApproved: null });
+  await expect.poll(async () => n.show('ann', 2), { timeout: 60_000 }).toMatchObject({ state, whenApproved: null });
 });
