@@ -104,6 +104,7 @@ describe('a cluster of several groups', () => {
   test('is restored whole: every group as of the backup, what was lost refused in each', async () => {
     expect(load.faults).toEqual([]);
     expect([...indexes.keys()].toSorted()).toEqual(GROUPS);
+    expect((await confman(['verify-backup', file])).out).toMatch(new RegExp(`,g1=\\d+:${indexes.get('g1')},`));
     const cluster = await RealCluster.prepare({ nodes: 1, adminKey: source.adminKey });
     restored = cluster;
     const made = await confman(['restore-backup', file, ...one(cluster).spec.flags]);

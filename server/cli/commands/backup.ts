@@ -14,6 +14,7 @@ import type { BackupDownload } from '../../../lib/client/backup.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { Io } from '../io.ts';
 import type { Run } from '../program.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
 
 /** Saves a backup and verifies it while it arrives. The file gets its name only when it is complete. "-" is standard output. */
 export async function backup(run: Run, [file = '']: readonly string[]): Promise<undefined> {
@@ -55,11 +56,15 @@ export async function verifyBackup(run: Run, [file = '']: readonly string[]): Pr
   );
 }
 
+/** The version of each group in a backup. */
+export function versionsOf({ groups }: BackupHeader): string {
+  return groups.map((copy) => formatVersion(copy.group, copy)).join(',');
+}
+
 function describe(header: BackupHeader, version: string | null): string {
-  const [first] = header.groups;
   const { keyIds } = header;
   const keys = keyIds === undefined ? '' : `, needs encryption ${keyIds.length === 1 ? 'key' : 'keys'} ${keyIds.join(' and ')}`;
-  return `${sizeOf(header)} bytes of state from ${header.clusterName} (${header.clusterId}), version ${version ?? `${first?.term}:${first?.index}`}${keys}, made by ${header.node}`;
+  return `${sizeOf(header)} bytes of state from ${header.clusterName} (${header.clusterId}), version ${version ?? versionsOf(header)}${keys}, made by ${header.node}`;
 }
 
 /** Writes a backup to standard output. What was written cannot be taken back, so the exit code tells whether it is complete. */

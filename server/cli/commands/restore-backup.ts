@@ -5,6 +5,7 @@ import { UsageError } from '../exit.ts';
 import { examplesText } from '../help/add-help.ts';
 import { Progress } from '../tree/progress.ts';
 import type { Io } from '../io.ts';
+import { versionsOf } from './backup.ts';
 
 /** Runs `confman restore-backup FILE --data DIR`. The other flags are settings of the node that will run there. */
 export async function runRestoreBackup([file, ...argv]: readonly string[], io: Io): Promise<number> {
@@ -23,7 +24,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
     },
   });
   await (progress as Progress | null)?.end();
-  const versions = header.groups.map(({ group, term, index }) => `${group === 'default' ? '' : `${group}=`}${term}:${index}`).join(',');
+  const versions = versionsOf(header);
   const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${settings.encryptionKeyFile}`;
   if (keyFlag !== '' && header.keyIds === undefined)
     await io.stderr.write(
