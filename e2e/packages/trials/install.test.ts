@@ -49,7 +49,7 @@ test('the packed file, under a prefix of its own: called through a link, read-on
   symlinkSync(join(place.dir, 'prefix'), join(place.put('links'), 'confman'));
   expect(await tryOut(place, join(place.dir, 'links', 'confman', 'bin', 'confman'), { HOME: '/nonexistent' })).toEqual({
     ...WORKS,
-    complaints: expect.stringMatching(/^(confman: what this command has seen could not be remembered: .*\n){2}$/) as unknown,
+    complaints: expect.stringMatching(/^(confman: the version token could not be saved: .*\n){2}$/) as unknown,
   });
 });
 
