@@ -1,4 +1,4 @@
-/** `confman recover` on a survivor whose groups stand on both sides of an activation. */
+/** Quorum loss during an activation, and `confman recover` on a survivor whose groups stand on both sides of one. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -8,6 +8,7 @@ import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
 import { RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces } from './traces.ts';
+import { until } from '../cluster/until.ts';
 
 test.each([
   { behind: 'default', what: 'the first activation', options: {} },
@@ -49,4 +50,23 @@ test.each([
   bed.writeKeys(node, [NEW_KEY]);
   await bed.restart();
   for (const markers of all) expect(await markers.history('k')).toMatchObject([{ value: markers.value('k') }]);
+});
+
+test('the status advises erasing a disk only while there is a quorum', async () => {
+  const bed = await Bed.start(RAFT);
+  const { cluster } = bed;
+  const markers = new Markers(bed, 'shop');
+  for (const name of ['leaked', 'replacement']) await markers.put('password', name);
+  await cluster.node('n3').kill();
+  await bed.purge('shop', 'password', [1]);
+  const advice = async (part: string): Promise<string> =>
+    until(part, async () => {
+      const { text } = await cluster.api(cluster.node('n1'), '/cluster/encryption');
+      return text.includes(part) && text;
+    });
+  await advice('erase its disk');
+  await cluster.node('n2').kill();
+  const withoutQuorum = await advice('has no leader');
+  expect(withoutQuorum).toContain('Keep its disk');
+  expect(withoutQuorum).not.toContain('erase');
 });

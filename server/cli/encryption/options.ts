@@ -5,7 +5,7 @@ import { yesOption } from '../shared-options.ts';
 /** Adds `encryption` and `purge`. */
 export function addEncryptionCommands(command: Register, program: Command): void {
   const encryption = program.command('encryption').description('manage encryption at rest');
-  const wait = ['--wait', 'wait until no rewrite, purge or scrub is left, without a time limit'] as const;
+  const wait = ['--wait', 'wait until no rewrite, purge or scrub is left; reads linearizably, and has no time limit'] as const;
   command(
     'keygen <file>',
     'add a new key to a key file, which is created if needed, and print its id',

@@ -39,11 +39,15 @@ function keysOf({ keyId, previousKeyIds }: EncryptionState, nodes: EncryptionSta
 
 function scrubDelay(node: NodeRow, { cluster }: ClusterStatus): string | null {
   const { id, encryption } = node;
-  if (!isReachable(node))
-    return `Node ${id} does not respond. It scrubs when it returns; if it will not, remove the member and erase its disk.`;
+  // Without a quorum, the disk of this node may hold the only copy of acknowledged writes.
+  const advice = cluster.reasons.some(({ code }) => code === 'no-leader')
+    ? 'Keep its disk, and restore the quorum first: see confman status.'
+    : 'If it is lost, remove the member, and erase its disk once that has succeeded.';
+  if (!isReachable(node)) return `Node ${id} does not respond. It scrubs when it returns. ${advice}`;
   if (cluster.reasons.some((reason) => reason.node === id && reason.code === 'replica-quarantined'))
-    return `Node ${id} cannot scrub a quarantined replica: replace the member and erase its disk.`;
-  return typeof encryption?.detail === 'string' ? `The scrub of ${id} has not finished: ${encryption.detail}.` : null;
+    return `Node ${id} cannot scrub a quarantined replica. ${advice}`;
+  if (typeof encryption?.detail !== 'string' || encryption.scrub === 'queued') return null;
+  return `The scrub of ${id} has not finished: ${encryption.detail}.`;
 }
 
 /** Reads the page at which a rewrite stands, as the driver does, to find a value that stops it. */
