@@ -1,6 +1,6 @@
 /** The real API on an in-memory cluster, behind a proxy that records requests and can inject failures. */
 import { request } from 'node:http';
-import { pipeline } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
 import { TEST_ADMIN_SECRET } from '../../engine/testing/test-cluster.ts';
 import { startTestApis } from '../../http/testing/test-api.ts';
@@ -82,7 +82,7 @@ export class TestNode {
 function forward(upstream: string, { method, path, headers, body }: Asked, response: ServerResponse): void {
   const outgoing = request(upstream, { method, path, headers }, (incoming) => {
     response.writeHead(incoming.statusCode ?? 502, incoming.headers).flushHeaders();
-    pipeline(incoming, response, () => undefined);
+    pipeline(incoming, response).catch(() => incoming.destroy());
   });
   outgoing.on('error', () => response.destroy()).end(body);
 }
