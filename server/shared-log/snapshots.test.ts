@@ -4,7 +4,7 @@ import type { CompareVerdict } from '../node/copies/compare-verdict.ts';
 import { member } from '../state/testing/harness.ts';
 import { SNAPSHOT_LIMITS, Snapshots, type SnapshotsOptions } from './snapshots.ts';
 
-test('a scrub stops asking for comparisons once one has failed to confirm its snapshot, and continues when one does', async () => {
+test('a scrub repeats a comparison that left out the maker of its snapshot, but not one that found a difference', async () => {
   const position = { term: 1, index: 9 };
   const self = member('n1').id;
   const [compareNow, trim] = [vi.fn<() => boolean>(() => true), vi.fn<() => void>()];
@@ -31,6 +31,9 @@ test('a scrub stops asking for comparisons once one has failed to confirm its sn
   for (const index of [8, 9, 10]) await look({ kind: 'differ', index, sides, odd: [] });
   expect(compareNow).toHaveBeenCalledTimes(1);
   expect(await snapshots.dropThrough('default', 5)).toContain('the replicas differ');
-  await look({ kind: 'equal', index: 11, nodes: ['n1', 'n2'] });
+  await look({ kind: 'equal', index: 11, nodes: ['n2', 'n3'] });
+  expect(compareNow).toHaveBeenCalledTimes(2);
+  expect(trim).not.toHaveBeenCalled();
+  await look({ kind: 'equal', index: 12, nodes: ['n1', 'n2'] });
   expect(trim).toHaveBeenCalledExactlyOnceWith('s');
 });

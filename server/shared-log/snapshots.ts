@@ -113,9 +113,11 @@ export class Snapshots implements ScrubbedLog {
     const newestIndex = newest?.position.index ?? 0;
     if (await this.#isCleanThrough(scrubIndex)) this.#scrubbed = scrubIndex;
     else if (newestIndex > scrubIndex && newest?.maker === self && newest !== trusted && members().length !== 1) {
-      if (verdict !== null && verdict.index >= newestIndex)
-        this.#scrubAwaits = `a comparison that confirms the snapshot: ${verdict.kind === 'differ' ? 'the replicas differ' : 'its maker was not in the last one'}`;
+      const result = verdict !== null && verdict.index >= newestIndex ? verdict.kind : null;
+      if (result === 'differ') this.#scrubAwaits = 'a comparison that confirms the snapshot: the replicas differ';
       else if (!compareNow()) this.#scrubAwaits = 'a comparison of the replicas, which compare-interval 0 turns off';
+      // A node that switches to its scrubbed state during a comparison takes no part in it.
+      else if (result === 'equal') this.#scrubAwaits = 'another comparison, because the last one left out the maker of the snapshot';
     } else if ((machine()?.applied().index ?? 0) > Math.max(scrubIndex, newestIndex)) await this.#make();
     // The last record always stays, so the log has to grow first.
     else proposeMarker();
