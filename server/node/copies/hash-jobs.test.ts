@@ -56,6 +56,16 @@ test('states that are hashed in a row share a thread, and those at one time do n
   expect(threads.map(({ hashed }) => hashed)).toEqual([['a', 'b', 'c', 'd'], ['e']]);
 });
 
+test.each([
+  ['still exists', import.meta.filename, 'StateCorruptionError'],
+  ['was removed', `${import.meta.filename}.removed`, 'Error'],
+])('damage counts only for the live state: a file that %s', async (_, path, name) => {
+  const { threads, hashes } = world();
+  const job = await hashes.prepare(path);
+  threads[0]?.emit('message', { type: 'failed', damaged: true, message: 'malformed' });
+  await expect(job.result).rejects.toMatchObject({ name });
+});
+
 /** Source of a real thread, which returns the number of states it was given. */
 const COUNTING = `
   const { parentPort } = require('node:worker_threads');

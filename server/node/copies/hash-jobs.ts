@@ -1,4 +1,5 @@
 /** Hashes whole states on other threads. The state is opened first, and hashed as of a moment that the caller chooses. */
+import { existsSync } from 'node:fs';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { SideOrder, SideThreads } from './side-threads.ts';
@@ -60,7 +61,8 @@ export class HashThreads {
         if (message.type === 'begun') return begun.resolve(message.position);
         this.#threads.rest(thread);
         if (message.type === 'hashed') result.resolve(message);
-        else fail(message.damaged ? new StateCorruptionError(message.message) : new Error(message.message));
+        // A replaced file that was opened during its removal can look damaged.
+        else fail(message.damaged && existsSync(path) ? new StateCorruptionError(message.message) : new Error(message.message));
       });
       thread.on('error', fail);
       thread.on('exit', () => fail(new Error('the hash was given up')));
