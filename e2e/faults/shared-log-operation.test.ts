@@ -74,6 +74,9 @@ describe.runIf(hasPostgres)('with a PostgreSQL (apt-get install postgresql)', ()
         });
         await until(`${node.id} logs the cause`, () => node.logged(code).some(({ detail }) => String(detail).includes(cause)));
         expect(await cluster.metric(node, 'confman_shared_log_writable')).toBe(0);
+      }
+      // Writes are forwarded. Until the writer has noticed the setting too, it appends them with synchronous_commit forced on.
+      for (const node of cluster.nodes) {
         expect((await cluster.put(node, 'shop', 'k', cause, { headers: { 'x-confman-max-wait': '200ms' } })).status).toBe(503);
         expect((await cluster.api(node, '/namespaces')).status).toBe(200);
         expect((await cluster.api(node, '/health/readable')).status).toBe(200);
