@@ -11,7 +11,7 @@ import { StateFormatError } from './errors.ts';
 import { missingDdl } from './tables/create.ts';
 
 /** Format that this program writes. */
-export const FORMAT = 5;
+export const FORMAT = 6;
 
 /** `application_id` that marks a SQLite file as a Confman state ("CfmS"). */
 export const APPLICATION_ID = 0x43_66_6d_53;
@@ -281,6 +281,7 @@ export const MIGRATIONS: Migrations = new Map([
   // Later formats only have declared additions.
   [3, []],
   [4, []],
+  [5, []],
 ]);
 
 /**

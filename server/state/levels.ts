@@ -6,13 +6,14 @@
  *     3  people: documents, sign-ins, the epoch by which a change was judged; numbers of changes, which moves bring with the rows
  *     4  descriptions of entries, change requests, local users; tables that move with their namespace
  *     5  encrypted values, rewrites, purges and scrubs
+ *     6  what `testing/level-6.golden.txt` lists
  *
  * The cluster has one level, which its state contains. It begins at the lowest, and a `raise-level` entry raises it once every member runs
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
  */
 
 /** Highest level that this program can apply. */
-export const COMMAND_LEVEL_MAX = 5;
+export const COMMAND_LEVEL_MAX = 6;
 
 /** Lowest level at which commands and events have the ids of actors and the epoch of the rules. */
 export const PEOPLE_LEVEL = 3;

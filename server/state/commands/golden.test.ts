@@ -15,6 +15,7 @@ import { LEVEL_3_SAMPLES, LEVEL_4_SAMPLES } from '../testing/samples.ts';
 import type { CommandBody } from '../types.ts';
 import { COMMANDS } from './table.ts';
 import { LEVEL_5_SAMPLES } from '../testing/level-5.ts';
+import { LEVEL_6_SAMPLES } from '../testing/level-6.ts';
 
 const TESTING = join(import.meta.dirname, '..', 'testing');
 const FORMAT_3_STATE = gunzipSync(readFileSync(join(TESTING, 'format-3.db.gz')));
@@ -26,9 +27,9 @@ function encode(body: CommandBody, level: number): Buffer {
 }
 
 test('every command has a sample, which decodes to itself', () => {
-  const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES, ...LEVEL_5_SAMPLES];
+  const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES, ...LEVEL_5_SAMPLES, ...LEVEL_6_SAMPLES];
   expect(new Set(all.map(({ type }) => type))).toEqual(new Set(Object.keys(COMMANDS)));
-  for (const body of all) expect(decodeCommand(encode(body, 5)).command.body).toEqual(body);
+  for (const body of all) expect(decodeCommand(encode(body, 6)).command.body).toEqual(body);
   for (const body of LEVEL_3_SAMPLES) expect(decodeCommand(encode(body, 3)).command.body).toEqual(body);
 });
 
@@ -60,6 +61,7 @@ test('a state of format 3 keeps its hash and its mark until the level rises', ()
 const ADDED = [
   { level: 4, samples: LEVEL_4_SAMPLES },
   { level: 5, samples: LEVEL_5_SAMPLES },
+  { level: 6, samples: LEVEL_6_SAMPLES },
 ];
 
 test.each(ADDED)('what level $level adds is refused in a command of the level before', ({ level, samples }) => {
