@@ -1,7 +1,8 @@
 import type { ComparedKey, ComparedState } from '../../lib/contract/compare.ts';
 import { differsInValueOnly } from '../../lib/contract/compare.ts';
 import type { PolicyInForce } from '../../lib/contract/policy.ts';
-import { isOwnKey, isSecretKey } from '../../lib/contract/policy.ts';
+import { isOwnKey } from '../../lib/contract/policy.ts';
+import { isSecretKey } from '../../lib/contract/secrets.ts';
 
 /** A key that was compared between two sides. */
 export interface ComparedRow extends ComparedKey {

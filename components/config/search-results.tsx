@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import type { Entry } from '../../lib/contract/model.ts';
-import { isSecretKey } from '../../lib/contract/policy.ts';
+import { isSecretKey } from '../../lib/contract/secrets.ts';
 import { workText } from '../catalogue/config-work.ts';
 import { paths } from '../paths.ts';
 import { Ago } from '../time.tsx';

@@ -3,7 +3,7 @@
 import { Eye, EyeOff } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useContext, useMemo, useState } from 'react';
-import { isSecretKey } from '../../lib/contract/policy.ts';
+import { isSecretKey } from '../../lib/contract/secrets.ts';
 import { text } from '../catalogue.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';

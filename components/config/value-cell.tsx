@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import type { EntryType } from '../../lib/contract/model.ts';
-import { isSecretKey } from '../../lib/contract/policy.ts';
+import { isSecretKey } from '../../lib/contract/secrets.ts';
 import { previewOf } from '../../lib/contract/preview.ts';
 import { text } from '../catalogue.ts';
 import type { Edit, StoredContent } from '../change/edit.ts';

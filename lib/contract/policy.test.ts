@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { matchesPattern } from './patterns.ts';
-import { isOwnKey, isSecretKey, policyInForce } from './policy.ts';
+import { isOwnKey, policyInForce } from './policy.ts';
+import { isSecretKey } from './secrets.ts';
 import type { PolicyContent } from './policy.ts';
 
 describe('a pattern', () => {

@@ -2,7 +2,7 @@
 import { ENTRY_TYPES } from '../contract/model.ts';
 import type { EntryType } from '../contract/model.ts';
 import { textFault } from '../contract/names.ts';
-import { isSecretKey } from '../contract/policy.ts';
+import { isSecretKey } from '../contract/secrets.ts';
 import type { ParsedEntry } from './entry.ts';
 
 const MARK = '# confman: ';

@@ -2,7 +2,8 @@ import { bringOperations, compareEntries, differsInValueOnly } from '../../../li
 import type { Compared, ComparedKey } from '../../../lib/contract/compare.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { PolicyInForce } from '../../../lib/contract/policy.ts';
-import { isOwnKey, isSecretKey } from '../../../lib/contract/policy.ts';
+import { isOwnKey } from '../../../lib/contract/policy.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/schemas/common.ts';
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, warnOfOptions } from '../arguments.ts';
 import type { Connection } from '../connect.ts';

@@ -1,5 +1,5 @@
 /** `requests show`: a change request with its diff and its discussion. */
-import { isSecretKey } from '../../../lib/contract/policy.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { ChangeRequest } from '../../../lib/contract/schemas/change-requests.ts';
 import { flagOption } from '../arguments.ts';
 import { withClient } from '../commands/with-client.ts';

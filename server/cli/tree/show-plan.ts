@@ -1,6 +1,7 @@
 /** Formats a plan as a diff of values, with secrets masked. */
 import { isConfmanError } from '../../../lib/client/errors.ts';
-import { isSecretKey, policyInForce } from '../../../lib/contract/policy.ts';
+import { policyInForce } from '../../../lib/contract/policy.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { EXIT } from '../exit.ts';
 import { unifiedDiff } from '../line-diff.ts';
 import { printable } from '../text-table.ts';

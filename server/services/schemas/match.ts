@@ -1,7 +1,8 @@
 /** Finds the schemas of entries, has their values validated, and words the result. */
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
-import { type InForce, isSecretKey, type SchemaRule } from '../../../lib/contract/policy.ts';
+import { type InForce, type SchemaRule } from '../../../lib/contract/policy.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import type { Services } from '../context.ts';

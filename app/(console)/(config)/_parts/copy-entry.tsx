@@ -19,7 +19,8 @@ import { paths } from '@/components/paths.ts';
 import type { NameFieldProps } from '@/components/ui/form-fields.tsx';
 import { NameField } from '@/components/ui/form-fields.tsx';
 import { isKey, isNamespace, keyFault, namespaceFault } from '@/lib/contract/names.ts';
-import { isOwnKey, isRestrictedKey, isSecretKey } from '@/lib/contract/policy.ts';
+import { isOwnKey, isRestrictedKey } from '@/lib/contract/policy.ts';
+import { isSecretKey } from '@/lib/contract/secrets.ts';
 import { LATEST } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
 

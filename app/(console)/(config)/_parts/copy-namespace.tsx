@@ -18,7 +18,8 @@ import { paths } from '@/components/paths.ts';
 import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import { namespaceFault } from '@/lib/contract/names.ts';
-import { isRestrictedKey, isSecretKey } from '@/lib/contract/policy.ts';
+import { isRestrictedKey } from '@/lib/contract/policy.ts';
+import { isSecretKey } from '@/lib/contract/secrets.ts';
 import { LATEST, unlessMissing } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
 

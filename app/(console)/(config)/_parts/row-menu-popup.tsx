@@ -22,7 +22,7 @@ import type { PopupProps } from '@/components/ui/on-demand.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import { isWithin } from '@/lib/contract/names.ts';
 import { matchesPattern } from '@/lib/contract/patterns.ts';
-import { isSecretKey } from '@/lib/contract/policy.ts';
+import { isSecretKey } from '@/lib/contract/secrets.ts';
 import { currentEntries } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import type { RowMenuProps } from './row-menu.tsx';

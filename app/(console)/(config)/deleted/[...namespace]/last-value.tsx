@@ -9,7 +9,7 @@ import { useEnvironment } from '@/components/config/environment.tsx';
 import { RestrictedTag } from '@/components/restricted/restricted-tag.tsx';
 import { PlainValue } from '@/components/config/plain-value.tsx';
 import { SecretLine } from '@/components/config/secret.tsx';
-import { isSecretKey } from '@/lib/contract/policy.ts';
+import { isSecretKey } from '@/lib/contract/secrets.ts';
 import type { Revision } from '@/lib/contract/model.ts';
 import { revisionQuery } from '@/lib/queries/history.ts';
 import { Restore } from '../../_parts/restore.tsx';

@@ -25,7 +25,7 @@ import { Notice } from '@/components/ui/notice.tsx';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import type { Entry } from '@/lib/contract/model.ts';
-import { isSecretKey } from '@/lib/contract/policy.ts';
+import { isSecretKey } from '@/lib/contract/secrets.ts';
 import { wholeQuery } from '@/lib/queries/compare.ts';
 import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
 import { VersionLine } from '../../_parts/version-line.tsx';
