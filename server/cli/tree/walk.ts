@@ -26,7 +26,7 @@ export interface Walked {
 export function walkFolder(root: string, isExported: (path: string) => boolean = () => false): Walked {
   const found = { paths: [] as string[], refused: [] as Refused[], notes: [] as Note[] };
   /** Ignore rules by their folder, which is empty or ends with `/`. */
-  const rules = new Map<string, Ignore>();
+  const rules = new Map<string, Rules>();
   const walk = (folder: string): void => {
     // Names are read as bytes, because file systems allow names that are not valid text.
     const items = readdirSync(join(root, folder), { withFileTypes: true, encoding: 'buffer' }).toSorted((a, b) =>
@@ -37,7 +37,7 @@ export function walkFolder(root: string, isExported: (path: string) => boolean =
     for (const item of items) {
       const name = item.name.toString('utf8');
       const path = folder + name;
-      if (item === ignoreFile || isIgnored(rules, item.isDirectory() ? `${path}/` : path)) continue;
+      if (item === ignoreFile || isExcluded(rules, item.isDirectory() ? `${path}/` : path)) continue;
       const odd = oddKind(item, name);
       if (isLeftOut(name) && !isExported(path)) found.notes.push({ path, text: 'left out: it is not configuration' });
       else if (odd !== null) found.refused.push({ path, reason: odd });
@@ -52,21 +52,37 @@ export function walkFolder(root: string, isExported: (path: string) => boolean =
     }
   };
   walk('');
-  return { ...found, ignores: (path) => isIgnored(rules, path) };
+  return { ...found, ignores: (path) => [...foldersOf(path), path].some((each) => isExcluded(rules, each)) };
 }
 
-function readRules(file: string): Ignore {
+/** What one ignore file says about a path itself, regardless of the folders above it; null if no pattern matches. */
+type Rules = (path: string) => boolean | null;
+
+function readRules(file: string): Rules {
   const { text, fault } = decodeText(readFileSync(file));
   if (text === null) throw new Error(`${file} cannot be read: ${fault}`);
-  return ignore({ ignorecase: false, allowRelativePaths: true }).add(text.replace(/^\ufeff/, ''));
+  const byDepth: Ignore[] = [];
+  return (path) => {
+    const depth = foldersOf(path).length;
+    // The package would exclude a path with its folder, which a deeper file may have included again. So all folders above are included.
+    const rules = (byDepth[depth] ??= ignore({ ignorecase: false, allowRelativePaths: true })
+      .add(text.replace(/^\ufeff/, ''))
+      .add(Array.from({ length: depth }, (_, at) => `!/${'*/'.repeat(at + 1)}`)));
+    const { ignored, unignored } = rules.test(path);
+    return ignored || unignored ? ignored : null;
+  };
 }
 
-/** As in git, the nearest ignore file with a matching pattern decides. */
-function isIgnored(rules: ReadonlyMap<string, Ignore>, path: string): boolean {
-  for (let start = path.length; start > 0;) {
-    start = path.slice(0, start - 1).lastIndexOf('/') + 1;
-    const result = rules.get(path.slice(0, start))?.test(path.slice(start));
-    if (result !== undefined && (result.ignored || result.unignored)) return result.ignored;
+/** Returns the folders above a path, outermost first, each ending with `/`. */
+function foldersOf(path: string): readonly string[] {
+  return [...path.slice(0, -1).matchAll(/\//g)].map(({ index }) => path.slice(0, index + 1));
+}
+
+/** As in git, the nearest ignore file with a matching pattern decides. The folders above the path are not examined. */
+function isExcluded(rules: ReadonlyMap<string, Rules>, path: string): boolean {
+  for (const folder of ['', ...foldersOf(path)].toReversed()) {
+    const excluded = rules.get(folder)?.(path.slice(folder.length)) ?? null;
+    if (excluded !== null) return excluded;
   }
   return false;
 }
