@@ -2,10 +2,12 @@
  * Computes the settings in force in a namespace from the policies of all paths above it. Protection by any of them applies, so nobody can
  * remove it further down. For label and colour, the nearest policy counts. Patterns are combined.
  */
-import { isWithin } from './names.ts';
+import { isBelow, matchesEntry, policyPaths } from './coverage.ts';
 import { matchesPattern } from './patterns.ts';
 import { covers } from './scope.ts';
 import { matchesRestricted } from './restricted.ts';
+
+export { policyPaths };
 
 export const POLICY_COLOURS = ['red', 'orange', 'yellow', 'green', 'teal', 'blue', 'purple', 'grey'] as const;
 export type PolicyColour = (typeof POLICY_COLOURS)[number];
@@ -58,6 +60,8 @@ export interface PolicyContent {
   readonly emergency?: boolean | undefined;
 }
 
+export type PolicyOf = (path: string) => PolicyContent | undefined;
+
 /** A setting in force, and the path whose policy sets it. An empty path is the policy of the whole cluster. */
 export interface InForce<T> {
   readonly value: T;
@@ -74,67 +78,91 @@ export interface PolicyInForce {
   readonly secret: readonly InForce<string>[];
   /** Absent if no policy restricts keys. */
   readonly restricted?: InForce<string>[] | undefined;
+  /** Where the settings were computed. A response of the API lacks it, and its patterns can only be compared with keys. */
+  readonly origin?: { readonly namespace: string; readonly policyOf: PolicyOf } | undefined;
 }
 
-/** Returns the paths whose policies apply to a namespace: the namespace itself, all paths above it, and the whole cluster. */
-export function policyPaths(namespace: string): readonly string[] {
-  const paths: string[] = [];
-  for (let path = namespace; path !== ''; path = path.slice(0, Math.max(0, path.lastIndexOf('/')))) paths.push(path);
-  return [...paths, ''];
+/** Returns the policies that cover a namespace, or one of its entries, and make no exception for it. The nearest comes first. */
+export function bindingPolicies(namespace: string, policyOf: PolicyOf, key?: string): readonly InForce<PolicyContent>[] {
+  return policyPaths(namespace, key).flatMap((from) => {
+    const value = policyOf(from);
+    return value === undefined || value.except?.some((path) => isBelow(path, namespace, key)) === true ? [] : [{ value, from }];
+  });
 }
 
-export function policyInForce(namespace: string, policyOf: (path: string) => PolicyContent | undefined): PolicyInForce {
+/** Returns the policies that bind any of the keys, each once and the nearest first. Without keys, those of the whole namespace. */
+export function policiesOfKeys(namespace: string, policyOf: PolicyOf, keys: readonly string[] = []): readonly InForce<PolicyContent>[] {
+  if (keys.length === 0) return bindingPolicies(namespace, policyOf);
+  const byPath = new Map(keys.flatMap((key) => bindingPolicies(namespace, policyOf, key)).map((one) => [one.from, one]));
+  return [...byPath.values()].toSorted((a, b) => b.from.length - a.from.length);
+}
+
+export function policyInForce(namespace: string, policyOf: PolicyOf): PolicyInForce {
   let label: PolicyInForce['label'] = null;
   let colour: PolicyInForce['colour'] = null;
-  const protectedBy: string[] = [];
-  const own: InForce<string>[] = [];
-  const secret: InForce<string>[] = [];
+  const patterns: Record<PatternField, InForce<string>[]> = { own: [], secret: [], restricted: [] };
   for (const from of policyPaths(namespace)) {
     const policy = policyOf(from);
     if (policy === undefined) continue;
     const marks = { ...policy, ...policy.labels?.find(({ namespaces }) => namespace !== '' && covers([namespaces], namespace)) };
     if (marks.label !== undefined) label ??= { value: marks.label, from };
     if (marks.colour !== undefined) colour ??= { value: marks.colour, from };
-    const isExcepted = policy.except?.some((path) => isWithin(namespace, path)) === true;
-    if (policy.protected === true && !isExcepted) protectedBy.push(from);
-    own.push(...(policy.own ?? []).map((value) => ({ value, from })));
-    secret.push(...(policy.secret ?? []).map((value) => ({ value, from })));
+    for (const field of PATTERN_FIELDS) patterns[field].push(...(policy[field] ?? []).map((value) => ({ value, from })));
   }
-  const restricted = policyPaths(namespace).flatMap((from) => (policyOf(from)?.restricted ?? []).map((value) => ({ value, from })));
-  return { label, colour, protectedBy, own, secret, ...(restricted.length === 0 ? {} : { restricted }) };
+  const protectedBy = bindingPolicies(namespace, policyOf).flatMap(({ value, from }) => (value.protected === true ? [from] : []));
+  const { own, secret, restricted } = patterns;
+  return { label, colour, protectedBy, own, secret, ...(restricted.length === 0 ? {} : { restricted }), origin: { namespace, policyOf } };
 }
 
-/** Returns the schemas of all policies that apply to a namespace. A value has to match each one whose pattern matches its key. */
-export function schemasInForce(namespace: string, policyOf: (path: string) => PolicyContent | undefined): readonly InForce<SchemaRule>[] {
-  return policyPaths(namespace).flatMap((from) => {
-    const { schemas = [], except = [] } = policyOf(from) ?? {};
-    return except.some((path) => isWithin(namespace, path)) ? [] : schemas.map((value) => ({ value, from }));
-  });
+/** Returns the schemas of all policies that apply to a whole namespace, whatever keys they are for. */
+export function schemasInForce(namespace: string, policyOf: PolicyOf): readonly InForce<SchemaRule>[] {
+  return bindingPolicies(namespace, policyOf).flatMap(({ value: { schemas = [] }, from }) => schemas.map((value) => ({ value, from })));
+}
+
+/** Returns the schemas that the value of an entry has to match. */
+export function schemasOfKey(namespace: string, policyOf: PolicyOf, key: string): readonly InForce<SchemaRule>[] {
+  return bindingPolicies(namespace, policyOf, key).flatMap(({ value: { schemas = [] }, from }) =>
+    schemas.filter(({ keys }) => matchesEntry(keys, from, namespace, key)).map((value) => ({ value, from })),
+  );
 }
 
 export interface ReviewInForce {
-  /** Rules that all have to be satisfied, the nearest first. Empty if the namespace can be written directly. */
+  /** Rules that all have to be satisfied, the nearest first. Empty if the entries can be written directly. */
   readonly review: InForce<ReviewRule>[];
   /** Whether every policy allows emergency publications. */
   readonly emergency: boolean;
 }
 
-export function reviewInForce(namespace: string, policyOf: (path: string) => PolicyContent | undefined): ReviewInForce {
-  const review: InForce<ReviewRule>[] = [];
-  let emergency = true;
-  for (const from of policyPaths(namespace)) {
-    const policy = policyOf(from);
-    if (policy === undefined || policy.except?.some((path) => isWithin(namespace, path)) === true) continue;
-    if (policy.review !== undefined) review.push({ value: policy.review, from });
-    if (policy.emergency === false) emergency = false;
-  }
-  return { review, emergency };
+/** Returns what a change of the keys needs. Without keys, what applies to the namespace as a whole. */
+export function reviewInForce(namespace: string, policyOf: PolicyOf, keys?: readonly string[]): ReviewInForce {
+  const policies = policiesOfKeys(namespace, policyOf, keys);
+  return {
+    review: policies.flatMap(({ value: { review }, from }) => (review === undefined ? [] : [{ value: review, from }])),
+    emergency: policies.every(({ value }) => value.emergency !== false),
+  };
 }
 
-export function isOwnKey({ own }: Pick<PolicyInForce, 'own'>, key: string): boolean {
-  return own.some(({ value }) => matchesPattern(value, key));
+const PATTERN_FIELDS = ['own', 'secret', 'restricted'] as const;
+export type PatternField = (typeof PATTERN_FIELDS)[number];
+export type Patterns = Partial<Pick<PolicyInForce, PatternField | 'origin'>>;
+
+/** Returns the patterns of a field that match a key, those of the nearest policy first. Exemptions from `secret` keep their `!`. */
+export function patternsOfKey(policy: Patterns, field: PatternField, key: string): readonly InForce<string>[] {
+  const matches = field === 'restricted' ? matchesRestricted : matchesPattern;
+  const bare = (pattern: string): string => (field === 'secret' ? pattern.replace(/^!/, '') : pattern);
+  if (policy.origin === undefined) return (policy[field] ?? []).filter(({ value }) => matches(bare(value), key));
+  const { namespace, policyOf } = policy.origin;
+  return policyPaths(namespace, key).flatMap((from) =>
+    (policyOf(from)?.[field] ?? [])
+      .filter((one) => matchesEntry(bare(one), from, namespace, key, matches))
+      .map((value) => ({ value, from })),
+  );
 }
 
-export function isRestrictedKey({ restricted = [] }: Pick<PolicyInForce, 'restricted'>, key: string): boolean {
-  return restricted.some(({ value }) => matchesRestricted(value, key));
+export function isOwnKey(policy: Patterns, key: string): boolean {
+  return patternsOfKey(policy, 'own', key).length > 0;
+}
+
+export function isRestrictedKey(policy: Patterns, key: string): boolean {
+  return patternsOfKey(policy, 'restricted', key).length > 0;
 }

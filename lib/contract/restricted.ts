@@ -1,6 +1,6 @@
 /** Which keys have restricted values, and who may reveal them. */
+import { isBelow, matchesEntry } from './coverage.ts';
 import type { Revision, Role } from './model.ts';
-import { isWithin } from './names.ts';
 import { matchesPattern } from './patterns.ts';
 import { covers } from './scope.ts';
 
@@ -23,7 +23,8 @@ export function matchesRestricted(pattern: string, key: string): boolean {
 
 export function isRestricted(restrictions: readonly Restriction[], namespace: string, key: string): boolean {
   return restrictions.some(
-    ({ path, patterns }) => (path === '' || isWithin(namespace, path)) && patterns.some((pattern) => matchesRestricted(pattern, key)),
+    ({ path, patterns }) =>
+      isBelow(path, namespace, key) && patterns.some((pattern) => matchesEntry(pattern, path, namespace, key, matchesRestricted)),
   );
 }
 

@@ -1,6 +1,5 @@
 /** Plans, states and timings of staged rollouts, which the API, its clients and the state machine share. */
-import { isWithin } from './names.ts';
-import { type PolicyContent, policyPaths } from './policy.ts';
+import { type PolicyOf, policiesOfKeys } from './policy.ts';
 
 export const ROLLOUT_STATES = ['running', 'paused', 'published', 'rolled-back'] as const;
 export type RolloutState = (typeof ROLLOUT_STATES)[number];
@@ -87,13 +86,12 @@ export interface RolloutInForce {
   readonly requiredBy: string | null;
 }
 
-/** The outermost required plan, or else the nearest one. */
-export function rolloutInForce(namespace: string, policyOf: (path: string) => PolicyContent | undefined): RolloutInForce {
+/** The outermost required plan, or else the nearest one. @param keys those that change; by default the namespace as a whole */
+export function rolloutInForce(namespace: string, policyOf: PolicyOf, keys?: readonly string[]): RolloutInForce {
   let found: RolloutInForce | null = null;
-  for (const path of policyPaths(namespace)) {
-    const policy = policyOf(path);
-    if (policy?.rollout === undefined || policy.except?.some((one) => isWithin(namespace, one)) === true) continue;
-    if (policy.rollout.required === true) found = { plan: completePlan(policy.rollout), requiredBy: path };
+  for (const { value: policy, from } of policiesOfKeys(namespace, policyOf, keys)) {
+    if (policy.rollout === undefined) continue;
+    if (policy.rollout.required === true) found = { plan: completePlan(policy.rollout), requiredBy: from };
     else found ??= { plan: completePlan(policy.rollout), requiredBy: null };
   }
   return found ?? { plan: DEFAULT_PLAN, requiredBy: null };

@@ -1,0 +1,64 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { matchesEntry, policyPaths } from './coverage.ts';
+import { candidatesOf } from './paths.ts';
+import { type PolicyContent, type PolicyOf, isRestrictedKey, policyInForce, reviewInForce, schemasOfKey } from './policy.ts';
+import { isRestricted } from './restricted.ts';
+import { rolloutInForce } from './rollouts.ts';
+
+const lookUp =
+  (policies: Readonly<Record<string, PolicyContent>>): PolicyOf =>
+  (path) =>
+    policies[path];
+
+test.each([
+  ['**password**', 'shop/prod', 'shop', 'prod/db/password', true],
+  ['password', 'shop/prod', 'shop', 'prod/password', true],
+  ['db/password', 'shop/prod', 'shop/prod/db', 'password', true],
+  ['db/password', 'shop/prod', 'consul-root', 'shop/prod/db/password', true],
+  ['db/password', 'shop', 'shop', 'prod/db/password', true],
+  ['db/password', 'shop', 'shop/prod', 'olddb/password', false],
+  ['prod/password', 'shop/prod', 'shop/prod', 'password', false],
+  ['**', 'shop/prod', 'shop', 'production/password', false],
+  ['**', 'shop/prod', 'shop', 'prod', false],
+  ['**', 'shop/prod', 'shop/dev', 'shop/prod/password', false],
+  ['*password*', 'shop/prod', 'shop/prod', 'db/password', false],
+  ['**token**', '', 'teams/token-service', 'port', false],
+])('%s in the policy of "%s" matches %s %s: %s', (pattern, path, namespace, key, expected) => {
+  expect(matchesEntry(pattern, path, namespace, key)).toBe(expected);
+});
+
+test('the paths of an entry include the folders of its key', () => {
+  expect(policyPaths('shop', 'prod/db/url')).toEqual(['shop/prod/db', 'shop/prod', 'shop', '']);
+  expect(policyPaths('shop/prod')).toEqual(['shop/prod', 'shop', '']);
+  expect(policyPaths('')).toEqual(['']);
+  expect(policyPaths('a/b/c/d/e/f/g/h', 'i/j')).toHaveLength(9);
+});
+
+test('every split of a path has the same protections', () => {
+  const join = (units: readonly string[], minLength: number, maxLength: number): fc.Arbitrary<string> =>
+    fc.array(fc.constantFrom(...units), { minLength, maxLength }).map((segments) => segments.join('/'));
+  const names = ['a', 'b'];
+  fc.assert(
+    fc.property(join(names, 2, 6), join(names, 1, 2), join(names, 1, 2), join([...names, '*', '**'], 2, 3), (path, at, exempt, keys) => {
+      const policyOf = lookUp({
+        [at]: {
+          restricted: [keys],
+          schemas: [{ keys, schema: true }],
+          review: { approvals: 1 },
+          rollout: { required: true },
+          except: [`${at}/${exempt}`],
+        },
+      });
+      const outcomes = candidatesOf(path).map(({ namespace, key }) => {
+        const isHidden = isRestricted([{ path: at, patterns: [keys] }], namespace, key);
+        expect(isRestrictedKey(policyInForce(namespace, policyOf), key)).toBe(isHidden);
+        const { review } = reviewInForce(namespace, policyOf, [key]);
+        expect(review.length > 0).toBe(path.startsWith(`${at}/`) && !path.startsWith(`${at}/${exempt}/`));
+        return JSON.stringify([isHidden, schemasOfKey(namespace, policyOf, key), rolloutInForce(namespace, policyOf, [key])]);
+      });
+      expect(new Set(outcomes).size).toBe(1);
+    }),
+    { numRuns: 500, seed: 1 },
+  );
+});
