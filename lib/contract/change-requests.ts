@@ -3,6 +3,10 @@
 export const REQUEST_STATES = ['draft', 'open', 'published', 'closed'] as const;
 export type RequestState = (typeof REQUEST_STATES)[number];
 
+/** What opened a request. A later run of `confman apply` supersedes the requests of `apply`, and never a `manual` one. */
+export const REQUEST_ORIGINS = ['apply', 'manual'] as const;
+export type RequestOrigin = (typeof REQUEST_ORIGINS)[number];
+
 export const STEP_KINDS = [
   'create',
   'edit',

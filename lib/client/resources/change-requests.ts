@@ -12,6 +12,7 @@ import type {
   RequestReceipt,
   RequestReview,
   RequestSummary,
+  RequestSupersession,
 } from '../../contract/schemas/change-requests.ts';
 import type { Exchange } from '../exchange.ts';
 import { Listing, type PageOptions } from '../listing.ts';
@@ -126,6 +127,11 @@ export class ChangeRequests {
 
   async close(request: RequestName, body: RequestAction = {}, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
     return this.#post(`${pathOf(request)}/close`, body, options);
+  }
+
+  /** Closes one's own request, unless it has exactly the changes in `unless`. The state `published` means that it is too late. */
+  async supersede(request: RequestName, body: RequestSupersession, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {
+    return this.#post(`${pathOf(request)}/supersede`, body, options);
   }
 
   async reopen(request: RequestName, body: RequestAction = {}, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {

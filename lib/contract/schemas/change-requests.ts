@@ -1,6 +1,6 @@
 /** Schemas of change requests: proposed changes to one namespace, which are reviewed and then published at once. */
 import * as z from 'zod';
-import { COMMENT_CHARS_MAX, REQUEST_STATES, STEP_KINDS, TITLE_CHARS_MAX } from '../change-requests.ts';
+import { COMMENT_CHARS_MAX, REQUEST_ORIGINS, REQUEST_STATES, STEP_KINDS, TITLE_CHARS_MAX } from '../change-requests.ts';
 import { ACTOR_KINDS, textFault } from '../names.ts';
 import {
   BATCH_OPERATIONS_MAX,
@@ -65,12 +65,24 @@ export type ProposedOperation = z.infer<typeof ProposedOperation>;
 
 const TOO_MANY = `a change request has at most ${BATCH_OPERATIONS_MAX} operations`;
 
+const Origin = z.enum(REQUEST_ORIGINS).meta({ description: 'A later run of `confman apply` supersedes `apply`, and never `manual`' });
+const place = { index: z.int().min(1), count: z.int().min(2) };
+const Follows = z.int().min(1).meta({ description: 'Number of the request with the part before, which has to be published first' });
+const PART = { description: 'Place of the request in a change that needs several' };
+
 export const NewChangeRequest = z
   .strictObject({
     title: Title,
     description: LongText.optional(),
     draft: z.boolean().optional().meta({ description: 'Only its author sees a draft' }),
     operations: z.array(ProposedOperation).min(1, 'a change request has at least one operation').max(BATCH_OPERATIONS_MAX, TOO_MANY),
+    origin: Origin.optional(),
+    part: z
+      .strictObject({ ...place, follows: Follows.optional() })
+      .refine(({ index, count }) => index <= count, 'index may not be greater than count')
+      .refine(({ index, follows }) => (index === 1) === (follows === undefined), 'every part but the first needs follows')
+      .optional()
+      .meta(PART),
   })
   .meta({ id: 'NewChangeRequest' });
 export type NewChangeRequest = z.infer<typeof NewChangeRequest>;
@@ -89,6 +101,17 @@ export const RequestEdit = z
   })
   .meta({ id: 'RequestEdit' });
 export type RequestEdit = z.infer<typeof RequestEdit>;
+
+export const RequestSupersession = z
+  .strictObject({
+    iteration: Iteration,
+    reason: Reason,
+    unless: z.array(ProposedOperation).max(BATCH_OPERATIONS_MAX, TOO_MANY).optional().meta({
+      description: 'The request stays open if it has exactly these changes and is not out of date. Their bases are ignored',
+    }),
+  })
+  .meta({ id: 'RequestSupersession' });
+export type RequestSupersession = z.infer<typeof RequestSupersession>;
 
 export const RequestReview = z
   .strictObject({ iteration: Iteration, verdict: z.enum(['approve', 'request-changes', 'withdraw']), text: LongText.optional() })
@@ -164,6 +187,18 @@ export const RequestSummary = z
     publishedVersion: Version.nullable(),
     emergency: z.object({ reason: z.string(), acknowledgedBy: Actor.nullable() }).nullable(),
     reverts: z.int().nullable().meta({ description: 'Number of the request that this one reverts' }),
+    origin: Origin.optional(),
+    part: z
+      .object({
+        ...place,
+        follows: Follows.nullable(),
+        waitsFor: z.int().nullable().meta({ description: '`follows`, until that is published' }),
+      })
+      .optional()
+      .meta(PART),
+    mine: z.boolean().optional().meta({
+      description: 'The author is the caller, an API key of the same name, or a workload that writes by the same access rule',
+    }),
     waitingForMe: z.boolean(),
     allowed: z
       .array(z.enum(['edit', 'comment', 'review', 'dismiss', 'publish', 'emergency', 'acknowledge', 'close', 'reopen', 'revert']))

@@ -65,6 +65,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await refused(api.reviewChangeRequest(namespace, request, { iteration, verdict: 'approve' }));
   await refused(api.dismissReview(namespace, request, { iteration, reviewer: 'nobody', reason: 'away' }));
   await api.closeChangeRequest(namespace, request, {});
+  await api.supersedeChangeRequest(namespace, request, { iteration, reason: 'obsolete' });
   await refused(api.cancelAutoPublish(namespace, request, {}));
   await api.reopenChangeRequest(namespace, request, {});
   await api.previewRollout(namespace);

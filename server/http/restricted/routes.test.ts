@@ -40,6 +40,7 @@ const PROBES: Readonly<Record<string, readonly Probe[]>> = {
   createChangeRequest: [[201, '', { title: 'Delete', operations: [{ op: 'delete', key: 'password' }] }]],
   editChangeRequest: [[409, '', { ...STEP, title: 'Other' }]],
   publishChangeRequest: [[200, '', STEP]],
+  supersedeChangeRequest: [[403, '', { ...STEP, reason: 'Later' }]],
   revertChangeRequest: [[403, '', STEP]],
   getRollout: [[404]],
   backup: [[403]],

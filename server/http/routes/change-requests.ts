@@ -14,6 +14,7 @@ import {
   reviewRequest,
 } from '../../services/change-requests/review.ts';
 import type { Submitted } from '../../services/change-requests/submit.ts';
+import { supersedeRequest } from '../../services/change-requests/supersede.ts';
 import type { Services } from '../../services/context.ts';
 import { readAnswer, wroteAnswer } from '../answer.ts';
 import { BATCH_BODY_BYTES_MAX } from '../limits.ts';
@@ -220,6 +221,23 @@ export const changeRequestRoutes = [
     'Reopen a change request',
     'Its iteration and reviews are as they were when it was closed.',
   ),
+  route<unknown, schemas.RequestSupersession>({
+    id: 'supersedeChangeRequest',
+    method: 'POST',
+    path: `${REQUESTS}/:number/supersede`,
+    right: 'write',
+    kind: 'write',
+    summary: 'Supersede a change request',
+    description:
+      'For its author. Closes it, unless it has exactly the given changes. The state `published` in the response means that a publication came first. A superseded request of `apply` cannot be reopened.',
+    body: schemas.RequestSupersession,
+    bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
+    answers: { 200: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
+    handle: async ({ api, write, params, body }) => {
+      const result = await supersedeRequest(api.services, write(), nameOf(params), body);
+      return 'replayed' in result ? wroteAnswer(result, 200) : readAnswer(result);
+    },
+  }),
   action('revert', {
     id: 'revertChangeRequest',
     right: 'write',

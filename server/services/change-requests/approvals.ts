@@ -3,9 +3,9 @@ import { actorKind } from '../../../lib/contract/names.ts';
 import type { ReviewRule } from '../../../lib/contract/policy.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
-import { type Claims, fits, grantsOf } from '../../auth/access-rules.ts';
+import { type Claims, fits, grantOf, grantsOf } from '../../auth/access-rules.ts';
 import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
-import type { PersonRow, RequestHead } from '../../state/types.ts';
+import type { PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
@@ -74,6 +74,28 @@ export class Approvals {
   aliasesOf({ keyId, name, vouched }: Principal): readonly string[] {
     if (vouched !== undefined) return this.#match(vouched.issuer, vouched.claims).rules;
     return actorKind(keyId) === 'key' ? [name] : [];
+  }
+
+  /**
+   * Whether the caller opened a request. A pipeline outlives its credentials: a rotated API key keeps its name, and some issuers give each
+   * job another subject, so workloads are the same if the same access rule lets them write.
+   */
+  isAuthor(principal: Principal, { namespace, author, writers }: RequestHead): boolean {
+    if (author.id === principal.keyId) return true;
+    const kind = actorKind(author.id);
+    if (kind === 'person' || kind !== actorKind(principal.keyId)) return false;
+    const shared = this.aliasesOf(principal).filter((alias) => writers[0]?.aliases.includes(alias));
+    if (kind === 'key') return shared.length > 0;
+    return mayIn(
+      [...this.#accessRules].filter(([name]) => shared.includes(name)).map(([, rule]) => grantOf(rule)),
+      'write',
+      namespace,
+    );
+  }
+
+  /** Whether a publication has to wait, for approvals or for the part before. */
+  mustWait(row: RequestRow): boolean {
+    return row.waitsFor !== undefined || this.standingOf(row).missing.length > 0;
   }
 
   /** Whether the caller is an approver under some policy of the namespace. Without any, its editors may review. */

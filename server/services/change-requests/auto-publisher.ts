@@ -84,7 +84,7 @@ export class AutoPublisher {
       for (const row of page.rows) {
         before = placeOf(row);
         approvals ??= new Approvals(this.#services);
-        if (approvals.standingOf(row).missing.length > 0) continue;
+        if (approvals.mustWait(row)) continue;
         try {
           await this.#publish(row);
         } catch (error) {

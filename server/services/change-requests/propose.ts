@@ -1,6 +1,6 @@
 /** Creates, edits and reverts change requests. Every change is stored with its type and its base revision. */
 import type { NewChangeRequest, ProposedOperation, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
-import { TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
+import { type RequestOrigin, TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
 import type { AnswerOf, ProposedChange } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { versionPosition } from '../access/version-position.ts';
@@ -14,6 +14,7 @@ import { REVIEW_LEVEL } from '../levels.ts';
 import { requireLevelAt } from '../rules/documents.ts';
 import { Approvals } from './approvals.ts';
 import { type RequestName, outOfDate } from './errors.ts';
+import { PIPELINE_LEVEL, hasPipelineLevel } from './level.ts';
 import { findRequest } from './read.ts';
 import { type Submitted, stepBody, submit } from './submit.ts';
 import { revealRequired, withRestricted } from '../restricted/permission.ts';
@@ -100,9 +101,15 @@ async function changeOf(
   return { op, ...put, revision, description: operation.description ?? null };
 }
 
+/** Earlier releases of `apply` name no origin, but make each operation conditional as in a batch. Then the origin is unknown. */
+function originOf({ origin, operations }: NewChangeRequest): RequestOrigin | undefined {
+  const isConditional = operations.every((operation) => operation.ifMatch !== undefined || 'ifNoneMatch' in operation);
+  return origin ?? (isConditional ? undefined : 'manual');
+}
+
 export async function createRequest(services: Services, call: WriteCall, namespace: string, body: NewChangeRequest): Submitted {
   requireNamespace(call.principal, 'write', namespace);
-  await requireLevelAt(services, call, namespace, REVIEW_LEVEL);
+  await requireLevelAt(services, call, namespace, body.part === undefined ? REVIEW_LEVEL : PIPELINE_LEVEL);
   if (services.settings.strictNamespaces) {
     const read = await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call));
     if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
@@ -110,12 +117,10 @@ export async function createRequest(services: Services, call: WriteCall, namespa
   const { title, description = '', draft = false, operations } = body;
   const changes = await changesOf(services, call, namespace, operations, []);
   const aliases = new Approvals(services).aliasesOf(call.principal);
-  return submit(
-    services,
-    call,
-    stepBody({ namespace, number: 0 }, 0, { kind: 'create', title, description, draft, reverts: null, aliases, changes }),
-    'write',
-  );
+  const origin = hasPipelineLevel(services, namespace) ? originOf(body) : undefined;
+  const part = body.part === undefined ? undefined : { ...body.part, follows: body.part.follows ?? null };
+  const step = { kind: 'create', title, description, draft, reverts: null, aliases, changes, origin, part } as const;
+  return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
 }
 
 export async function editRequest(services: Services, call: WriteCall, name: RequestName, body: RequestEdit): Submitted {

@@ -80,7 +80,7 @@ export async function publishRequest(services: Services, call: WriteCall, name: 
   const right = emergency === null ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  const waits = whenApproved && data.state === 'open' && approvals.standingOf(data).missing.length > 0;
+  const waits = whenApproved && data.state === 'open' && approvals.mustWait(data);
   return submit(
     services,
     call,

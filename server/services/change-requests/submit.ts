@@ -14,7 +14,7 @@ import { systemCall } from '../moves/engine-ports.ts';
 export type Submitted = Promise<WriteResult<RequestReceipt>>;
 
 /** Steps that are accepted even when storage is full. */
-const STOPPING: ReadonlySet<Step['kind']> = new Set(['close', 'cancel-auto-publish', 'rollout-control', 'rollout-report']);
+const STOPPING: ReadonlySet<Step['kind']> = new Set(['close', 'supersede', 'cancel-auto-publish', 'rollout-control', 'rollout-report']);
 
 /** A call that the driving node makes in the name of `actor`, whose permission and confirmation were checked earlier. */
 export function driverCall(stopping: AbortSignal, actor: Participant | null, confirmed: string): WriteCall {

@@ -21,6 +21,7 @@ function isFlagged({ published }: RequestRow): boolean {
 }
 
 function statusOf(row: RequestRow, { missing }: Standing): string {
+  if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
   if (row.rollout?.state === 'running') return `Rolling out: stage ${row.rollout.stage} of ${row.rollout.plan.stages.length}.`;
@@ -28,7 +29,9 @@ function statusOf(row: RequestRow, { missing }: Standing): string {
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
   if (missing.length === 0 && row.rollout?.state === 'rolled-back') return 'The last rollout was rolled back, and nothing was published.';
-  return missing.length > 0 ? `Not approved yet: ${missing.join('; ')}.` : 'Ready to publish.';
+  const order = row.waitsFor === undefined ? '' : ` It can be published only after #${row.waitsFor}.`;
+  if (missing.length > 0) return `Not approved yet: ${missing.join('; ')}.${order}`;
+  return order === '' ? 'Ready to publish.' : `Approved.${order}`;
 }
 
 function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): Action[] {
@@ -47,7 +50,7 @@ function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, pri
     emergency: isOpen && administers && rules.review(namespace).emergency,
     acknowledge: isFlagged(row) && reviews && row.published?.by.id !== keyId,
     close: edits,
-    reopen: writes && state === 'closed',
+    reopen: writes && state === 'closed' && row.superseded !== true,
     revert: writes && state === 'published',
   };
   return (Object.keys(allowed) as Action[]).filter((action) => allowed[action]);
@@ -58,7 +61,7 @@ function waitsFor(approvals: Approvals, { keyId }: Principal, row: RequestRow, s
   if (row.state !== 'open') return allowed.includes('acknowledge');
   if (row.rollout?.state === 'running') return false;
   const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
-  if (needsEdit || standing.missing.length === 0) return row.author.id === keyId;
+  if (needsEdit || standing.missing.length === 0) return row.author.id === keyId && (needsEdit || row.waitsFor === undefined);
   if (!allowed.includes('review') || row.reviews.some(({ id }) => id === keyId)) return false;
   return standing.requirements.some((one) => one.given < one.required && isApprover(approvals.user(keyId), one.approvers, row.namespace));
 }
@@ -93,6 +96,9 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
     emergency: emergencyOf(row),
     reverts,
+    ...(row.origin === undefined ? {} : { origin: row.origin }),
+    ...(row.part === undefined ? {} : { part: { ...row.part, waitsFor: row.waitsFor ?? null } }),
+    mine: approvals.isAuthor(principal, row),
     waitingForMe: waitsFor(approvals, principal, row, standing, allowed),
     allowed,
   };

@@ -55,7 +55,7 @@ async function prepare(
   requireNamespace(call.principal, 'write', name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
   const plan = completePlan(rollout, services.rules.rollout(name.namespace).plan);
-  const waits = whenApproved === true && approvals.standingOf(data).missing.length > 0;
+  const waits = whenApproved === true && approvals.mustWait(data);
   return [
     waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) : await startBody(services, call, name, iteration, plan),
     plan,

@@ -7,7 +7,7 @@ import type { ApplyContext } from '../apply/context.ts';
 import { findHead } from '../apply/entries.ts';
 import { applyWrite } from '../apply/write.ts';
 import type { CommandResult, Operation } from '../types.ts';
-import { actorOf, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
+import { actorOf, awaitedPart, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
 import type { StoredChange } from './store.ts';
 import type { PublishBody, RequestHead, RequestRefusal } from './types.ts';
 import { changed, findRollout, inProgress, isRolling } from '../rollouts/record.ts';
@@ -47,6 +47,9 @@ export function outdatedKeys(context: ApplyContext, head: RequestHead): readonly
 /** @param approvals those that the node has counted; null in an emergency */
 export function checkPublishable(context: ApplyContext, head: RequestHead, approvals: readonly string[] | null): RequestRefusal | null {
   if (head.state !== 'open') return wrongState(head);
+  const awaited = awaitedPart(head, context.statements.requests);
+  if (awaited !== undefined)
+    return refuse('request-state', `change request ${head.number} is one part of a larger change: publish change request ${awaited} first`);
   if (approvals !== null && !approvalsStand(head, approvals))
     return refuse('not-approved', `the reviews of change request ${head.number} have just changed: read it again`);
   const keys = outdatedKeys(context, head);

@@ -8,6 +8,7 @@ import type { Moment } from '../read/moment.ts';
 import type { ValueReader } from '../read/revision-rows.ts';
 import { entries } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
+import { awaitedPart } from './record.ts';
 import { changeRequests } from './schema.ts';
 import { prepareRequestStore } from './store.ts';
 import type { RequestChangeRow, RequestHead, RequestQueries, RequestRow } from './types.ts';
@@ -57,7 +58,8 @@ export function prepareRequestReads(
   function rowOf(head: RequestHead, moment: Moment): RequestRow {
     const changes = head.state === 'draft' || head.state === 'open' ? store.changes(head) : [];
     const changed = changes.filter(({ key, revision }) => (liveEntry(head.namespace, key, moment)?.revision ?? 0) !== revision);
-    return { ...head, outOfDate: changed.map(({ key }) => key) };
+    const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
+    return { ...head, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }) };
   }
 
   function changesOf(head: RequestHead, withBases: boolean, moment: Moment): readonly RequestChangeRow[] {

@@ -3,7 +3,10 @@ import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { changeRequests, requestSteps } from './schema.ts';
+import type { prepareRequestStore } from './store.ts';
 import type { Participant, RequestHead, RequestRefusal, RequestResult, Target } from './types.ts';
+
+type RequestStore = ReturnType<typeof prepareRequestStore>;
 
 export function refuse(code: RequestRefusal['code'], detail: string): RequestRefusal {
   return { kind: 'request-refused', code, detail };
@@ -11,6 +14,12 @@ export function refuse(code: RequestRefusal['code'], detail: string): RequestRef
 
 export function wrongState({ number, state }: RequestHead): RequestRefusal {
   return refuse('request-state', `change request ${number} is ${state === 'draft' ? 'a draft' : state}`);
+}
+
+/** Returns the number of the request with the part before, unless that is known to be published. */
+export function awaitedPart({ namespace, part }: RequestHead, requests: Pick<RequestStore, 'head'>): number | undefined {
+  const number = part?.follows ?? undefined;
+  return number === undefined || requests.head({ namespace, number })?.state === 'published' ? undefined : number;
 }
 
 export function actorOf({ actor }: ApplyContext): Participant {

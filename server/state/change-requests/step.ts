@@ -1,7 +1,7 @@
 /** Applies `step-change`: everything that happens to a change request except its publication. The node has checked the actor's rights. */
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ApplyContext } from '../apply/context.ts';
-import { actorOf, findRequest, recordStep, refuse, refusePurged, wrongState } from './record.ts';
+import { actorOf, findRequest, recordStep, refuse, refusePurged, resultOf, wrongState } from './record.ts';
 import { requestChanges } from './schema.ts';
 import { changeHash } from './store.ts';
 import type { RequestHead, RequestRefusal, RequestResult, Step, StepBody } from './types.ts';
@@ -35,11 +35,19 @@ const STATES: Readonly<
   acknowledge: ['published'],
   close: ['draft', 'open'],
   reopen: ['closed'],
+  supersede: ['draft', 'open', 'published', 'closed'],
   'rollout-start': ['open'],
 };
 
 /** Steps that end something. They are possible beyond `STEPS_MAX`. */
-const ENDING: ReadonlySet<Step['kind']> = new Set(['close', 'acknowledge', 'cancel-auto-publish', 'rollout-stage', 'rollout-report']);
+const ENDING: ReadonlySet<Step['kind']> = new Set([
+  'close',
+  'supersede',
+  'acknowledge',
+  'cancel-auto-publish',
+  'rollout-stage',
+  'rollout-report',
+]);
 
 function isEnding(step: Step): boolean {
   return step.kind === 'rollout-control' ? step.action === 'rollback' || step.action === 'pause' : ENDING.has(step.kind);
@@ -89,6 +97,13 @@ function iterate(context: ApplyContext, head: RequestHead, step: StepOf<'create'
   return recordStep(context, next, { kind: step.kind, action: head.isPrivate ? 'request.opened' : 'request.edited' });
 }
 
+function checkPart({ statements }: ApplyContext, { namespace, part }: RequestHead): RequestRefusal | null {
+  if (part === undefined || part.follows === null) return null;
+  const before = statements.requests.head({ namespace, number: part.follows })?.part;
+  if (before?.index === part.index - 1 && before.count === part.count) return null;
+  return refuse('request-state', `change request ${part.follows} is not part ${part.index - 1} of ${part.count}`);
+}
+
 function create(context: ApplyContext, namespace: string, step: StepOf<'create'>): RequestResult {
   const { timeMs, statements } = context;
   const newest = statements.requests.newest.get({ namespace });
@@ -111,8 +126,10 @@ function create(context: ApplyContext, namespace: string, step: StepOf<'create'>
     whenApproved: null,
     reverts: step.reverts,
     published: null,
+    origin: step.origin,
+    part: step.part,
   };
-  const result = checkRoom(context, namespace) ?? iterate(context, empty, step, !step.draft);
+  const result = checkPart(context, empty) ?? checkRoom(context, namespace) ?? iterate(context, empty, step, !step.draft);
   if (result.kind === 'request' && newest?.state === 'expired') {
     for (const removal of statements.requests.removals) removal.run({ namespace, number: newest.number });
   }
@@ -153,11 +170,20 @@ function acknowledge(context: ApplyContext, head: RequestHead, step: StepOf<'ack
 }
 
 function reopen(context: ApplyContext, head: RequestHead, step: StepOf<'reopen'>): RequestResult {
+  if (head.superseded === true)
+    return refuse('request-state', `a later run of apply has superseded change request ${head.number}: change the files instead`);
   return (
     refusePurged(context, head) ??
     checkRoom(context, head.namespace) ??
     recordStep(context, { ...head, state: head.isPrivate ? 'draft' : 'open' }, { ...step, action: 'request.reopened' })
   );
+}
+
+/** The result tells the caller whether a publication came first. */
+function supersede(context: ApplyContext, head: RequestHead, { text, keeps }: StepOf<'supersede'>): RequestResult {
+  if (keeps || head.state !== 'open') return resultOf(head);
+  const closed: RequestHead = { ...head, state: 'closed', whenApproved: null, superseded: head.origin === 'apply' || undefined };
+  return recordStep(context, closed, { kind: 'close', text, action: 'request.closed', note: 'superseded' });
 }
 
 export function applyStep(context: ApplyContext, body: StepBody): RequestResult {
@@ -201,6 +227,8 @@ export function applyStep(context: ApplyContext, body: StepBody): RequestResult 
       return acknowledge(context, head, step);
     case 'close':
       return recordStep(context, { ...head, state: 'closed', whenApproved: null }, { ...step, action: 'request.closed' });
+    case 'supersede':
+      return supersede(context, head, step);
     case 'reopen':
       return reopen(context, head, step);
   }

@@ -1,5 +1,5 @@
 /** Commands, results and queries of change requests, from level 4 on. They are part of the contract in `../types.ts`. */
-import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
+import { REQUEST_ORIGINS, type RequestOrigin, type RequestState, type StepKind } from '../../../lib/contract/change-requests.ts';
 import { ENTRY_TYPES, type EntryType } from '../../../lib/contract/model.ts';
 import type { Origin } from '../../shards/import.ts';
 import {
@@ -10,6 +10,7 @@ import {
   envelope,
   flag,
   list,
+  needing,
   nullable,
   object,
   oneOf,
@@ -44,16 +45,24 @@ function note<const Kind extends StepKind>(kind: Kind) {
   return object({ kind: oneOf([kind]), text });
 }
 
+/** Place of a request in a change that is too large for one. `follows` is the number of the request with the part before. */
+const PART = object({ index: count, count, follows: nullable(count) });
+export type Part = Infer<typeof PART>;
+
+const CREATE_FIELDS = {
+  kind: oneOf(['create']),
+  title: text,
+  description: text,
+  draft: flag,
+  reverts: nullable(count),
+  aliases,
+  changes: list(change),
+  origin: added(6, oneOf(REQUEST_ORIGINS)),
+  part: added(6, PART),
+};
+
 const STEPS = {
-  create: object({
-    kind: oneOf(['create']),
-    title: text,
-    description: text,
-    draft: flag,
-    reverts: nullable(count),
-    aliases,
-    changes: list(change),
-  }),
+  create: object<InferShape<typeof CREATE_FIELDS>>(CREATE_FIELDS),
   edit: object({ kind: oneOf(['edit']), title: nullable(text), description: nullable(text), opens: flag, aliases, changes: list(change) }),
   comment: object({ kind: oneOf(['comment']), key: nullable(text), text }),
   dismiss: object({ kind: oneOf(['dismiss']), reviewer: text, text }),
@@ -69,6 +78,8 @@ const STEPS = {
   acknowledge: note('acknowledge'),
   close: note('close'),
   reopen: note('reopen'),
+  /** Closes a request if it is still open, unless the node has found that the later run `keeps` it. */
+  supersede: needing(6, object({ kind: oneOf(['supersede']), text, keeps: flag })),
   ...ROLLOUT_STEPS,
 };
 export type Step = Infer<(typeof STEPS)[keyof typeof STEPS]>;
@@ -160,6 +171,10 @@ export interface RequestHead {
   readonly plan?: Plan | undefined;
   readonly rollout?: RolloutHead | undefined;
   readonly reverts: number | null;
+  readonly origin?: RequestOrigin | undefined;
+  readonly part?: Part | undefined;
+  /** Set once a later run of `apply` has closed the request, which is final. */
+  readonly superseded?: true | undefined;
   readonly published: {
     readonly at: Origin;
     readonly by: Participant;
@@ -173,6 +188,8 @@ export interface RequestHead {
 export interface RequestRow extends RequestHead {
   /** Keys whose entries are no longer at their base revision. Empty for a finished request. */
   readonly outOfDate: readonly string[];
+  /** Number of the request with the part before, while that is not published. */
+  readonly waitsFor?: number | undefined;
 }
 
 export interface RequestChangeRow extends ProposedChange {

@@ -127,7 +127,7 @@ export function rollBackIfInvalid(context: ApplyContext, namespace: string, body
     else if (key !== undefined) rollBack(context, head, 'overwritten', `${actor.name} changed ${key}`);
   } else if (result.kind === 'request' && result.number === head.number) {
     if (body.step.kind === 'edit') rollBack(context, head, 'edited', `${actor.name} edited the change request`);
-    if (body.step.kind === 'close') rollBack(context, head, 'closed', `${actor.name} closed the change request`);
+    if (head.state === 'closed') rollBack(context, head, 'closed', `${actor.name} closed the change request`);
     if (body.step.kind === 'request-changes') rollBack(context, head, 'changes-requested', `${actor.name} requested changes`);
   }
 }
