@@ -103,6 +103,8 @@ export const auditText = {
     'user.invited': 'User invited',
     'user.reset': 'Password reset',
     'user.password-set': 'Password set',
+    'user.changed': 'User changed',
+    'user.invitation-revoked': 'Invitation revoked',
     'user.removed': 'Access removed',
     'key.signed-in': 'Signed in with API key',
     'secret.revealed': 'Restricted value revealed',

@@ -139,6 +139,8 @@ export const AUDIT_ACTIONS = [
   'user.invited',
   'user.reset',
   'user.password-set',
+  'user.changed',
+  'user.invitation-revoked',
   'user.removed',
   'key.signed-in',
   'sign-in.refused',

@@ -16,6 +16,9 @@ export const REVIEW_LEVEL = 4;
 /** Lowest level at which values can be encrypted and purged. */
 export const ENCRYPTION_LEVEL = 5;
 
+/** Lowest level at which removals of users and the issuers of credentials are stored, and local users can be changed. */
+export const IDENTITY_LEVEL = 6;
+
 /** The parts of `Services` that show whether a level is about to rise. */
 export interface Rising {
   readonly engine: {

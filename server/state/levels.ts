@@ -24,5 +24,8 @@ export const REVIEW_LEVEL = 4;
 /** Lowest level at which values can be encrypted and purged. */
 export const ENCRYPTION_LEVEL = 5;
 
+/** Lowest level at which removals of users and the issuers of credentials are stored, and local users can be changed. */
+export const IDENTITY_LEVEL = 6;
+
 /** Lowest number of a change. Clients see 1 if there never was one. */
 export const FIRST_CHANGE = 2;

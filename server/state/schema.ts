@@ -234,6 +234,8 @@ export const apiKeys = sqliteTable(
     person: text('person'),
     /** 1 if the key may read restricted values. */
     reveal: integer('reveal'),
+    /** Id of the user, key or workload that created the key; null if that is not known. */
+    creatorId: text('creator_id'),
   },
   (t) => [uniqueIndex('api_keys_by_id').on(t.keyId), uniqueIndex('api_keys_by_secret').on(t.secretHash)],
 );

@@ -67,6 +67,7 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
   if ((namespace !== null || (epoch > 0 && command.level >= REVIEW_LEVEL)) && epoch < guard) {
     return { result: { kind: 'refused', code: 'rules-changed', epoch: guard }, replayed: false, resultPosition: position };
   }
+  context.epoch = epoch;
   const result = applyBody(context, command.body.type, command.body);
   if (namespace !== null && context.mayBeRollingOut(namespace)) rollBackIfInvalid(context, namespace, command.body, result);
   if (idempotency !== null && isAnswer(result)) {

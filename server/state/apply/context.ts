@@ -57,6 +57,8 @@ export class ApplyContext {
   readonly group: string;
   readonly statements: Statements;
   readonly progress: Progress;
+  /** Epoch of the rules by which the present command was authorized; 0 if it names none. */
+  epoch = 0;
   /** Namespaces that are known to exist. Others may exist too. */
   readonly #known = new Set<string>();
 

@@ -1,5 +1,6 @@
 /** Creates an API key. The secret itself never reaches the log: the command contains its hash. */
 import { must } from '../../../lib/kernel/assert.ts';
+import { IDENTITY_LEVEL } from '../levels.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import { apiKeyOf, auditedKey } from './keys.ts';
@@ -21,6 +22,7 @@ export function applyCreateKey(context: ApplyContext, body: Extract<CommandBody,
     person,
     reveal: body.reveal === true ? 1 : null,
   });
+  if (context.progress.level >= IDENTITY_LEVEL) statements.setKeyCreator.run({ keyId, creatorId: context.actor.keyId });
   context.audit({ action: 'key.created', message: `${auditedKey(context, body, person)}${body.reveal === true ? ', may reveal' : ''}` });
   return { kind: 'key', key: apiKeyOf(must(statements.key.get({ keyId }), 'the key was just written')) };
 }

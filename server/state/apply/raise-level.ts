@@ -1,7 +1,8 @@
 /** Raises the level at which leaders may propose. It never falls. */
 import { UnknownCommandError } from '../errors.ts';
-import { COMMAND_LEVEL_MAX, FIRST_CHANGE, PEOPLE_LEVEL } from '../levels.ts';
+import { COMMAND_LEVEL_MAX, FIRST_CHANGE, IDENTITY_LEVEL, PEOPLE_LEVEL } from '../levels.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
+import { recoverFromAudit } from '../users/from-audit.ts';
 import type { ApplyContext } from './context.ts';
 
 export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody, { type: 'raise-level' }>): CommandResult {
@@ -18,6 +19,7 @@ export function applyRaiseLevel(context: ApplyContext, body: Extract<CommandBody
       progress.changeFloor = progress.lastChange;
       progress.undatedRevisionId = statements.lastRevisionId.get()?.id ?? 0;
     }
+    if (progress.level < IDENTITY_LEVEL && body.level >= IDENTITY_LEVEL) recoverFromAudit(context);
     progress.level = body.level;
     statements.markFormat(body.level);
     context.audit({ action: 'cluster.level-raised', message: `to level ${body.level}` });

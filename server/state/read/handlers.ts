@@ -138,6 +138,11 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     namesakes: () => tools.people.namesakes,
     people: () => tools.people.people,
     localUser: (): Handlers['localUser'] => (query) => tools.users.localUser.get({ person: query.person }) ?? null,
+    userRemoval:
+      (): Handlers['userRemoval'] =>
+      ({ issuer, subject }) =>
+        tools.users.removal.get({ issuer, subject }) ?? null,
+    keyCreators: (): Handlers['keyCreators'] => () => tools.users.keyOrigins.all(),
     localUsers: (): Handlers['localUsers'] => () => tools.users.localUsers.all(),
     webhookProgress: () => prepareWebhookProgress(db),
     eventsAfter: () => prepareEventPages(db),

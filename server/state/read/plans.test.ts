@@ -27,6 +27,11 @@ const SCANS: readonly (readonly [detail: RegExp, statement: RegExp])[] = [
   [/^SCAN api_keys USING COVERING INDEX/, /select "row_id" from "api_keys" limit \?$/],
   // Removing or resetting a user revokes their keys, which is as rare.
   [/^SCAN api_keys$/, /^update .*"person" = \?/],
+  // So is listing what a removed user leaves behind.
+  [/^SCAN api_keys$/, /"creator_id" from "api_keys"$/],
+  // These run once, when the level rises to 6.
+  [/^SCAN audit$/, /'user.removed'/],
+  [/^SCAN people USING INDEX/, /"sessions_since" > \?/],
   // There are at most LOCAL_USERS_MAX.
   [/^SCAN local_users USING/, /./],
   // People are counted when somebody signs in for the first time. There are at most PEOPLE_MAX.

@@ -23,7 +23,7 @@ import {
 } from '../schema.ts';
 import type { TableDeclaration } from './declaration.ts';
 import { WEBHOOK_PROGRESS_TABLE } from '../webhooks/schema.ts';
-import { LOCAL_USERS_TABLE } from '../users/schema.ts';
+import { LOCAL_USERS_TABLE, USER_REMOVALS_TABLE } from '../users/schema.ts';
 import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
 import { ENCRYPTION_TABLE } from '../encryption/schema.ts';
 import { PURGES_TABLE } from '../purge/schema.ts';
@@ -61,7 +61,10 @@ export const TABLES: readonly TableDeclaration[] = [
   {
     table: apiKeys,
     since: 1,
-    added: [{ since: 4, column: apiKeys.reveal }],
+    added: [
+      { since: 4, column: apiKeys.reveal },
+      { since: 6, column: apiKeys.creatorId },
+    ],
     key: [apiKeys.keyId],
     unhashed: [apiKeys.rowId],
     move: OF_CLUSTER,
@@ -115,6 +118,7 @@ export const TABLES: readonly TableDeclaration[] = [
   },
   DESCRIPTIONS_TABLE,
   LOCAL_USERS_TABLE,
+  USER_REMOVALS_TABLE,
   ...REQUEST_TABLES,
   ...ROLLOUT_TABLES,
   WEBHOOK_PROGRESS_TABLE,
