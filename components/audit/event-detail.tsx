@@ -4,6 +4,7 @@ import { Link } from '../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
 import type { AuditEvent, Revision } from '../../lib/contract/model.ts';
 import { auditText } from '../catalogue/audit.ts';
+import { MaskedDiff } from '../config/masked-diff.tsx';
 import { Secret } from '../config/secret.tsx';
 import { DiffView } from '../entry/diff-view.tsx';
 import { paths } from '../paths.ts';
@@ -132,7 +133,12 @@ function Difference({ change, nonce }: { readonly change: Change; readonly nonce
         );
       return (
         <div className="flex min-h-36 flex-col bg-surface">
-          <Secret namespace={after.namespace} entryKey={after.key} values={[before?.value, after.value]}>
+          <Secret
+            namespace={after.namespace}
+            entryKey={after.key}
+            values={[before?.value, after.value]}
+            preview={<MaskedDiff namespace={after.namespace} entryKey={after.key} before={before} after={after} />}
+          >
             <DiffView
               before={before?.value ?? ''}
               after={after.value ?? ''}

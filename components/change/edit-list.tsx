@@ -2,13 +2,14 @@
 
 import { Eye } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import { text } from '../catalogue.ts';
 import { changeText } from '../catalogue/change.ts';
 import { entryText } from '../catalogue/entry.ts';
 import { ChangesIn } from '../config/environment.tsx';
 import { BlankValue } from '../config/plain-value.tsx';
-import { MASK, useMasking } from '../config/secret.tsx';
+import { MaskedDiff } from '../config/masked-diff.tsx';
+import { MASK, SecretsAmong, useMasking } from '../config/secret.tsx';
 import { DiffView } from '../entry/diff-view.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
@@ -38,14 +39,21 @@ export interface EditListProps extends EditBatch {
 /** Diff of the edits in one namespace, warnings first. Green is always the value that gets written. */
 export function EditList({ namespace, edits, onSkip, renderActions }: EditListProps): ReactElement {
   const [shown, setShown] = useState(PAGE);
+  const listed = useMemo(
+    () =>
+      edits.flatMap((edit) => [edit.before, edit.after].map((side) => ({ namespace: edit.namespace, key: edit.key, value: side?.value }))),
+    [edits],
+  );
   const sorted = edits.toSorted((a, b) => Number(a.warning === undefined) - Number(b.warning === undefined));
   return (
     <div className="shrink-0 overflow-hidden rounded-md border bg-surface">
       <ChangesIn namespace={namespace} />
       <ul aria-label={changeText.list(namespace)} className="divide-y">
-        {sorted.slice(0, shown).map((edit) => (
-          <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} renderActions={renderActions} />
-        ))}
+        <SecretsAmong entries={listed}>
+          {sorted.slice(0, shown).map((edit) => (
+            <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} renderActions={renderActions} />
+          ))}
+        </SecretsAmong>
       </ul>
       {edits.length > shown ? (
         <Button size="sm" className="m-2" onClick={() => setShown(shown + PAGE)}>
@@ -111,6 +119,9 @@ function EditRow({
           }
         />
       )}
+      {masked && edit.secret !== true && ![before, after].some(isWithheld) ? (
+        <MaskedDiff namespace={namespace} entryKey={key} before={before} after={after} />
+      ) : null}
       {long && open ? <FullDiff before={before} after={after} /> : null}
     </li>
   );

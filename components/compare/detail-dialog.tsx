@@ -8,6 +8,7 @@ import { compareText } from '../catalogue/compare.ts';
 import { entryText } from '../catalogue/entry.ts';
 import { InlineDiff } from '../change/edit-list.tsx';
 import { EnvironmentBadge } from '../config/environment.tsx';
+import { MaskedDiff } from '../config/masked-diff.tsx';
 import { DiffView } from '../entry/diff-view.tsx';
 import { paths } from '../paths.ts';
 import { Ago } from '../time.tsx';
@@ -75,7 +76,10 @@ export function DetailDialog({ sides, row, nonce, renderMissing, onBring, onClos
             />
           </>
         ) : (
-          <Button onClick={() => setShown(true)}>{text.table.reveal(key)}</Button>
+          <>
+            {row.byFields ? <MaskedDiff namespace={to} entryKey={key} before={right} after={left} /> : null}
+            <Button onClick={() => setShown(true)}>{text.table.reveal(key)}</Button>
+          </>
         )}
       </DialogBody>
       <DialogFooter>

@@ -1,8 +1,7 @@
 import type { ComparedKey, ComparedState } from '../../lib/contract/compare.ts';
-import { differsInValueOnly } from '../../lib/contract/compare.ts';
+import { differsInValueOnly, secrecyAmong } from '../../lib/contract/compare.ts';
 import type { PolicyInForce } from '../../lib/contract/policy.ts';
 import { isOwnKey } from '../../lib/contract/policy.ts';
-import { isSecretKey } from '../../lib/contract/secrets.ts';
 
 /** A key that was compared between two sides. */
 export interface ComparedRow extends ComparedKey {
@@ -10,6 +9,8 @@ export interface ComparedRow extends ComparedKey {
   readonly own: boolean;
   /** Whether the values are masked until the reader asks to see them. */
   readonly secret: boolean;
+  /** Whether only fields inside the values are secret. */
+  readonly byFields: boolean;
 }
 
 /** Adds to each key whether it is environment-specific or secret according to the policies of either side. */
@@ -18,11 +19,16 @@ export function rowsOf(
   left: Pick<PolicyInForce, 'own' | 'secret'>,
   right: Pick<PolicyInForce, 'own' | 'secret'>,
 ): readonly ComparedRow[] {
-  return keys.map((compared) => ({
-    ...compared,
-    own: differsInValueOnly(compared) && (isOwnKey(left, compared.key) || isOwnKey(right, compared.key)),
-    secret: [left, right].some((policy) => isSecretKey(policy, compared.key, compared.left?.value, compared.right?.value)),
-  }));
+  const secrecyOf = secrecyAmong(keys, [left, right]);
+  return keys.map((compared) => {
+    const secrecy = secrecyOf(compared);
+    return {
+      ...compared,
+      own: differsInValueOnly(compared) && (isOwnKey(left, compared.key) || isOwnKey(right, compared.key)),
+      secret: secrecy !== 'none',
+      byFields: secrecy === 'fields',
+    };
+  });
 }
 
 /** Whether a row is a difference that somebody may have overlooked. */

@@ -1,4 +1,5 @@
 import { compareText } from '../catalogue/compare.ts';
+import { promotedDescription } from '../../lib/contract/compare.ts';
 import type { Edit } from '../change/edit.ts';
 import type { ComparedRow } from './plan.ts';
 import { isChosenWithAll } from './plan.ts';
@@ -57,13 +58,13 @@ export function promotionOf(
     title: moment === null ? compareText.promote(rows.length, names.to) : compareText.times.title(rows.length, to),
     lead: moment === null ? compareText.source(from) : compareText.times.lead(moment),
     message,
-    edits: rows.map(({ key, left, right, secret }) => ({
+    edits: rows.map(({ key, left, right, secret, byFields }) => ({
       namespace: to,
       key,
       before: right,
       after: left,
-      description: right === null ? left?.description : undefined,
-      secret,
+      description: promotedDescription({ left, right }),
+      secret: secret && !byFields,
     })),
   };
 }

@@ -16,6 +16,7 @@ import type { SortColumn, Sorting } from './sort-entries.ts';
 import { nextSorting, sortEntries } from './sort-entries.ts';
 import type { OptionalColumn } from './table-view.ts';
 import { TypeTag } from './type-tag.tsx';
+import { SecretsAmong } from './secret.tsx';
 import type { CellEditing, CellValue } from './value-cell.tsx';
 import { ValueCell } from './value-cell.tsx';
 
@@ -130,27 +131,29 @@ export function EntriesTable({
             </th>
           </tr>
         </thead>
-        <tbody>
-          <SpacerRow px={windowed.before} />
-          {rows.slice(windowed.first, windowed.end).map((entry, offset) => {
-            const index = windowed.first + offset;
-            return (
-              <EntryLine
-                key={entry.key}
-                entry={entry}
-                index={index}
-                chosen={selection?.chosen.has(entry.key) ?? null}
-                onChoose={choose}
-                tabbable={index === tabbable}
-                onFocus={onFocus}
-                columns={columns}
-                editing={editing}
-                renderActions={renderActions}
-              />
-            );
-          })}
-          <SpacerRow px={windowed.behind} />
-        </tbody>
+        <SecretsAmong entries={entries}>
+          <tbody>
+            <SpacerRow px={windowed.before} />
+            {rows.slice(windowed.first, windowed.end).map((entry, offset) => {
+              const index = windowed.first + offset;
+              return (
+                <EntryLine
+                  key={entry.key}
+                  entry={entry}
+                  index={index}
+                  chosen={selection?.chosen.has(entry.key) ?? null}
+                  onChoose={choose}
+                  tabbable={index === tabbable}
+                  onFocus={onFocus}
+                  columns={columns}
+                  editing={editing}
+                  renderActions={renderActions}
+                />
+              );
+            })}
+            <SpacerRow px={windowed.behind} />
+          </tbody>
+        </SecretsAmong>
       </table>
     </div>
   );

@@ -3,11 +3,11 @@
 import { Eye, EyeOff } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useContext, useMemo, useState } from 'react';
-import { isSecretKey } from '../../lib/contract/secrets.ts';
+import { isSecretKey, type Masks, masksAmong } from '../../lib/contract/secrets.ts';
 import { text } from '../catalogue.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { useEnvironment } from './environment.tsx';
+import { useEnvironment, usePolicyOf } from './environment.tsx';
 
 /** Text that is shown instead of a secret value. */
 export const MASK = '••••••••';
@@ -28,6 +28,44 @@ export function SecretsProvider({ page, children }: { readonly page: string; rea
   return <Context value={value}>{children}</Context>;
 }
 
+export interface ListedValue {
+  readonly namespace: string;
+  readonly key: string;
+  readonly value?: string | undefined;
+}
+
+const Listed = createContext<ReadonlyMap<string, Masks>>(new Map());
+
+/** Makes its children mask also those values that contain a secret among `entries`. */
+export function SecretsAmong({
+  entries,
+  children,
+}: {
+  readonly entries: readonly ListedValue[];
+  readonly children: ReactNode;
+}): ReactElement {
+  const policyOf = usePolicyOf();
+  const masks = useMemo(() => {
+    const namespaces = [...new Set(entries.map(({ namespace }) => namespace))];
+    return new Map(
+      namespaces.map((name) => [
+        name,
+        masksAmong(
+          policyOf(name),
+          entries.filter(({ namespace }) => namespace === name),
+        ),
+      ]),
+    );
+  }, [entries, policyOf]);
+  return <Listed value={masks}>{children}</Listed>;
+}
+
+/** Returns what decides which values of a namespace are masked. */
+export function useMasks(namespace: string): Masks {
+  const environment = useEnvironment(namespace);
+  return useContext(Listed).get(namespace) ?? environment;
+}
+
 export interface Masking {
   /** Whether the value is a secret that the reader has not asked to see. */
   readonly masked: boolean;
@@ -39,10 +77,10 @@ export interface Masking {
  * read the key can show its value.
  */
 export function useMasking(namespace: string, key: string, values: SecretProps['values'], always = false): Masking {
-  const environment = useEnvironment(namespace);
+  const masks = useMasks(namespace);
   const { names, show } = useContext(Context);
   const name = JSON.stringify([namespace, key]);
-  return { masked: (always || isSecretKey(environment, key, ...values)) && !names.has(name), reveal: () => show(name) };
+  return { masked: (always || isSecretKey(masks, key, ...values)) && !names.has(name), reveal: () => show(name) };
 }
 
 export interface SecretProps {
@@ -53,32 +91,37 @@ export interface SecretProps {
   /** Whether the button gets the focus at once. */
   readonly takesFocus?: boolean | undefined;
   readonly onReveal?: (() => void) | undefined;
+  /** What is shown below the button while the values are masked. */
+  readonly preview?: ReactNode;
   readonly children: ReactNode;
 }
 
 /** Shows the values of a key. If they are secret, a button shows them first. */
-export function Secret({ namespace, entryKey, values, takesFocus = false, onReveal, children }: SecretProps): ReactElement {
+export function Secret({ namespace, entryKey, values, takesFocus = false, onReveal, preview, children }: SecretProps): ReactElement {
   const { masked, reveal } = useMasking(namespace, entryKey, values);
   const [asked, setAsked] = useState(false);
   if (masked) {
     return (
-      <div className="flex min-h-24 flex-1 flex-wrap items-center justify-center gap-3 rounded-lg border bg-surface p-4">
-        <span aria-hidden className="text-ink-faint">
-          {MASK}
-        </span>
-        <Button
-          // oxlint-disable-next-line jsx-a11y/no-autofocus -- the reader has asked for this entry, and can continue by keyboard
-          autoFocus={takesFocus}
-          onClick={() => {
-            setAsked(true);
-            reveal();
-            onReveal?.();
-          }}
-        >
-          <Eye aria-hidden />
-          {text.table.reveal(entryKey)}
-        </Button>
-      </div>
+      <>
+        <div className="flex min-h-24 flex-1 flex-wrap items-center justify-center gap-3 rounded-lg border bg-surface p-4">
+          <span aria-hidden className="text-ink-faint">
+            {MASK}
+          </span>
+          <Button
+            // oxlint-disable-next-line jsx-a11y/no-autofocus -- the reader has asked for this entry, and can continue by keyboard
+            autoFocus={takesFocus}
+            onClick={() => {
+              setAsked(true);
+              reveal();
+              onReveal?.();
+            }}
+          >
+            <Eye aria-hidden />
+            {text.table.reveal(entryKey)}
+          </Button>
+        </div>
+        {preview}
+      </>
     );
   }
   if (!asked) return <>{children}</>;

@@ -13,9 +13,8 @@ import { AllowedSelect, useAllowedValues } from '../schema/allowed-values.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
 import { Switch } from '../ui/switch.tsx';
-import { useEnvironment } from './environment.tsx';
 import { PlainValue } from './plain-value.tsx';
-import { SecretLine } from './secret.tsx';
+import { SecretLine, useMasks } from './secret.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { paths } from '../paths.ts';
 import { Link } from '../ui/link.tsx';
@@ -59,7 +58,7 @@ export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): Re
   const [typing, setTyping] = useState(false);
   const unsaved = editing?.pending.get(editId(cell))?.after?.value;
   const value = unsaved ?? cell.stored?.value;
-  const secret = isSecretKey(useEnvironment(cell.namespace), cell.key, value);
+  const secret = isSecretKey(useMasks(cell.namespace), cell.key, value);
   const leave = (refocus: boolean): void => {
     if (!refocus) return setTyping(false);
     flushSync(() => setTyping(false));

@@ -5,6 +5,7 @@ import type { ReactElement } from 'react';
 import type { Revision } from '../../lib/contract/model.ts';
 import { text } from '../catalogue.ts';
 import { historyText } from '../catalogue/history.ts';
+import { MaskedDiff } from '../config/masked-diff.tsx';
 import { Secret } from '../config/secret.tsx';
 import { DiffView } from '../entry/diff-view.tsx';
 import { Button } from '../ui/button.tsx';
@@ -137,7 +138,12 @@ function Difference({ pair, before, after, nonce }: Pick<ComparisonProps, 'pair'
   return (
     <>
       <What left={left} right={right} />
-      <Secret namespace={right.namespace} entryKey={right.key} values={[left?.value, right.value]}>
+      <Secret
+        namespace={right.namespace}
+        entryKey={right.key}
+        values={[left?.value, right.value]}
+        preview={<MaskedDiff namespace={right.namespace} entryKey={right.key} before={left} after={right} />}
+      >
         <DiffView
           fill
           before={left?.value ?? ''}

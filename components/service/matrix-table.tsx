@@ -2,7 +2,7 @@
 
 import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Lock, Pin, TriangleAlert } from 'lucide-react';
 import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
-import { useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { ComparedRow } from '../../lib/contract/schemas/compare.ts';
 import type { Matrix } from '../../lib/queries/matrix.ts';
 import { MATRIX_STEP } from '../../lib/queries/matrix.ts';
@@ -12,6 +12,7 @@ import { serviceText } from '../catalogue/service.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../config/environment.tsx';
 import { leafOf } from '../config/stages.ts';
 import type { CellEditing, CellValue } from '../config/value-cell.tsx';
+import { SecretsAmong } from '../config/secret.tsx';
 import { ValueCell } from '../config/value-cell.tsx';
 import { paths } from '../paths.ts';
 import { buttonStyle } from '../ui/button.tsx';
@@ -62,6 +63,10 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
   const scroller = useRef<HTMLDivElement>(null);
   const { first, end, before, behind, scrollTo } = useWindowedRows(total, ROW_PX, scroller, HEAD_PX);
   const [cursor, setCursor] = useState({ row: 0, column: 0 });
+  const listed = useMemo(
+    () => items.flatMap(({ key, cells }) => cells.map(({ preview }, at) => ({ namespace: namespaces[at] ?? '', key, value: preview }))),
+    [items, namespaces],
+  );
   const owesFocus = useRef(false);
   const needed = Math.floor(first / MATRIX_STEP) * MATRIX_STEP;
   useEffect(() => onOffset(needed), [needed, onOffset]);
@@ -113,32 +118,34 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
             ))}
           </tr>
         </thead>
-        <tbody>
-          {before === 0 ? null : <tr aria-hidden style={{ height: before }} />}
-          {Array.from({ length: end - first }, (_, at) => {
-            const index = first + at;
-            const row = items[index - offset];
-            if (row === undefined)
+        <SecretsAmong entries={listed}>
+          <tbody>
+            {before === 0 ? null : <tr aria-hidden style={{ height: before }} />}
+            {Array.from({ length: end - first }, (_, at) => {
+              const index = first + at;
+              const row = items[index - offset];
+              if (row === undefined)
+                return (
+                  <tr key={`/${index}`} aria-hidden>
+                    <td colSpan={namespaces.length + 1} className="h-11 border-b border-line/60 px-4">
+                      <SkeletonLines lines={1} />
+                    </td>
+                  </tr>
+                );
               return (
-                <tr key={`/${index}`} aria-hidden>
-                  <td colSpan={namespaces.length + 1} className="h-11 border-b border-line/60 px-4">
-                    <SkeletonLines lines={1} />
-                  </td>
-                </tr>
+                <MatrixRow
+                  key={row.key}
+                  {...props}
+                  row={row}
+                  index={index}
+                  tabIndex={index === tabbable ? 0 : -1}
+                  onFocus={(column) => setCursor({ row: index, column })}
+                />
               );
-            return (
-              <MatrixRow
-                key={row.key}
-                {...props}
-                row={row}
-                index={index}
-                tabIndex={index === tabbable ? 0 : -1}
-                onFocus={(column) => setCursor({ row: index, column })}
-              />
-            );
-          })}
-          {behind === 0 ? null : <tr aria-hidden style={{ height: behind }} />}
-        </tbody>
+            })}
+            {behind === 0 ? null : <tr aria-hidden style={{ height: behind }} />}
+          </tbody>
+        </SecretsAmong>
       </table>
     </div>
   );

@@ -1,5 +1,7 @@
 /** Compares the entries of two namespaces. */
 import type { Entry, EntryType } from './model.ts';
+import type { Patterns } from './policy.ts';
+import { masksAmong, type Secrecy, secrecyOf } from './secrets.ts';
 import type { BatchOperation } from './schemas/entries.ts';
 import { type Withheld, haveSameSource, withheldOf } from './restricted.ts';
 
@@ -86,6 +88,21 @@ export function compareEntries(left: readonly Entry[], right: readonly Entry[]):
     .toSorted((a, b) => (a.key < b.key ? -1 : 1));
 }
 
+/** Returns how much of a compared key is masked, by the policies and the secrets of both sides. */
+export function secrecyAmong(keys: readonly ComparedKey[], policies: readonly Patterns[]): (compared: ComparedKey) => Secrecy {
+  const entries = keys.flatMap(({ key, left, right }) => [left, right].map((side) => ({ key, value: side?.value })));
+  const masks = policies.map((policy) => masksAmong(policy, entries));
+  return ({ key, left, right }) => {
+    const [first = 'none', ...others] = masks.map((one) => secrecyOf(one, key, left?.value, right?.value));
+    return others.every((one) => one === first) ? first : 'whole';
+  };
+}
+
+/** Returns the description that a promotion copies: the target keeps its own. */
+export function promotedDescription({ left, right }: Pick<ComparedKey, 'left' | 'right'>): string | undefined {
+  return (right?.description ?? '') === '' ? left?.description : undefined;
+}
+
 /**
  * Returns the operations that make the right side equal to the left one. Each of them requires the version that was compared, so that no
  * later change is overwritten.
@@ -96,6 +113,7 @@ export function bringOperations(compared: readonly ComparedKey[]): readonly Batc
     if (left === null) return right === null ? [] : [{ op: 'delete', key, ifMatch: right.version }];
     if (left.restricted === true) throw new TypeError(`the restricted value of ${key} was not read`);
     const { value, type } = left;
-    return [{ op: 'put', key, value, type, ...(right === null ? { ifNoneMatch: '*' as const } : { ifMatch: right.version }) }];
+    const description = promotedDescription({ left, right });
+    return [{ op: 'put', key, value, type, description, ...(right === null ? { ifNoneMatch: '*' as const } : { ifMatch: right.version }) }];
   });
 }

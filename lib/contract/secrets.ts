@@ -1,33 +1,109 @@
 /** Decides which values are masked: by the policies' patterns, and otherwise by what a key and its value look like. */
-import { matchesPattern } from './patterns.ts';
-import { type InForce, isRestrictedKey, type PolicyInForce } from './policy.ts';
+import { isRestrictedKey, type Patterns, patternsOfKey } from './policy.ts';
 
 const SECRET_NAME =
-  /passw(?:or)?d|passphrase|secret|token|credential|(?:api|access|private|signing|encryption)[-_./]?key|[-_./](?:pass|pwd)$/i;
+  /passw(?:or)?d|passphrase|secret|token|credential|(?:api|access|private|signing|encryption|master)[-_./]?key|[-_./](?:pass|pwd)$/i;
+const SALT_NAME = /(?:(?:^|[-_./])(?:salt|SALT|pepper|PEPPER)|Salt|Pepper)$/;
+/** Names of cryptographic keys, but also of partition, cache and routing keys: the value decides. */
+const KEY_NAME = /(?:(?:^|[-_./])(?:key|KEY)|Key)[sS]?(?:[-_]?\d{1,2})?$/;
+const PUBLIC_NAME = /public|publishable/i;
+/** Names of settings that are about a secret, such as `TOKEN_URL`. */
+const ABOUT_NAME = /(?:url|uri|endpoint|host|path|file|dir|name|id|header|type|prefix|issuer|audience|backend|ttl)$/i;
+const SETTING = /^(?:true|false|yes|no|on|off|none|null|\d{0,7})$/i;
+/** A short word, a number, or words in camel case. */
+const WORDS = /^(?:(?:[A-Z]?[a-z]{2,14}|[A-Z]{2,14})(?:[A-Z][a-z]{2,14}){0,8}(?:Id|ID|At|By)?[vV]?\d{0,4}|\d{1,8})$/;
+const RANDOM_CHARS_MIN = 12;
+/** Length from which a secret is recognized inside another value. Shorter ones occur by chance. */
+const TELLING_CHARS_MIN = 6;
 
 /** Credentials inside a value. Every repetition is bounded, so matching takes linear time. */
 const SECRET_VALUES: readonly RegExp[] = [
-  // The password of a URL.
-  /:\/\/[^\s/:@]{0,256}:[^\s/@]{1,2048}@/,
+  // The password of a URL, or of a data source name of Go's MySQL driver.
+  /:\/\/[^\s/:@]{0,256}:[^\s/@]{1,2048}@|:[^\s:]{1,256}@(?:tcp|unix)\(/,
   // A non-empty field in JSON, YAML, a query string or a connection string.
   /(?:passw(?:or)?d|pwd|passphrase|secret|token|(?:api|access|account|private|secret)[-_]?key)["']?[ \t]{0,32}[:=][ \t]{0,32}["']?[^\s"',;&]/i,
   /-----BEGIN [A-Z ]{0,24}PRIVATE KEY/,
   // Tokens of Stripe, GitHub, GitLab and Slack.
   /\b(?:[sr]k_(?:live|test)_|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abp]-)[\w-]{8}/,
 ];
+/** A field whose value decides whether it is a secret. */
+const KEY_FIELD = /(?<![\w.-])([\w.-]{0,64}(?:keys?|salt|pepper))["']?[ \t]{0,32}[:=][ \t]{0,32}["']?([^\s"',;&]{1,256})/gi;
 
-/**
- * Whether the values of a key are masked. The nearest policy with a matching pattern decides. If no pattern matches, a key is secret when
- * its name or one of `values` looks like a credential. Patterns therefore add to the defaults, and only `!` removes from them.
- */
-export function isSecretKey(
-  { secret, restricted }: Pick<PolicyInForce, 'secret' | 'restricted'>,
-  key: string,
-  ...values: readonly (string | null | undefined)[]
-): boolean {
-  if (isRestrictedKey({ restricted }, key)) return true;
-  const fits = ({ value }: InForce<string>): boolean => matchesPattern(value.startsWith('!') ? value.slice(1) : value, key);
-  const nearest = secret.find(fits);
-  if (nearest === undefined) return SECRET_NAME.test(key) || values.some((value) => SECRET_VALUES.some((form) => form.test(value ?? '')));
-  return !secret.some((one) => one.from === nearest.from && one.value.startsWith('!') && fits(one));
+export interface Masks extends Patterns {
+  /** Whether a value contains the secret of another key: see `masksAmong`. */
+  readonly containsSecret?: ((value: string) => boolean) | undefined;
+}
+
+/** `fields`: a value is secret only because of credentials inside it, so the rest of a document may be shown. */
+export type Secrecy = 'none' | 'fields' | 'whole';
+
+type Values = readonly (string | null | undefined)[];
+
+/** Whether enough of a value is no words, as in hexadecimal and Base64 text. */
+function looksRandom(value: string): boolean {
+  const parts = value.slice(0, 256).split(/[-_./:,"{}[\]\s]+/);
+  return parts.filter((part) => part.length > 2 && !WORDS.test(part)).join('').length >= RANDOM_CHARS_MIN;
+}
+
+/** Whether the name of a key or field, together with its value, suggests a secret. */
+export function hasSecretName(name: string, value = ''): boolean {
+  if (SECRET_NAME.test(name)) return true;
+  if (SALT_NAME.test(name)) return !SETTING.test(value.trim());
+  return KEY_NAME.test(name) && !PUBLIC_NAME.test(name) && looksRandom(value);
+}
+
+export function hasCredential(value: string): boolean {
+  if (SECRET_VALUES.some((form) => form.test(value))) return true;
+  for (const [, name = '', field] of value.matchAll(KEY_FIELD)) if (hasSecretName(name, field)) return true;
+  return false;
+}
+
+/** What the nearest policy with a matching pattern says; null if no pattern matches. */
+function isMarked(policy: Masks, key: string): boolean | null {
+  if (isRestrictedKey(policy, key)) return true;
+  const patterns = patternsOfKey(policy, 'secret', key);
+  const [nearest] = patterns;
+  return nearest === undefined ? null : !patterns.some(({ from, value }) => from === nearest.from && value.startsWith('!'));
+}
+
+/** How much of the values of a key is masked. Patterns add to the detection, and only `!` removes from it. */
+export function secrecyOf(policy: Masks, key: string, ...values: Values): Secrecy {
+  const marked = isMarked(policy, key);
+  if (marked !== null) return marked ? 'whole' : 'none';
+  const texts = values.filter((value) => typeof value === 'string');
+  if (hasSecretName(key) || texts.some((text) => hasSecretName(key, text) || policy.containsSecret?.(text) === true)) return 'whole';
+  return texts.some(hasCredential) ? 'fields' : 'none';
+}
+
+export function isSecretKey(policy: Masks, key: string, ...values: Values): boolean {
+  return secrecyOf(policy, key, ...values) !== 'none';
+}
+
+/** Adds to a policy the secrets among the entries of its namespace. */
+export function masksAmong(policy: Patterns, entries: readonly { readonly key: string; readonly value?: Values[number] }[]): Masks {
+  return { ...policy, containsSecret: secretFinder(entries.flatMap(({ key, value }) => secretsOf(policy, key, value))) };
+}
+
+/** Returns a value if it is a secret itself, as opposed to a text with one inside, or a setting about one. */
+function secretsOf(policy: Masks, key: string, value: Values[number]): readonly string[] {
+  return typeof value === 'string' && (isMarked(policy, key) ?? (!ABOUT_NAME.test(key) && hasSecretName(key, value))) ? [value] : [];
+}
+
+/** Returns a test of whether a value contains one of the secrets, as an expanded `${DB_PASSWORD}` does. It reads each value once. */
+export function secretFinder(secrets: readonly string[]): (value: string) => boolean {
+  // A single lower-case word, such as the password `postgres`, is usually also the name of something.
+  const known = new Set(
+    secrets.map((one) => one.trim()).filter((one) => one.length >= TELLING_CHARS_MIN && !SETTING.test(one) && !/^[a-z]{1,11}$/.test(one)),
+  );
+  const lengths = new Map<string, Set<number>>();
+  for (const secret of known) {
+    const start = secret.slice(0, TELLING_CHARS_MIN);
+    lengths.set(start, (lengths.get(start) ?? new Set<number>()).add(secret.length));
+  }
+  return (value) => {
+    for (let at = 0; known.size > 0 && at + TELLING_CHARS_MIN <= value.length; at += 1)
+      for (const length of lengths.get(value.slice(at, at + TELLING_CHARS_MIN)) ?? [])
+        if (known.has(value.slice(at, at + length))) return true;
+    return false;
+  };
 }

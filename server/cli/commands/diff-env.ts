@@ -1,9 +1,6 @@
-import { bringOperations, compareEntries, differsInValueOnly } from '../../../lib/contract/compare.ts';
+import { bringOperations, compareEntries, differsInValueOnly, secrecyAmong } from '../../../lib/contract/compare.ts';
 import type { Compared, ComparedKey } from '../../../lib/contract/compare.ts';
-import { isConfmanError } from '../../../lib/client/errors.ts';
-import type { PolicyInForce } from '../../../lib/contract/policy.ts';
-import { isOwnKey } from '../../../lib/contract/policy.ts';
-import { isSecretKey } from '../../../lib/contract/secrets.ts';
+import { isOwnKey, policyInForce } from '../../../lib/contract/policy.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/schemas/common.ts';
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, warnOfOptions } from '../arguments.ts';
 import type { Connection } from '../connect.ts';
@@ -11,13 +8,13 @@ import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import type { Table } from '../print.ts';
 import type { Run } from '../program.ts';
-import { preview } from '../text-table.ts';
+import { preview, printable } from '../text-table.ts';
 import { withClient } from './with-client.ts';
 import { allowingReview, isProposing, propose } from '../requests/propose.ts';
+import { readPolicies } from '../read-policies.ts';
 import { RESTRICTED } from '../restricted.ts';
 
 const VALUE_CHARS = 40;
-const NO_POLICY: PolicyInForce = { label: null, colour: null, protectedBy: [], own: [], secret: [] };
 
 interface Row extends ComparedKey {
   /** Whether the values are environment-specific, according to the policy of either namespace. */
@@ -80,27 +77,19 @@ function tableOf(from: string, to: string, rows: readonly Row[]): Table {
 
 async function compare({ client, read }: Connection, from: string, to: string): Promise<readonly Row[]> {
   const everything = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
-  const [left, right, ...policies] = await Promise.all([
+  const [left, right, policyOf] = await Promise.all([
     client.config.list(from, everything).all(),
     client.config.list(to, everything).all(),
-    policyOf({ client, read }, from),
-    policyOf({ client, read }, to),
+    readPolicies(client, read),
   ]);
-  return compareEntries(left, right).map((compared) => ({
+  const policies = [from, to].map((namespace) => policyInForce(namespace, policyOf));
+  const keys = compareEntries(left, right);
+  const secrecyOf = secrecyAmong(keys, policies);
+  return keys.map((compared) => ({
     ...compared,
     own: differsInValueOnly(compared) && policies.some((policy) => isOwnKey(policy, compared.key)),
-    secret: policies.some((policy) => isSecretKey(policy, compared.key, compared.left?.value, compared.right?.value)),
+    secret: secrecyOf(compared) !== 'none',
   }));
-}
-
-/** Returns the policy of a namespace, or an empty one if the node has an earlier version without policies. */
-async function policyOf({ client, read }: Pick<Connection, 'client' | 'read'>, namespace: string): Promise<PolicyInForce> {
-  try {
-    return (await client.policies.get(namespace, read)).data.inForce;
-  } catch (error) {
-    if (isConfmanError(error) && error.status === 404) return NO_POLICY;
-    throw error;
-  }
 }
 
 /** Reads the value that a row promotes, if it is restricted. */
@@ -126,12 +115,15 @@ async function bring(run: Run, connection: Connection, from: string, to: string,
     await allowingReview(run, client.config.dryRunBatch(to, body, options));
     return;
   }
-  const list = rows.map(({ key, left }) => `  ${key}${left === null ? ' (deleted)' : ''}\n`);
+  const list = rows.map(
+    ({ key, left, right }) =>
+      `  ${left === null ? '-' : right === null ? '+' : '~'} ${printable(key)}${left === null ? ' (deleted)' : ''}\n`,
+  );
   if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list.join('')}`)))
     throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
   if (isProposing(run)) return propose(run, connection, to, operations, body.message);
   const { data } = await client.config.batch(to, body, options);
-  await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n`);
+  await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n${list.join('')}`);
 }
 
 function told({ key, state, own, left, right, renamed }: Row): unknown {

@@ -1,15 +1,19 @@
 /** `requests show`: a change request with its diff and its discussion. */
-import { isSecretKey } from '../../../lib/contract/secrets.ts';
+import { policyInForce } from '../../../lib/contract/policy.ts';
+import { masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
+import { type MaskedPair, maskFields } from '../../../lib/values/mask-fields.ts';
 import type { ChangeRequest } from '../../../lib/contract/schemas/change-requests.ts';
 import { flagOption } from '../arguments.ts';
 import { withClient } from '../commands/with-client.ts';
 import { unifiedDiff } from '../line-diff.ts';
 import { print } from '../print.ts';
 import type { Run } from '../program.ts';
+import { readPolicies } from '../read-policies.ts';
 import { printable } from '../text-table.ts';
+import { readNamespace } from '../tree/plan.ts';
 import { requestArguments } from './commands.ts';
 
-type Change = ChangeRequest['changes'][number] & { readonly masked?: boolean };
+type Change = ChangeRequest['changes'][number] & { readonly masked?: boolean; readonly maskedFields?: MaskedPair | undefined };
 
 function indented(text: string): readonly string[] {
   return text === ''
@@ -20,12 +24,13 @@ function indented(text: string): readonly string[] {
         .map((line) => `    ${line}`);
 }
 
-function diffOf({ op, value, revision, base, masked, restricted, purged }: Change): string {
+function diffOf({ op, value, revision, base, masked, maskedFields, restricted, purged }: Change): string {
   if (op === 'describe') return '';
   if (purged === true) return '(purged)';
   if (restricted === true) return '(restricted: --reveal shows it, with the reveal permission)';
-  if (masked === true) return '(secret: --reveal shows it)';
   const lines = (text: string | null): string => (text === null ? '' : `${text}\n`);
+  if (maskedFields !== undefined) return unifiedDiff(lines(maskedFields.before), lines(maskedFields.after));
+  if (masked === true) return '(secret: --reveal shows it)';
   return (
     (base === null && revision > 0 ? '(the previous value is not available)\n' : '') + unifiedDiff(lines(base?.value ?? null), lines(value))
   );
@@ -60,16 +65,23 @@ function textOf(request: ChangeRequest): string {
 
 export async function show(run: Run, args: readonly string[]): Promise<undefined> {
   const name = requestArguments(args);
-  await withClient(run, async ({ client, read, output }) => {
+  await withClient(run, async (connection) => {
+    const { client, read, output } = connection;
     const restricted = flagOption(run, 'reveal') ? undefined : 'omit';
-    const [{ data }, policy] = await Promise.all([
+    const [{ data }, policyOf, stored] = await Promise.all([
       client.changeRequests.get(name, { ...read, restricted }),
-      client.policies.get(name.namespace, read),
+      readPolicies(client, read),
+      readNamespace({ ...connection, read: { ...read, consistency: read.consistency ?? 'eventual' } }, name.namespace, 'omit'),
     ]);
-    const mask = (change: Change): Change =>
-      isSecretKey(policy.data.inForce, change.key, change.value, change.base?.value)
-        ? { ...change, value: null, base: null, masked: true }
-        : change;
+    const bases = data.changes.map(({ key, base }) => ({ key, value: base?.value }));
+    const masks = masksAmong(policyInForce(name.namespace, policyOf), [...stored.values(), ...data.changes, ...bases]);
+    const mask = (change: Change): Change => {
+      const { key, type, value, base } = change;
+      const secrecy = secrecyOf(masks, key, value, base?.value);
+      if (secrecy === 'none') return change;
+      const maskedFields = secrecy === 'fields' ? maskFields(base, type === null ? null : { type, value }) : null;
+      return { ...change, value: null, base: null, masked: true, maskedFields: maskedFields ?? undefined };
+    };
     const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
     await print(run.io, output, shown, () => textOf(shown));
   });

@@ -1,0 +1,45 @@
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { isSecretKey, masksAmong, secrecyOf } from './secrets.ts';
+
+const NONE = { secret: [] };
+
+test.each([
+  ['APP_KEY', 'base64:bm90IGEgcmVhbCBrZXksIG9ubHkgYSB0ZXN0', 'whole'],
+  ['RAILS_MASTER_KEY', 'x', 'whole'],
+  ['session/key', '0'.repeat(32), 'whole'],
+  ['licenseKey', '3f2b8c1e-7a4d-4e9b-b6c2-91d05e8f7a3c', 'whole'],
+  ['NONCE_KEY', 'q|+R;7w@ z^Lp~2!x)B=9m%V#c&4', 'whole'],
+  ['AUTH_SALT', 'any-text', 'whole'],
+  ['app', '{"cookie_key": "0f1e2d3c4b5a69788796a5b4"}', 'fields'],
+  ['MYSQL_DSN', 'shop:pw@tcp(db:3306)/shop', 'fields'],
+  ['MYSQL_DSN', 'shop@tcp(db:3306)/shop', 'none'],
+  ['PARTITION_KEY', 'id', 'none'],
+  ['sortKey', 'customerAccountCreatedAt', 'none'],
+  ['ROUTING_KEY', 'orders.payment.completed.v2', 'none'],
+  ['CACHE_KEY', 'user:{userId}:profile-settings', 'none'],
+  ['TLS_KEY', '/etc/ssl/k8s/server-2024.pem', 'none'],
+  ['PUBLIC_KEY', '0f1e2d3c4b5a69788796a5b4', 'none'],
+  ['MONKEY', '0f1e2d3c4b5a69788796a5b4', 'none'],
+  ['USE_SALT', 'true', 'none'],
+  ['table', 'partition_key: id', 'none'],
+])('%s = %s is masked: %s', (key, value, secrecy) => {
+  expect(secrecyOf(NONE, key, value)).toBe(secrecy);
+});
+
+test.each(['hex', 'base64', 'base64url'] as const)('recognizes generated keys of 24 bytes in %s', (encoding) => {
+  const keys = Array.from({ length: 2000 }, (_, at) => createHash('sha256').update(String(at)).digest().subarray(0, 24).toString(encoding));
+  expect(keys.filter((value) => !isSecretKey(NONE, 'APP_KEY', value))).toEqual([]);
+});
+
+test('masks a value that contains the secret of another key, but none that shares a setting or a word with it', () => {
+  const policy = { secret: [{ value: 'pin', from: '' }] };
+  const entries = { DB_PASSWORD: 'hunter2', pin: 'A7-B8-C9', PGPASSWORD: 'postgres', TOKEN_TTL: '360000', TOKEN_URL: 'https://id' };
+  const masks = masksAmong(
+    policy,
+    Object.entries(entries).map(([key, value]) => ({ key, value })),
+  );
+  const values = ['app/hunter2', 'A7-B8-C9!', 'hunter', 'postgres://db', '360000', 'https://id/logout'];
+  expect(values.filter((value) => isSecretKey(masks, 'other', value))).toEqual(values.slice(0, 2));
+  expect(isSecretKey({ ...masks, secret: [{ value: '!other', from: '' }] }, 'other', 'hunter2')).toBe(false);
+});
