@@ -17,6 +17,15 @@ export interface ManifestFile {
   readonly description?: string | undefined;
 }
 
+/** An entry that the export has left out. */
+export interface SkippedEntry {
+  readonly folder: string;
+  readonly key: string;
+}
+
+/** Version 3 is written only if entries were skipped: a CLI that does not know it then refuses to prune, instead of deleting them. */
+const FORMATS: readonly unknown[] = ['confman-export-1', 'confman-export-2', 'confman-export-3'];
+
 export interface Manifest {
   /** Scope of the export: `namespace NAME`, `prefix NAME` or `all`; null if unknown, or after several exports. */
   readonly scope: string | null;
@@ -24,6 +33,7 @@ export interface Manifest {
   readonly files: ReadonlyMap<string, ManifestFile>;
   /** Whether every exported file is listed, so that any other file was added later. */
   readonly complete?: boolean | undefined;
+  readonly skipped?: readonly SkippedEntry[] | undefined;
 }
 
 /** Returns the folder, the key and the stated type of a file in a tree. */
@@ -50,13 +60,14 @@ export function parseManifest(text: string): Manifest | null {
   } catch {
     return null;
   }
-  if (!isRecord(content) || (content['format'] !== 'confman-export-1' && content['format'] !== 'confman-export-2')) return null;
-  const { scope, files } = content;
-  if (!isRecord(files) || !Object.values(files).every(isFile)) return null;
+  if (!isRecord(content) || !FORMATS.includes(content['format'])) return null;
+  const { scope, files, skipped = [] } = content;
+  if (!isRecord(files) || !Object.values(files).every(isFile) || !Array.isArray(skipped) || !skipped.every(isSkipped)) return null;
   return {
     scope: typeof scope === 'string' ? scope : null,
     files: new Map(Object.entries(files as Record<string, ManifestFile>)),
     complete: content['format'] !== 'confman-export-1',
+    ...(skipped.length === 0 ? {} : { skipped }),
   };
 }
 
@@ -70,7 +81,12 @@ function isFile(value: unknown): value is ManifestFile {
   return [folder, key, description].every((text) => typeof text === 'string') && ENTRY_TYPES.includes(type as EntryType);
 }
 
-export function formatManifest({ scope, files }: Manifest): string {
+function isSkipped(value: unknown): value is SkippedEntry {
+  return isRecord(value) && typeof value['folder'] === 'string' && typeof value['key'] === 'string';
+}
+
+export function formatManifest({ scope, files, skipped = [] }: Manifest): string {
   const sorted = [...files].toSorted(([a], [b]) => (a < b ? -1 : 1));
-  return `${JSON.stringify({ format: 'confman-export-2', scope, files: Object.fromEntries(sorted) }, null, 1)}\n`;
+  const content = { format: 'confman-export-2', scope, files: Object.fromEntries(sorted) };
+  return `${JSON.stringify(skipped.length === 0 ? content : { ...content, format: 'confman-export-3', skipped }, null, 1)}\n`;
 }

@@ -2,6 +2,7 @@
 import type { ReadOptions } from '../../lib/client/types.ts';
 import { flagOption } from './arguments.ts';
 import type { Run } from './program.ts';
+import { printable } from './text-table.ts';
 
 /** Shown in a table in place of a restricted value. */
 export const RESTRICTED = '(restricted)';
@@ -9,4 +10,9 @@ export const RESTRICTED = '(restricted)';
 /** The read option for `--skip-restricted`. */
 export function skipRestricted(run: Run): Pick<ReadOptions, 'restricted'> {
   return flagOption(run, 'skipRestricted') ? { restricted: 'omit' } : {};
+}
+
+/** Names the entries that an export has left out. */
+export function skippedLines(skipped: readonly { readonly namespace: string; readonly key: string }[]): string {
+  return skipped.map(({ namespace, key }) => `${printable(`skipped  ${namespace}  ${key}: its value is restricted`)}\n`).join('');
 }

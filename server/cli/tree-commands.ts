@@ -16,9 +16,17 @@ const sourceOptions = [
   ['--trim-newline', 'drop the line end of one-line values'],
 ] as const;
 
+const pruneOptions = [
+  new Option('--keep <pattern>', 'never delete the keys, or NAMESPACE/KEY paths, that match; may be given several times').argParser(
+    (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
+  ),
+  ['--prune-restricted', 'also delete entries whose restricted values you cannot read'],
+] as const;
+
 const applyOptions = [
   ...sourceOptions,
   ['--prune', 'delete entries that the files lack; needs --prefix or --namespace'],
+  ...pruneOptions,
   ['--allow-split', 'write a namespace in several batches if it does not fit in one'],
 ] as const;
 
@@ -31,6 +39,7 @@ export function addTreeCommands(command: Register): void {
     [
       ...sourceOptions,
       ['--delete', 'delete entries that the source lacks, in the namespaces that it has'],
+      ...pruneOptions,
       ['--skip-refused', 'with --from or --documents: import the rest when something is refused'],
       ['--dry-run', 'only validate, and show what would change'],
       exitCodeOption,

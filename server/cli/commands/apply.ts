@@ -29,6 +29,8 @@ const PLANNING = [
   'retype',
   'trimNewline',
   'prune',
+  'keep',
+  'pruneRestricted',
 ];
 
 export async function showPlan(run: Run, [path = '']: readonly string[]): Promise<number> {

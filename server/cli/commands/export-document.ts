@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { writeDocument, writePlainDocument } from '../../../lib/values/documents.ts';
+import { withKeptKeys } from '../../../lib/values/kept-keys.ts';
 import { flagOption, namespaceOption, refuseOptions } from '../arguments.ts';
 import { UsageError } from '../exit.ts';
 import { print } from '../print.ts';
@@ -8,7 +9,7 @@ import { writeWholeFile } from '../tree/write-file.ts';
 import { withClient } from './with-client.ts';
 import type { TransferFormat } from '../../../lib/values/documents.ts';
 import type { Run } from '../program.ts';
-import { skipRestricted } from '../restricted.ts';
+import { skippedLines, skipRestricted } from '../restricted.ts';
 
 /** Writes a namespace as one document to a file, or to standard output for `-`. */
 export async function exportDocument(run: Run, format: TransferFormat, path: string): Promise<undefined> {
@@ -24,8 +25,18 @@ export async function exportDocument(run: Run, format: TransferFormat, path: str
     const listed = await client.config.list(namespace, { ...read, ...skipRestricted(run), limit: 1000 }).all();
     const entries = listed.filter(({ restricted }) => restricted !== true).map((entry) => ({ ...entry, value: entry.value ?? '' }));
     const text = isMap && flagOption(run, 'plain') ? writePlainDocument(format, entries) : writeDocument(format, namespace, entries);
-    if (path === '-') return run.io.stdout.write(text);
-    writeWholeFile(file, text, { overwrite });
-    return print(run.io, output, { written: entries.length, file }, () => `${entries.length} written to ${file}\n`);
+    const skipped = listed.filter(({ restricted }) => restricted === true).map(({ key }) => ({ namespace, key }));
+    const recorded = withKeptKeys(
+      format,
+      text,
+      skipped.map(({ key }) => key),
+    );
+    if (path === '-') await run.io.stderr.write(skippedLines(skipped));
+    if (recorded === null)
+      await run.io.stderr.write('warning: plain JSON cannot record skipped keys: name them with --keep when you prune\n');
+    if (path === '-') return run.io.stdout.write(recorded ?? text);
+    writeWholeFile(file, recorded ?? text, { overwrite });
+    const summary = `${entries.length} written to ${file}${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}\n`;
+    return print(run.io, output, { written: entries.length, skipped, file }, () => skippedLines(skipped) + summary);
   });
 }

@@ -12,7 +12,7 @@ import type { Entry } from '../../../lib/contract/schemas/entries.ts';
 import type { TransferFormat } from '../../../lib/values/documents.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
-import { skipRestricted } from '../restricted.ts';
+import { skippedLines, skipRestricted } from '../restricted.ts';
 
 /** Writes entries as files, all from one state of the cluster. The exit code is 1 if any entry was refused. */
 export async function exportTree(run: Run, [directory]: readonly string[]): Promise<number | undefined> {
@@ -44,8 +44,12 @@ export async function exportTree(run: Run, [directory]: readonly string[]): Prom
     });
     for await (const entry of entriesOf(run, connection, namespace)) {
       const folder = folderOf(entry.namespace, namespace, prefix);
-      const whole = folder === null || entry.restricted !== true ? entry : await reveal(run, connection, entry);
-      if (folder !== null && whole !== null) writer.write(whole, folder);
+      if (folder !== null && entry.restricted === true && flagOption(run, 'skipRestricted'))
+        writer.skipped.push({ namespace: entry.namespace, key: entry.key, folder });
+      else if (folder !== null) {
+        const whole = entry.restricted === true ? await reveal(connection, entry) : entry;
+        if (whole !== null) writer.write(whole, folder);
+      }
       progress.advance(1);
     }
     writer.finish();
@@ -64,9 +68,8 @@ async function findNamespaces(
   return namespaces.filter((one) => folderOf(one.namespace, namespace, prefix) !== null);
 }
 
-/** Reads a restricted value by itself, so that those outside the export are neither needed nor audited. Null if it is skipped. */
-async function reveal(run: Run, { client, read }: Connection, entry: Entry): Promise<Entry | null> {
-  if (flagOption(run, 'skipRestricted')) return null;
+/** Reads a restricted value by itself, so that those outside the export are neither needed nor audited. Null if it has no value. */
+async function reveal({ client, read }: Connection, entry: Entry): Promise<Entry | null> {
   const { value } = (await client.config.getRevision(entry.namespace, entry.key, entry.revision, read)).data;
   return value === null ? null : { ...entry, value };
 }
@@ -87,9 +90,12 @@ function folderOf(namespace: string, only: string | undefined, prefix: string | 
 
 async function report(run: Run, { output }: Connection, writer: TreeWriter, root: string): Promise<void> {
   const { written, refused, removed } = writer;
-  await print(run.io, output, { written, refused, removed, directory: root }, () => {
+  const skipped = writer.skipped.map(({ namespace, key }) => ({ namespace, key }));
+  await print(run.io, output, { written, refused, removed, skipped, directory: root }, () => {
     const lines = refused.map(({ namespace, key, reason }) => `refused  ${namespace}  ${key}: ${reason}`);
-    for (const path of removed) lines.push(`removed  ${path}: its entry no longer exists`);
-    return `${[...lines, `${written} written to ${root}, ${refused.length} refused`].join('\n')}\n`;
+    for (const path of removed)
+      lines.push(`removed  ${path}: its entry ${skipped.length === 0 ? 'no longer exists' : 'is gone or skipped'}`);
+    lines.push(`${written} written to ${root}, ${refused.length} refused${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}`);
+    return `${skippedLines(skipped)}${lines.join('\n')}\n`;
   });
 }

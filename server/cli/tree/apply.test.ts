@@ -104,7 +104,7 @@ test('--prune deletes only below the prefix, and spares what is ignored', async 
 
 test('each document is a namespace', async () => {
   for (const namespace of ['s/ignored', 's/empty', 's/gone']) cli.api.put(namespace, 'k', '0');
-  write({ 'c/.confmanignore': 'ignored.yaml\n.env.example\n', 'c/.env.example': 'k=', 'c/empty.env': '' });
+  write({ 'c/.confmanignore': 'ignored.yaml\n.env.example\n', 'c/.env.example': 'k=', 'c/empty.env': '# none' });
   write({ 'c/.env.a': 'k=1', 'c/b/.env': 'k=2', 'c/c.properties': 'k=3', 'c/d.json': '{"k":4}', 'c/e.ini': '[x]\nk=5' });
   expect((await confman('apply c --documents --prefix s --prune --infer-types -y')).stdout).toContain(
     's/ignored: .confmanignore protects 1',

@@ -10,6 +10,7 @@ import { flagOption } from '../arguments.ts';
 import { CommandError } from '../exit.ts';
 import { mapConcurrently } from './concurrently.ts';
 import { groupBy } from './group-by.ts';
+import { pruneOptions, Pruner } from './prune.ts';
 import { locationOf, originOf } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
@@ -17,7 +18,8 @@ import type { PlanOptions as TypeOptions } from '../../../lib/values/import/plan
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
 import type { SourceReader } from './open-source.ts';
-import type { Note, Origin, Refused, Source, SourceEntry } from './source.ts';
+import type { PruneOptions } from './prune.ts';
+import type { Note, Origin, Refused, SourceEntry } from './source.ts';
 
 export interface Change extends Origin {
   readonly namespace: string;
@@ -36,7 +38,7 @@ export interface Plan {
   readonly notes: Note[];
 }
 
-export interface PlanOptions extends TypeOptions {
+export interface PlanOptions extends TypeOptions, PruneOptions {
   /** Where entries that the source lacks are deleted: nowhere, in the namespaces that it has, or everywhere below its prefix. */
   readonly deletes: 'none' | 'namespaces' | 'prefix';
   /** Whether a broken file is refused even where it could be stored as text. */
@@ -47,7 +49,12 @@ export interface PlanOptions extends TypeOptions {
 export const NAMESPACES_AT_ONCE = 16;
 
 export function valueOptions(run: Run): Omit<PlanOptions, 'deletes' | 'strict'> {
-  return { inferTypes: flagOption(run, 'inferTypes'), retype: flagOption(run, 'retype'), trimNewline: flagOption(run, 'trimNewline') };
+  return {
+    ...pruneOptions(run),
+    inferTypes: flagOption(run, 'inferTypes'),
+    retype: flagOption(run, 'retype'),
+    trimNewline: flagOption(run, 'trimNewline'),
+  };
 }
 
 /** Plans read linearizably by default: a lagging replica could report as equal what has changed since. */
@@ -68,6 +75,7 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   const deletes = source.refused.length > 0 ? 'none' : options.deletes;
   const below = deletes === 'none' || source.prefix === null ? [] : [...existing].filter((name) => name.startsWith(`${source.prefix}/`));
   const plan: Plan = { changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
+  const pruner = new Pruner(source, options);
   await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
     const current = existing.has(namespace) ? await readNamespace(connection, namespace) : new Map<string, Entry>();
     const wanted = new Map<string, SourceEntry>();
@@ -77,10 +85,11 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
       if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options);
       else plan.refused.push({ ...originOf(entry), reason: `${locationOf(other)} is the same entry, ${namespace} ${entry.key}` });
     }
-    const missing = deletes === 'none' ? [] : [...current.values()].filter(({ key }) => !wanted.has(key));
-    const surplus = deletionsOf(source, missing);
-    if (surplus.length < missing.length)
-      plan.notes.push({ path: namespace, text: `.confmanignore protects ${missing.length - surplus.length} of its entries from deletion` });
+    if (deletes === 'none') return;
+    const { deleted, notes, refused } = pruner.prune(namespace, current.values(), (key) => wanted.has(key));
+    const surplus = deleted.map(deletionOf);
+    plan.notes.push(...notes);
+    plan.refused.push(...refused);
     if (deletes === 'prefix' || covered.has(namespace)) for (const change of surplus) plan.changes.push(change);
     else if (surplus.length > 0)
       plan.notes.push({
@@ -88,17 +97,14 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
         text: `this namespace has no files, so it is kept; ${COMMAND} apply --prefix ${source.prefix} --prune deletes its entries`,
       });
   });
+  if (deletes !== 'none') for (const note of pruner.unmatched()) plan.notes.push(note);
   plan.changes.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
   return plan;
 }
 
-function deletionsOf(source: Source, surplus: readonly Entry[]): readonly Change[] {
-  return surplus.flatMap((now) => {
-    const { namespace, key, version } = now;
-    return source.ignores(namespace, key)
-      ? []
-      : [{ path: `${namespace} ${key}`, namespace, now, operation: { op: 'delete', key, ifMatch: version } }];
-  });
+function deletionOf(now: Entry): Change {
+  const { namespace, key, version } = now;
+  return { path: `${namespace} ${key}`, namespace, now, operation: { op: 'delete', key, ifMatch: version } };
 }
 
 /** Reads the entries of a namespace; none if it does not exist. Without the reveal permission, restricted values count as changed. */

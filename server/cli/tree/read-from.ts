@@ -1,6 +1,8 @@
 /** Reads a document, or the export of another system. */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, posix, resolve, sep } from 'node:path';
+import { decodeText } from '../../../lib/values/decode-text.ts';
+import { readKeptKeys } from '../../../lib/values/kept-keys.ts';
 import { SourceError } from '../../../lib/values/moving/found.ts';
 import { readMoving } from '../../../lib/values/moving/moving.ts';
 import { UsageError } from '../exit.ts';
@@ -10,7 +12,7 @@ import type { PlaceOptions, Source as System } from '../../../lib/values/moving/
 import type { Io } from '../io.ts';
 import type { Source } from './source.ts';
 
-const EMPTY: Source = { entries: [], namespaces: [], prefix: null, ignores: () => false, refused: [], notes: [] };
+const EMPTY: Source = { entries: [], namespaces: [], prefix: null, ignores: () => false, kept: [], emptyFiles: [], refused: [], notes: [] };
 
 /** @param path a file, `-` for standard input, or a folder for systems that have one file per secret or application */
 export async function readFrom(io: Io, system: System, path: string, options: PlaceOptions): Promise<Source> {
@@ -42,7 +44,7 @@ export async function parseSource(system: System, files: readonly SourceFile[], 
     const { entries, namespace, skipped, refused } = await readMoving(system, files, options);
     return {
       ...EMPTY,
-      namespaces: namespace === null ? [] : [namespace],
+      ...(namespace === null ? {} : aboutDocument(namespace, file, files)),
       entries: entries.map(({ at, value, type, ...entry }) => ({
         ...entry,
         ...(type === null ? {} : { type, explicitType: entry.explicitType ?? true }),
@@ -58,6 +60,15 @@ export async function parseSource(system: System, files: readonly SourceFile[], 
     const line = /\bline (\d+)/.exec(error.message)?.[1];
     return { ...EMPTY, refused: [{ path: file, line: line === undefined ? undefined : Number(line), reason: error.message }] };
   }
+}
+
+function aboutDocument(namespace: string, file: string, [only]: readonly SourceFile[]): Pick<Source, 'namespaces' | 'kept' | 'emptyFiles'> {
+  const text = decodeText(only?.bytes ?? new Uint8Array()).text ?? '';
+  return {
+    namespaces: [namespace],
+    kept: readKeptKeys(text).map(({ pattern, line }) => ({ namespace, pattern, path: pattern, file, line })),
+    emptyFiles: text.trim() === '' ? [{ namespace, path: file }] : [],
+  };
 }
 
 /** Returns the path of a secret: the path as it was typed, or only the name if that is absolute or leads out of the working directory. */

@@ -52,11 +52,17 @@ export function scanTree(root: string, given: ScanOptions): Source {
     const typed = type === null ? {} : { type, explicitType: true };
     entries.push({ path, namespace, key, ...typed, description, wholeFile: true, read: () => readText(join(root, path)) });
   }
+  const kept = (manifest?.skipped ?? []).flatMap(({ folder, key }) => {
+    const namespace = namespaceOf(folder, options);
+    return namespace === null ? [] : [{ namespace, pattern: key, path: key, file: posix.join(options.shownAs, MANIFEST_NAME) }];
+  });
   return {
     entries: inFolder(entries, options),
     namespaces: [],
     prefix: options.prefix,
     ignores: (namespace, key) => walked.ignores(posix.join(folderOf(namespace, options), fileNameOf(key, false))),
+    kept,
+    emptyFiles: [],
     refused: inFolder(refused, options),
     notes: inFolder(notes, options),
   };
@@ -89,6 +95,8 @@ export async function scanDocuments(root: string, options: ScanOptions, separato
     namespaces: [...namespaces],
     prefix: options.prefix,
     ignores: (namespace) => !namespaces.has(namespace) && documentPaths(folderOf(namespace, options)).some(walked.ignores),
+    kept: parts.flatMap(({ kept }) => kept),
+    emptyFiles: parts.flatMap(({ emptyFiles }) => emptyFiles),
     refused: [...inFolder(refused, options), ...parts.flatMap((part) => part.refused)],
     notes: [...inFolder(walked.notes, options), ...parts.flatMap(({ notes }) => notes)],
   };

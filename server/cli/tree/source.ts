@@ -29,6 +29,12 @@ export interface Refused extends Origin {
   readonly exitCode?: number | undefined;
 }
 
+/** A key or pattern that the source lacks on purpose. */
+export interface Kept extends Origin {
+  readonly namespace: string;
+  readonly pattern: string;
+}
+
 export interface Source {
   readonly entries: readonly SourceEntry[];
   /** Namespaces that the source describes even if it has no entries for them, as an empty document does. */
@@ -37,6 +43,9 @@ export interface Source {
   readonly prefix: string | null;
   /** Whether `.confmanignore` excludes the file that an entry would have. Such an entry is never deleted. */
   readonly ignores: (namespace: string, key: string) => boolean;
+  readonly kept: readonly Kept[];
+  /** Documents with nothing but white space. */
+  readonly emptyFiles: readonly (Origin & { readonly namespace: string })[];
   readonly refused: readonly Refused[];
   readonly notes: readonly Note[];
 }

@@ -9,7 +9,7 @@ import { formatManifest, MANIFEST_NAME, parseManifest } from '../../../lib/value
 import { distinctName, fileNameOf, foldedPath } from './file-name.ts';
 import { writeWholeFile } from './write-file.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
-import type { Manifest, ManifestFile } from '../../../lib/values/manifest.ts';
+import type { Manifest, ManifestFile, SkippedEntry } from '../../../lib/values/manifest.ts';
 
 export interface RefusedEntry {
   readonly namespace: string;
@@ -41,7 +41,8 @@ export class TreeWriter {
   readonly #folders = new Map<string, string>([['', '']]);
   readonly #files = new Map<string, ManifestFile>();
   readonly refused: RefusedEntry[] = [];
-  /** Removed files of an earlier export, whose entries no longer exist. */
+  readonly skipped: (SkippedEntry & { readonly namespace: string })[] = [];
+  /** Removed files of an earlier export, whose entries are gone or skipped. */
   readonly removed: string[] = [];
 
   constructor(root: string, options: TreeOptions) {
@@ -96,7 +97,9 @@ export class TreeWriter {
       else this.#files.set(path, about);
     }
     const scope = earlier === null || same ? this.#options.scope : null;
-    writeWholeFile(join(this.#root, MANIFEST_NAME), formatManifest({ scope, files: this.#files }), this.#options);
+    const all = [...(same ? [] : (earlier?.skipped ?? [])), ...this.skipped];
+    const skipped = [...new Map(all.map(({ folder, key }) => [`${folder} ${key}`, { folder, key }])).values()];
+    writeWholeFile(join(this.#root, MANIFEST_NAME), formatManifest({ scope, files: this.#files, skipped }), this.#options);
   }
 
   /** Returns the folder of a namespace, with a different name if its own is in use. */
