@@ -16,6 +16,8 @@ export const webhookText = {
   pause: 'Pause',
   resume: 'Resume',
   retry: 'Retry now',
+  perBatch: 'One event per batch',
+  gone: 'The receiver responded with 410 Gone. Repair it or edit the URL, then resume. Events wait until then.',
   everywhere: 'All namespaces',
   fields: {
     name: 'Name',
@@ -24,6 +26,7 @@ export const webhookText = {
     keepUrl: (host: string) => `Leave empty to keep the URL at ${host}.`,
     format: 'Format',
     events: 'Events',
+    batch: 'One event per batch, instead of one per key',
     namespaces: 'Namespaces',
     namespacesHint: 'One per line, such as shop or */prod. Leave empty for all.',
   },
@@ -40,6 +43,7 @@ export const webhookText = {
     failing: 'Failing',
     paused: 'Paused',
     'paused-after-failures': 'Paused after a day of failures',
+    'paused-after-410': 'Paused: the receiver is gone',
     'paused-after-restore': 'Paused after a restore',
   },
   deliveries: {

@@ -26,13 +26,17 @@ export interface WebhookDialogProps {
 export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: WebhookDialogProps): ReactElement {
   const form = useRef<HTMLFormElement>(null);
   const [events, setEvents] = useState<string[]>(hook?.events ?? [...WEBHOOK_TOPICS]);
+  const [batch, setBatch] = useState(hook?.batch ?? false);
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const data = new FormData(event.currentTarget);
     const url = fieldText(data, 'url');
     const namespaces = fieldText(data, 'namespaces').match(/[^\s,]+/g) ?? [];
     const format = fieldText(data, 'format') as Webhook['format'];
-    if (!pending) onSubmit(hook?.name ?? fieldText(data, 'name'), { ...(url === '' ? {} : { url }), namespaces, events, format });
+    // Only a change is sent, because a node of the previous release refuses the field.
+    const batching = batch === (hook?.batch ?? false) ? {} : { batch };
+    if (!pending)
+      onSubmit(hook?.name ?? fieldText(data, 'name'), { ...(url === '' ? {} : { url }), namespaces, events, format, ...batching });
   };
   return (
     <Dialog
@@ -81,6 +85,9 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
               </CheckField>
             ))}
           </fieldset>
+          <CheckField checked={batch} onChange={setBatch}>
+            {fields.batch}
+          </CheckField>
           <Field label={fields.namespaces} hint={fields.namespacesHint}>
             {(control) => (
               <TextArea

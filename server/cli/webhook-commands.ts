@@ -17,6 +17,7 @@ export function addWebhookCommands(command: Register, program: Command): void {
       ['--namespaces <list>', "only these namespaces and those below them, separated by commas; '' for all"],
       ['--events <list>', `${WEBHOOK_TOPICS.join(', ')}, or event types, separated by commas; all by default`],
       new Option('--format <format>', 'format of the messages').choices(WEBHOOK_FORMATS),
+      new Option('--per <unit>', 'send one event per changed key, which is the default, or one per batch').choices(['key', 'batch']),
     ],
     parent,
   );

@@ -17,11 +17,15 @@ test('manages a webhook from its creation to its deletion', async () => {
   await out('pause ci');
   expect(await out("put ci --namespaces ''")).toBe('ci: saved\n');
   expect(await out('list')).toMatch(/ci +paused .* all +config.created/);
+  await out('put ci --per batch');
   await out('resume ci');
-  expect(await out('list')).toMatch(/ci +active/);
+  expect(await out('list')).toMatch(/ci +active .* batch/);
   expect(await out('rotate ci')).toContain('whsec_');
   receiver.status = 500;
   expect(await cli.confman('webhooks test ci')).toMatchObject({ code: 1, stdout: 'failed: HTTP 500\n' });
+  receiver.status = 410;
+  await cli.confman('put shop other v');
+  await until('it is paused', async () => (await cli.confman('webhooks list')).stderr.includes('webhooks resume ci'));
   await out('rm ci');
   expect((await cli.confman('webhooks test ci')).stderr).toContain('there is no webhook ci');
 });

@@ -16,6 +16,7 @@ const TONES: Readonly<Record<Webhook['state'], Tone>> = {
   failing: 'bad',
   paused: 'neutral',
   'paused-after-failures': 'bad',
+  'paused-after-410': 'bad',
   'paused-after-restore': 'warn',
 };
 
@@ -36,6 +37,7 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
     words.formats[format],
     events.map((event) => words.topics[event] ?? event).join(', '),
     namespaces.join(', ') || words.everywhere,
+    ...(hook.batch ? [words.perBatch] : []),
   ];
   return (
     <Panel
@@ -71,6 +73,7 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
     >
       <p className="font-mono text-sm break-all">{host}</p>
       <p className="text-sm break-words text-ink-soft">{facts.join(' · ')}</p>
+      {state === 'paused-after-410' ? <p className="mt-2 text-sm text-bad">{words.gone}</p> : null}
       <output className={`my-2 block text-sm ${test.data?.ok === false ? 'text-bad' : 'text-ok'}`}>
         {test.data === undefined ? null : words.tested(test.data.ok, resultOf(test.data))}
       </output>

@@ -3,6 +3,8 @@ import type { Exchange } from '../exchange.ts';
 import type { Answer, ConditionalWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
 
 const WEBHOOKS = '/api/v1/webhooks';
+/** Extends the time limit of an attempt beyond the 20 s that a node waits for a receiver. */
+const TEST_WAIT_MS = 15_000;
 const pathOf = (name: string): string => `${WEBHOOKS}/${encodeURIComponent(name)}`;
 
 /** Methods of `/webhooks`, for cluster administrators. */
@@ -36,6 +38,7 @@ export class Webhooks {
   }
 
   async test(name: string, options: WriteOptions = {}): Promise<Answer<WebhookDelivery>> {
-    return this.#exchange.call({ kind: 'write', method: 'POST', path: `${pathOf(name)}/test`, options, repeatable: 'never' });
+    const patient = { ...options, maxWaitMs: options.maxWaitMs ?? TEST_WAIT_MS };
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: `${pathOf(name)}/test`, options: patient, repeatable: 'never' });
   }
 }

@@ -15,6 +15,7 @@ const settings = {
     .max(EVENTS.length)
     .meta({ description: 'Topics, or single event types' }),
   format: z.enum(WEBHOOK_FORMATS),
+  batch: z.boolean().meta({ description: 'One event `entries.changed` per write, instead of one event per key' }),
   paused: z.boolean(),
 };
 
@@ -42,7 +43,7 @@ export const Webhook = z
     revision: z.int(),
     host: z.string(),
     ...settings,
-    state: z.enum(['active', 'failing', 'paused', 'paused-after-failures', 'paused-after-restore']),
+    state: z.enum(['active', 'failing', 'paused', 'paused-after-failures', 'paused-after-410', 'paused-after-restore']),
     retryAt: Time.nullable(),
     deliveries: z.array(WebhookDelivery).meta({ description: 'The last 20 attempts, newest first' }),
     updatedAt: Time,

@@ -1,4 +1,5 @@
 import type { Webhook, WebhookChange, WebhookDelivery } from '../../../lib/contract/schemas/webhooks.ts';
+import { COMMAND } from '../../config/command-name.ts';
 import { readValueFile, textOption } from '../arguments.ts';
 import { print } from '../print.ts';
 import type { Run } from '../program.ts';
@@ -12,16 +13,21 @@ export async function list(run: Run): Promise<undefined> {
   await withClient(run, async ({ client, read, output }) => {
     const { items } = (await client.webhooks.list(read)).data;
     await print(run.io, output, items, () => ({
-      header: ['NAME', 'STATE', 'HOST', 'FORMAT', 'NAMESPACES', 'EVENTS'],
-      rows: items.map(({ name, state, host, format, namespaces, events }) => [
+      header: ['NAME', 'STATE', 'HOST', 'FORMAT', 'NAMESPACES', 'EVENTS', 'PER'],
+      rows: items.map(({ name, state, host, format, namespaces, events, batch }) => [
         name,
         state,
         host,
         format,
         namespaces.join() || 'all',
         events.join(),
+        batch ? 'batch' : 'key',
       ]),
     }));
+    for (const { name } of items.filter(({ state }) => state === 'paused-after-410'))
+      await run.io.stderr.write(
+        `confman: the receiver of ${name} responded with 410 Gone: repair it or put a new --url, then run ${COMMAND} webhooks resume ${name}\n`,
+      );
   });
 }
 
@@ -61,11 +67,13 @@ export async function put(run: Run, [name = '']: readonly string[]): Promise<und
     textOption(run, option)
       ?.split(/[\s,]+/)
       .filter((item) => item !== '');
+  const per = textOption(run, 'per');
   const body = {
     url: file === undefined ? textOption(run, 'url') : (await readValueFile(run.io, file)).trim(),
     namespaces: items('namespaces'),
     events: items('events'),
     format: textOption(run, 'format') as Webhook['format'] | undefined,
+    batch: per === undefined ? undefined : per === 'batch',
   };
   await change(run, 'saved', ({ client, write }) => client.webhooks.put(name, body, write));
 }

@@ -7,13 +7,19 @@ import type { Message } from '../../services/webhooks/message.ts';
 
 /** Receives webhooks on a free loopback port. */
 export class WebhookReceiver {
-  readonly requests: { readonly headers: Record<string, string>; readonly body: string; readonly status: number | null }[] = [];
+  readonly requests: {
+    readonly headers: Record<string, string>;
+    readonly body: string;
+    readonly status: number | null;
+    readonly atMs: number;
+  }[] = [];
   /** Status of the next responses; null to never respond. */
   status: number | null = 204;
+  headers: Record<string, string> = {};
   readonly #server = createServer((request, response) => {
     const receive = (body: string): void => {
-      this.requests.push({ headers: request.headers as Record<string, string>, body, status: this.status });
-      if (this.status !== null) response.writeHead(this.status).end();
+      this.requests.push({ headers: request.headers as Record<string, string>, body, status: this.status, atMs: performance.now() });
+      if (this.status !== null) response.writeHead(this.status, this.headers).end();
     };
     text(request).then(receive, () => response.destroy());
   });

@@ -34,7 +34,7 @@ test.each([
 });
 
 test('connects only if every resolved address is allowed', async () => {
-  const connect = vi.fn<Network['connect']>().mockResolvedValue(204);
+  const connect = vi.fn<Network['connect']>().mockResolvedValue({ status: 204 });
   const open = { resolve: resolving('93.184.216.34'), connect };
   expect(await send(REQUEST, { resolve: resolving('93.184.216.34', '10.0.0.1'), connect })).toHaveProperty('error');
   expect(await send({ ...REQUEST, listedOnly: true, allow: ['10.0.0.0/8'] }, open)).toHaveProperty('error');

@@ -1,9 +1,10 @@
-/** Sends one request under the rules of `rules.ts`. It follows no redirect, and reads only the status of the response. */
+/** Sends one request under the rules of `rules.ts`. It follows no redirect, and reads only the status and `Retry-After` of the response. */
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { LookupFunction } from 'node:net';
+import { Lookups } from './lookups.ts';
 import { addressFault, hostOf, urlFault } from './rules.ts';
 
 export interface OutboundRequest {
@@ -16,18 +17,27 @@ export interface OutboundRequest {
   readonly signal: AbortSignal;
   readonly allow: readonly string[];
   readonly listedOnly?: boolean;
+  /** Whether its DNS lookup waits for those of other queued requests. */
+  readonly isQueued?: boolean;
 }
 
-export type OutboundResult = { readonly status: number } | { readonly error: string };
+interface OutboundResponse {
+  readonly status: number;
+  readonly retryAfter?: string | undefined;
+}
+
+export type OutboundResult = OutboundResponse | { readonly error: string };
 
 export interface Network {
-  readonly resolve: (host: string) => Promise<readonly LookupAddress[]>;
-  /** Sends the request to one of these addresses. @returns the status */
-  readonly connect: (request: OutboundRequest, addresses: readonly LookupAddress[]) => Promise<number>;
+  readonly resolve: (host: string, request: OutboundRequest) => Promise<readonly LookupAddress[]>;
+  /** Sends the request to one of these addresses. */
+  readonly connect: (request: OutboundRequest, addresses: readonly LookupAddress[]) => Promise<OutboundResponse>;
 }
 
+const lookups = new Lookups((host) => lookup(host, { all: true }));
+
 export const SYSTEM_NETWORK: Network = {
-  resolve: (host) => lookup(host, { all: true }),
+  resolve: (host, { isQueued, signal }) => (isQueued === true ? lookups.inTurn(host, signal) : lookups.now(host)),
   connect: ({ url, method, headers, body, signal }, addresses) =>
     new Promise((resolve, reject) => {
       // A second lookup could return an address that was not checked (DNS rebinding).
@@ -35,7 +45,7 @@ export const SYSTEM_NETWORK: Network = {
         setImmediate(() => (all === true ? done(null, [...addresses]) : done(null, addresses[0]?.address ?? '', addresses[0]?.family)));
       const open = new URL(url).protocol === 'https:' ? httpsRequest : httpRequest;
       const request = open(url, { method, headers, signal, agent: false, lookup: checked }, (response) => {
-        resolve(response.statusCode ?? 0);
+        resolve({ status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'] });
         response.destroy();
       });
       request.on('error', reject).end(body);
@@ -68,8 +78,8 @@ async function attempt(request: OutboundRequest, network: Network): Promise<Outb
   const invalid = urlFault(request.url, allow, listedOnly);
   if (invalid !== null) return { error: invalid };
   const url = new URL(request.url);
-  const addresses = await network.resolve(hostOf(url));
+  const addresses = await network.resolve(hostOf(url), request);
   signal.throwIfAborted();
   const error = addresses.map(({ address }) => addressFault(url, address, allow, listedOnly)).find((fault) => fault !== null);
-  return error === undefined ? { status: await network.connect(request, addresses) } : { error };
+  return error === undefined ? network.connect(request, addresses) : { error };
 }

@@ -1,21 +1,30 @@
 /** Builds, signs and sends the messages of webhooks, as Standard Webhooks 1.0 specifies. */
 import { createHmac, hash } from 'node:crypto';
-import type { WebhookDelivery } from '../../../lib/contract/schemas/webhooks.ts';
 import { formatFullVersion, formatVersion } from '../../../lib/contract/token.ts';
 import type { CursorEvent } from '../../state/webhooks/types.ts';
 import type { Services } from '../context.ts';
 import { send } from '../outbound/send.ts';
 import { timeOf } from '../rows.ts';
-import type { StoredWebhook } from './model.ts';
+import type { Attempt, StoredWebhook } from './model.ts';
 
 export const SECRET_PREFIX = 'whsec_';
-const DELIVERY_MS = 10_000;
+const DELIVERY_MS = 20_000;
 
 export interface Message {
   readonly id: string;
   readonly type: string;
   readonly timestamp: string;
-  readonly data: Pick<CursorEvent, 'namespace' | 'key' | 'actor' | 'message'> & { readonly url: string; readonly [more: string]: unknown };
+  readonly data: Pick<CursorEvent, 'namespace' | 'key' | 'actor' | 'message'> & {
+    readonly url: string;
+    readonly request?: number | undefined;
+    readonly changes?: readonly (Pick<CursorEvent, 'key' | 'oldRevision' | 'newRevision'> & { readonly type: string })[];
+    readonly [more: string]: unknown;
+  };
+}
+
+/** What one request sends. */
+export interface Payload extends Pick<Message, 'id' | 'type'> {
+  readonly body: object;
 }
 
 function requestNumberOf({ action, message }: CursorEvent): number | undefined {
@@ -56,25 +65,23 @@ export function messageOf({ id, history }: StoredWebhook, group: string, event: 
   };
 }
 
-const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-/** Slack has no escape for formatting, mentions and bare links, but leaves inline code alone. */
-const literal = (text: string): string => `\`${escaped(text).replaceAll('`', "'").replaceAll(/\s+/g, ' ')}\``;
-
-function slackText({ type, data: { namespace, key, actor, message, url } }: Message): string {
-  const names = [namespace, key].filter((name) => name !== null).map(literal);
-  return [`<${escaped(url)}|${type}>`, ...names, `by ${literal(actor)}`].join(' ') + (message === '' ? '' : `: ${literal(message)}`);
+/** One message for the changes of entries that a command has made. @param last the message of the last of them */
+export function batchOf(last: Message, events: readonly CursorEvent[], origin: string): Message {
+  const { namespace, version, token, actor, message } = last.data;
+  const changes = events.map(({ action, key, oldRevision, newRevision }) => ({ type: action, key, oldRevision, newRevision }));
+  const url = events.length === 1 ? last.data.url : `${origin}/history/${namespace}`;
+  return { ...last, type: 'entries.changed', data: { namespace, key: null, changes, version, token, actor, message, url } };
 }
 
 export async function deliver(
   { settings, sources, version }: Services,
-  { url, format, secret, previous }: StoredWebhook,
-  message: Message,
+  { url, secret, previous }: StoredWebhook,
+  { id, type, body: content }: Payload,
   signal: AbortSignal,
-): Promise<WebhookDelivery> {
-  const { id, type } = message;
+): Promise<Attempt> {
   const nowMs = sources.nowMs();
   const seconds = String(Math.floor(nowMs / 1000));
-  const body = JSON.stringify(format === 'slack' ? { text: slackText(message) } : message);
+  const body = JSON.stringify(content);
   const signatures = [secret, ...(previous !== null && nowMs < previous.untilMs ? [previous.secret] : [])].map((one) => {
     const key = Buffer.from(one.slice(SECRET_PREFIX.length), 'base64');
     return `v1,${createHmac('sha256', key).update(`${id}.${seconds}.${body}`).digest('base64')}`;
@@ -86,7 +93,18 @@ export async function deliver(
     'webhook-timestamp': seconds,
     'webhook-signature': signatures.join(' '),
   };
-  const result = await send({ url, method: 'POST', headers, body, timeoutMs: DELIVERY_MS, signal, allow: settings.webhookAllow });
-  const ok = 'status' in result && result.status >= 200 && result.status < 300;
-  return { id, type, time: timeOf(nowMs), ok, status: null, error: null, ...result };
+  const result = await send({
+    url,
+    method: 'POST',
+    headers,
+    body,
+    timeoutMs: DELIVERY_MS,
+    signal,
+    allow: settings.webhookAllow,
+    isQueued: true,
+  });
+  const sent = { id, type, time: timeOf(nowMs) };
+  if ('error' in result) return { delivery: { ...sent, ok: false, status: null, error: result.error } };
+  const { status, retryAfter } = result;
+  return { delivery: { ...sent, ok: status >= 200 && status < 300, status, error: null }, retryAfter };
 }

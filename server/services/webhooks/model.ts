@@ -5,6 +5,9 @@ import { topicOf } from '../../../lib/contract/webhooks.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 
+/** Lowest level at which webhooks have batches and the topic `secrets`, and are encrypted. */
+export const WEBHOOKS_LEVEL = 6;
+
 export const DAY_MS = 86_400_000;
 const BACKOFF_MS = { first: 5_000, max: 3_600_000 } as const;
 const DELIVERIES_KEPT = 20;
@@ -20,6 +23,9 @@ export interface StoredWebhook extends Pick<Webhook, 'namespaces' | 'events' | '
   readonly id: string;
   readonly url: string;
   readonly state: 'active' | 'paused' | 'paused-after-failures';
+  /** Whether the last pause after failures was for a 410. It is no state of its own, so that older nodes can show the webhook. */
+  readonly isGone?: boolean;
+  readonly batch?: boolean | undefined;
   /** Cluster and lineage in which `state` was set. A restore begins another lineage, which pauses the webhook. */
   readonly history: string;
   readonly start: Cursors;
@@ -34,6 +40,12 @@ export interface Progress {
   readonly failure: { readonly revision: number; readonly count: number; readonly sinceMs: number; readonly retryAtMs: number } | null;
 }
 
+export interface Attempt {
+  readonly delivery: WebhookDelivery;
+  /** The header of the response. */
+  readonly retryAfter?: string | undefined;
+}
+
 export function storedOf(row: Pick<DocumentRow, 'content'> | null | undefined): StoredWebhook | null {
   return JSON.parse(row?.content ?? 'null') as StoredWebhook | null;
 }
@@ -43,6 +55,7 @@ export function progressOf({ start }: StoredWebhook, recorded: string | null): P
 }
 
 export function stateOf(hook: StoredWebhook, history: string): Webhook['state'] {
+  if (hook.state === 'paused-after-failures' && hook.isGone === true) return 'paused-after-410';
   return hook.state === 'active' && hook.history !== history ? 'paused-after-restore' : hook.state;
 }
 
@@ -54,9 +67,16 @@ export function withDelivery(progress: Progress, delivery: WebhookDelivery): Pro
   return { ...progress, deliveries: [delivery, ...progress.deliveries].slice(0, DELIVERIES_KEPT) };
 }
 
-export function afterAttempt(progress: Progress, delivery: WebhookDelivery, revision: number, nowMs: number): Progress {
+/** The wait that `Retry-After` asks for, as seconds or a date, up to a day; 0 if it is invalid. */
+function requestedWaitMs(retryAfter: string, nowMs: number): number {
+  // An HTTP date is in GMT, but its asctime form does not say so.
+  const waitMs = /^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : Date.parse(retryAfter.replace(/^([A-Z]\D.*\d)$/, '$1 GMT')) - nowMs;
+  return Number.isNaN(waitMs) ? 0 : Math.min(DAY_MS, waitMs);
+}
+
+export function afterAttempt(progress: Progress, { delivery, retryAfter = '' }: Attempt, revision: number, nowMs: number): Progress {
   const { count = 0, sinceMs = nowMs } = failureAt(progress, revision) ?? {};
-  const retryAtMs = nowMs + Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** count);
+  const retryAtMs = nowMs + Math.max(Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** count), requestedWaitMs(retryAfter, nowMs));
   return { ...withDelivery(progress, delivery), failure: delivery.ok ? null : { revision, count: count + 1, sinceMs, retryAtMs } };
 }
 

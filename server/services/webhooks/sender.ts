@@ -1,22 +1,16 @@
-/** Delivers the events of one webhook, one at a time. A cursor passes an event only after its delivery, so any recorded one is safe to resume from. */
+/** Delivers the events of one webhook, one request at a time. A cursor passes an event only after its delivery, so any recorded one is safe to resume from. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { historyOf } from '../../consistency/judge.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
+import { ServiceError } from '../errors.ts';
 import { EnginePorts, systemCall } from '../moves/engine-ports.ts';
 import { timeOf } from '../rows.ts';
-import { deliver, messageOf } from './message.ts';
-import {
-  afterAttempt,
-  DAY_MS,
-  failureAt,
-  isSubscribed,
-  type Progress,
-  progressOf,
-  stateOf,
-  type StoredWebhook,
-  withDelivery,
-} from './model.ts';
+import { deliver, type Message } from './message.ts';
+import { afterAttempt, DAY_MS, failureAt, type Progress, progressOf, stateOf, type StoredWebhook, withDelivery } from './model.ts';
+import { jsonParcel, type Parcel, type Pending, pendingOf, slackParcel, wholeCommands } from './parcels.ts';
+import { SLACK_PAUSE_MS } from './slack.ts';
 import { pauseAfterFailures } from './webhooks.ts';
 
 /** Shortest time between two records of the progress: after a delivery, and if events were only skipped. */
@@ -118,15 +112,52 @@ export class Sender {
     const page = (await this.#ports.read(isRetired ? CLUSTER_GROUP : group, query, 0))?.data;
     if (page === undefined) return false;
     if (page.expired) this.#noteExpiry(group);
-    for (const event of page.rows) {
-      if (this.#waitsForMove(event)) return false;
-      if (isSubscribed(this.#current.hook, event) && !(this.#maySend() && (await this.#deliver(group, event)))) return false;
-      this.#advance(group, event.cursor);
+    const whole = page.more ? wholeCommands(page.rows) : page.rows;
+    const held = whole.findIndex((event) => this.#waitsForMove(event));
+    const events = held === -1 ? whole : whole.slice(0, held);
+    const { hook, revision } = this.#current;
+    const pending = pendingOf(hook, group, events, this.#options.origin);
+    const [first, ...rest] = pending;
+    if (hook.format === 'slack' && first !== undefined) return this.#post(group, first, rest);
+    for (const one of pending) {
+      if (this.#current.revision !== revision) return true;
+      if (!(await this.#deliver(group, jsonParcel(one)))) return false;
+    }
+    const last = events.at(-1);
+    if (last !== undefined) {
+      this.#advance(group, last.cursor);
       this.#unrecorded ??= 'skipped';
     }
+    if (held !== -1 || page.more) return held === -1;
     this.#advance(group, page.next);
-    if (!page.more) this.#settled.set(group, state);
-    return page.more;
+    this.#settled.set(group, state);
+    return false;
+  }
+
+  /** Sends one message to Slack, and waits until it accepts another. @returns whether it was delivered */
+  async #post(group: string, first: Pending, rest: readonly Pending[]): Promise<boolean> {
+    const { revision } = this.#current;
+    const titles = new Map<string, Promise<string | null>>();
+    const parcel = await slackParcel(first, rest, (message) => {
+      const title = titles.get(message.data.url) ?? this.#titleOf(message);
+      titles.set(message.data.url, title);
+      return title;
+    });
+    if (this.#current.revision !== revision) return true;
+    if (!(await this.#deliver(group, parcel))) return false;
+    return sleep(SLACK_PAUSE_MS, true, { signal: this.#stop.signal }).catch(() => false);
+  }
+
+  /** The current title of a message's change request; null if it has none, or its group is unavailable. */
+  async #titleOf({ data: { namespace, request: number } }: Message): Promise<string | null> {
+    if (namespace === null || number === undefined) return null;
+    try {
+      const query = { type: 'changeRequest', namespace, number, detail: 'head' } as const;
+      return (await this.#options.services.reads.scan(namespace, query, systemCall(this.#stop.signal))).data?.title ?? null;
+    } catch (error) {
+      if (error instanceof ServiceError) return null;
+      throw error;
+    }
   }
 
   #cursor(group: string): EventCursor | undefined {
@@ -164,19 +195,25 @@ export class Sender {
     this.#unrecorded = 'delivered';
   }
 
-  async #deliver(group: string, event: CursorEvent): Promise<boolean> {
-    const { services, origin, warn } = this.#options;
+  async #deliver(group: string, parcel: Parcel): Promise<boolean> {
+    if (!this.#maySend()) return false;
+    const { services, warn } = this.#options;
     const { name, hook, revision } = this.#current;
     const { signal } = this.#stop;
-    const delivery = await deliver(services, hook, messageOf(hook, group, event, origin), signal);
+    const attempt = await deliver(services, hook, parcel, signal);
+    const { status, error } = attempt.delivery;
     if (signal.aborted) return false;
     const nowMs = services.sources.nowMs();
-    this.#progress = afterAttempt(this.#progress, delivery, revision, nowMs);
+    this.#progress = afterAttempt(this.#progress, attempt, revision, nowMs);
     this.#unrecorded = 'delivered';
     const { failure } = this.#progress;
-    if (failure === null) return true;
-    warn({ webhook: name, status: delivery.status, error: delivery.error }, 'webhook-failed');
-    if (nowMs - failure.sinceMs >= DAY_MS) {
+    if (failure === null) {
+      this.#advance(group, parcel.cursor);
+      return true;
+    }
+    warn({ webhook: name, status, error }, 'webhook-failed');
+    const isGone = status === 410;
+    if (isGone || nowMs - failure.sinceMs >= DAY_MS) {
       const write = {
         idempotencyKey: null,
         resource: 'pause-webhook',
@@ -185,7 +222,7 @@ export class Sender {
         clock: null,
         confirmed: null,
       } as const;
-      await pauseAfterFailures(services, { ...systemCall(signal), write }, { name, expected: revision });
+      await pauseAfterFailures(services, { ...systemCall(signal), write }, { name, expected: revision }, isGone);
       warn({ webhook: name }, 'webhook-paused');
     }
     return false;

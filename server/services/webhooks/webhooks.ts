@@ -16,7 +16,18 @@ import { urlFault } from '../outbound/rules.ts';
 import { timeOf } from '../rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../rules/documents.ts';
 import { deliver, SECRET_PREFIX } from './message.ts';
-import { type Cursors, DAY_MS, failureAt, progressOf, stateOf, storedOf, type StoredWebhook, WEBHOOK_DOCUMENTS } from './model.ts';
+import {
+  type Cursors,
+  DAY_MS,
+  failureAt,
+  progressOf,
+  stateOf,
+  storedOf,
+  type StoredWebhook,
+  WEBHOOK_DOCUMENTS,
+  WEBHOOKS_LEVEL,
+} from './model.ts';
+import { slackLine } from './slack.ts';
 
 const WEBHOOKS_MAX = 50;
 
@@ -50,6 +61,7 @@ function viewOf({ engine }: Services, row: DocumentRow): Webhook {
     namespaces: hook.namespaces,
     events: hook.events,
     format: hook.format,
+    batch: hook.batch ?? false,
     paused: state !== 'active',
     state: failure === null ? state : 'failing',
     retryAt: failure === null ? null : timeOf(failure.retryAtMs),
@@ -124,7 +136,8 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   const { engine, settings } = services;
   const fault = body.url === undefined ? null : urlFault(body.url, settings.webhookAllow);
   if (fault !== null) throw invalidUrl(fault);
-  await requireDocuments(services, call, REVIEW_LEVEL);
+  // An older leader would ignore these settings.
+  await requireDocuments(services, call, body.batch === true ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
   const known = storedOf((await readDocument(services, linearizable(call), 'webhook', target.name)).data.document);
   const start = known === null ? await ends(services, call) : null;
   const history = historyOf(engine, CLUSTER_GROUP);
@@ -138,8 +151,8 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   const state = body.paused === undefined ? null : body.paused ? 'paused' : 'active';
   return change(services, call, target, state ?? '', (current) => {
     const hook = current ?? create();
-    const { url = hook.url, namespaces = hook.namespaces, events = hook.events, format = hook.format } = body;
-    return { ...hook, url, namespaces, events, format, ...(state === null ? {} : { state, history }) };
+    const { url = hook.url, namespaces = hook.namespaces, events = hook.events, format = hook.format, batch = hook.batch } = body;
+    return { ...hook, url, namespaces, events, format, batch, ...(state === null ? {} : { state, history }) };
   });
 }
 
@@ -154,10 +167,11 @@ export function rotateWebhookSecret(services: Services, call: WriteCall, name: s
   });
 }
 
-export function pauseAfterFailures(services: Services, call: WriteCall, target: WebhookTarget): Changed {
-  return change(services, call, target, 'paused after a day of failures', (hook) => ({
+export function pauseAfterFailures(services: Services, call: WriteCall, target: WebhookTarget, isGone: boolean): Changed {
+  return change(services, call, target, isGone ? 'paused after 410 Gone' : 'paused after a day of failures', (hook) => ({
     ...existing(target.name, hook),
     state: 'paused-after-failures',
+    isGone,
   }));
 }
 
@@ -167,5 +181,6 @@ export async function testWebhook(services: Services, call: Call, name: string, 
   const hook = existing(name, storedOf((await readDocument(services, linearizable(call), 'webhook', name)).data.document));
   const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
   const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.nowMs()), data };
-  return deliver(services, hook, message, call.gone());
+  const body = hook.format === 'slack' ? { text: slackLine(message, null) } : message;
+  return (await deliver(services, hook, { ...message, body }, call.gone())).delivery;
 }
