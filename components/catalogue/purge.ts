@@ -20,6 +20,8 @@ export const purgeText = {
   equalCurrent: 'The current revision has the same value, and keeps it.',
   equalUnknown: 'You cannot read the values of this key, so other revisions were not checked for the same value.',
   openRequests: 'Open change requests keep their values of this key, unless you close them first:',
+  discardDrafts: (drafts: readonly { readonly number: number; readonly author: string }[]) =>
+    `Also close these private drafts, and erase their values of this key: ${drafts.map((draft) => `#${draft.number} of ${draft.author}`).join(', ')}`,
   finishedRequests: 'Closed and published change requests lose all their values of this key:',
   confirm: (namespace: string) => `Type ${namespace} to confirm`,
   submit: (n: number) => `Purge ${count(n, 'revision', 'revisions')}`,

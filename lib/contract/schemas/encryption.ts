@@ -59,6 +59,7 @@ export const PurgeRequest = z
       .array(z.int().min(1))
       .max(PURGED_REVISIONS_MAX)
       .meta({ description: 'Empty: purge only the values in finished change requests' }),
+    discardDrafts: z.boolean().optional().meta({ description: 'First close all drafts with a value of the key, whoever wrote them' }),
     message: Message.optional(),
   })
   .meta({ id: 'PurgeRequest' });
@@ -68,6 +69,9 @@ const purge = z.object({
   revisions: z.array(count),
   finishedRequests: z.array(count).meta({ description: 'Closed and published change requests that lose their values of the key' }),
   openRequests: z.array(count).meta({ description: 'Drafts and open change requests, which keep their values of the key' }),
+  drafts: z
+    .array(z.object({ number: count, author: z.string() }))
+    .meta({ description: 'The drafts among `openRequests`, and those that `discardDrafts` adds to `finishedRequests`' }),
 });
 
 export const PurgeDryRun = purge

@@ -33,6 +33,7 @@ export function addEncryptionCommands(command: Register, program: Command): void
     async () => (await import('./purge.ts')).purge,
     [
       ['--requests-only', 'name no revision: erase only the values in finished change requests'],
+      ['--discard-drafts', "also close every user's drafts with a value of the key, and erase those values"],
       ['-m, --message <text>', 'the reason, for the audit log'],
       ['--dry-run', 'only show what would be erased, and which copies would remain'],
       yesOption,

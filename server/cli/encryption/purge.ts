@@ -7,15 +7,23 @@ import { CommandError, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import type { Run } from '../program.ts';
 
-function textOf(headline: string, { revisions, finishedRequests, openRequests, sameValue }: PurgeDryRun): string {
+type Preview = Omit<PurgeDryRun, 'drafts'> & Partial<Pick<PurgeDryRun, 'drafts'>>;
+
+/** @param drafts missing in the response of an older node */
+function textOf(headline: string, { revisions, finishedRequests, openRequests, drafts = [], sameValue }: Preview): string {
+  const named = new Map(drafts.map(({ number, author }) => [number, `draft #${number} of ${author}`]));
   const remaining = [
-    ...openRequests.map((number) => `  change request #${number} is open: close it, then purge`),
+    ...openRequests.map((number) =>
+      named.has(number) ? `  ${named.get(number)}: add --discard-drafts` : `  change request #${number} is open: close it, then purge`,
+    ),
     ...(sameValue?.map((revision) => `  revision ${revision} has the same value`) ?? ['  other revisions, which could not be compared']),
   ];
   return [
     headline,
     ...revisions.map((revision) => `  revision ${revision}`),
-    ...finishedRequests.map((number) => `  its values in change request #${number}`),
+    ...finishedRequests.map((number) =>
+      named.has(number) ? `  its values in ${named.get(number)}, and closes it` : `  its values in change request #${number}`,
+    ),
     ...(remaining.length === 0 ? [] : ['Not included:', ...remaining]),
     '',
   ].join('\n');
@@ -27,7 +35,7 @@ export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]
   const revisions = revisionTexts.map((text) => numberArgument(text, 'a revision', 1));
   if (flagOption(run, 'requestsOnly') === revisions.length > 0)
     throw new UsageError(`either name the revisions to purge, which ${COMMAND} history lists, or use --requests-only`);
-  const body = { revisions, message: textOption(run, 'message') };
+  const body = { revisions, discardDrafts: flagOption(run, 'discardDrafts') || undefined, message: textOption(run, 'message') };
   await withClient(run, async ({ client, write, output }) => {
     const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
     const preview = textOf(`${namespace} ${key}: would purge`, plan);

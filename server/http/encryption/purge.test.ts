@@ -94,6 +94,7 @@ test('the dry run names equal revisions only to those who may read them, and ope
     sameValue: [3],
     openRequests: [1],
     finishedRequests: [],
+    drafts: [],
   });
   expect((await t.purge([1], 'dryRun=true', { key: (await t.bed.api.key('admin', ['shop'])).secret })).json['sameValue']).toBeNull();
   expect((await t.history()).at(-1)).toMatchObject({ value: 'leaked' });

@@ -41,13 +41,13 @@ export const encryptionRoutes = [
     kind: 'write',
     summary: 'Purge old values',
     description:
-      'Erases the values of old revisions, and all values of the key in closed and published change requests. Needs `confirm` with the name of the namespace, or `dryRun=true`.',
+      'Erases the values of old revisions, and all values of the key in closed and published change requests; with `discardDrafts` also in drafts. Needs `confirm` with the name of the namespace, or `dryRun=true`.',
     query: BatchQuery,
     body: schemas.PurgeRequest,
     answers: { 200: { description: 'Purged; with `dryRun`, what would be', schema: z.union([schemas.Purged, schemas.PurgeDryRun]) } },
-    handle: async ({ api, call, write, params: { namespace, key }, query, body: { revisions, message = '' } }) =>
+    handle: async ({ api, call, write, params: { namespace, key }, query, body: { revisions, discardDrafts = false, message = '' } }) =>
       query.dryRun
-        ? readAnswer(await dryRunPurge(api.services, call, { namespace, key, revisions }))
-        : wroteAnswer(await purge(api.services, write(), { namespace, key, revisions }, message)),
+        ? readAnswer(await dryRunPurge(api.services, call, { namespace, key, revisions, discardDrafts }))
+        : wroteAnswer(await purge(api.services, write(), { namespace, key, revisions, discardDrafts }, message)),
   }),
 ];

@@ -5,7 +5,7 @@ import type { PurgeDryRun, Purged } from '../../../lib/contract/schemas/encrypti
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { EncryptionError } from '../../encryption/envelope.ts';
-import type { AnswerOf, PurgeTarget } from '../../state/types.ts';
+import type { AnswerOf, PurgeTarget, RequestHead } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -14,11 +14,18 @@ import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
 import { EnginePorts } from '../moves/engine-ports.ts';
 import { withRestricted } from '../restricted/permission.ts';
+import { closeDrafts, draftsAmong } from './drafts.ts';
 import { drivePurge } from './drive.ts';
 
 const HISTORY_ROWS = 200;
 
-type Plan = Pick<Purged, 'revisions' | 'openRequests' | 'finishedRequests'>;
+type Plan = Pick<Purged, 'revisions' | 'openRequests' | 'finishedRequests'> & { readonly drafts: readonly RequestHead[] };
+
+export interface PurgeOrder extends PurgeTarget {
+  readonly discardDrafts: boolean;
+}
+
+const listed = (drafts: readonly RequestHead[]): Purged['drafts'] => drafts.map(({ number, author }) => ({ number, author: author.name }));
 
 /** A revision that was replaced never becomes live again, so the result still holds when the purge is applied. */
 async function planPurge(services: Services, call: Call, { namespace, key, revisions: named }: PurgeTarget): Promise<ReadResult<Plan>> {
@@ -34,7 +41,8 @@ async function planPurge(services: Services, call: Call, { namespace, key, revis
   if (last > newest) throw refusal('revision-not-found', `${key} has no revision ${last}; its newest is ${newest}`);
   if (isLive && last === newest)
     throw refusal('revision-current', `revision ${last} is the current value of ${key}: replace or delete it first, then purge it`);
-  return { ...read, data: { revisions, openRequests: [...openRequests], finishedRequests: [...finishedRequests] } };
+  const drafts = await draftsAmong(services, call, namespace, openRequests);
+  return { ...read, data: { revisions, openRequests: [...openRequests], finishedRequests: [...finishedRequests], drafts } };
 }
 
 async function sameValueAs(services: Services, call: Call, { namespace, key, revisions }: PurgeTarget): Promise<number[] | null> {
@@ -56,13 +64,17 @@ async function sameValueAs(services: Services, call: Call, { namespace, key, rev
   return [...hashes].flatMap(([revision, print]) => (purged.has(print) && !revisions.includes(revision) ? revision : [])).toReversed();
 }
 
-export async function dryRunPurge(services: Services, call: Call, target: PurgeTarget): Promise<ReadResult<PurgeDryRun>> {
+export async function dryRunPurge(services: Services, call: Call, target: PurgeOrder): Promise<ReadResult<PurgeDryRun>> {
   const plan = await planPurge(services, call, target);
   const sameValue = await sameValueAs(services, call, target).catch((error: unknown) => {
     if (error instanceof EncryptionError) return null;
     throw error;
   });
-  return { ...plan, data: { dryRun: true, ...plan.data, sameValue } };
+  const { revisions, drafts } = plan.data;
+  const discarded = target.discardDrafts ? drafts.map(({ number }) => number) : [];
+  const openRequests = plan.data.openRequests.filter((number) => !discarded.includes(number));
+  const finishedRequests = [...plan.data.finishedRequests, ...discarded].toSorted((a, b) => a - b);
+  return { ...plan, data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: listed(drafts), sameValue } };
 }
 
 async function latestPositions(ports: EnginePorts, groups: readonly string[]): Promise<Map<string, LogPosition>> {
@@ -70,15 +82,21 @@ async function latestPositions(ports: EnginePorts, groups: readonly string[]): P
   return new Map(reads.flatMap(({ group, read }) => (read === null ? [] : [[group, read.applied] as const])));
 }
 
-export async function purge(services: Services, call: WriteCall, named: PurgeTarget, message: string): Promise<WriteResult<Purged>> {
+export async function purge(services: Services, call: WriteCall, order: PurgeOrder, reason: string): Promise<WriteResult<Purged>> {
   const { engine, remote, sources, waits } = services;
-  const { data: plan } = await planPurge(services, call, named);
-  const target = { ...named, revisions: plan.revisions };
+  const { data: before } = await planPurge(services, call, order);
+  const target = { namespace: order.namespace, key: order.key, revisions: before.revisions };
   if (call.write.confirmed !== target.namespace)
     throw new ServiceError(
       'confirmation-needed',
       `a purge cannot be undone: it needs ?confirm=${encodeURIComponent(target.namespace)}; nothing was purged`,
     );
+  const closing = order.discardDrafts ? before.drafts : [];
+  await closeDrafts(services, call, closing, target.key);
+  const plan = closing.length === 0 ? before : (await planPurge(services, call, order)).data;
+  const discarded = closing.filter(({ number }) => plan.finishedRequests.includes(number));
+  const note = `${discarded.length} ${discarded.length === 1 ? 'draft' : 'drafts'} discarded`;
+  const message = discarded.length === 0 ? reason : reason === '' ? note : `${reason} (${note})`;
   const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
   const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.restMs(written.deadlineMs))));
   const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping });
@@ -95,5 +113,10 @@ export async function purge(services: Services, call: WriteCall, named: PurgeTar
   const position = reached.get(written.group) ?? written.position;
   const also = [...reached].flatMap(([group, applied]) => (group === written.group ? [] : { group, applied, waitedMs: 0 }));
   const version = [formatVersion(written.group, position), ...also.map(({ group, applied }) => formatVersion(group, applied))].join(',');
-  return { ...written, position, also, data: { ...plan, finishedRequests, version, pending } };
+  return {
+    ...written,
+    position,
+    also,
+    data: { ...plan, drafts: listed([...discarded, ...plan.drafts]), finishedRequests, version, pending },
+  };
 }

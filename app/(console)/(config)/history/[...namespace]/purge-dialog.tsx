@@ -43,13 +43,16 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
   const queries = useQueryClient();
   const { data: plan, notice } = useSnapshot(async () => (await config.dryRunPurge(namespace, key, { revisions: [revision] })).data);
   const [addsEqual, setAddsEqual] = useState(false);
+  const [discardDrafts, setDiscardDrafts] = useState(false);
   const [message, setMessage] = useState('');
   const [typed, setTyped] = useState('');
   const equal = plan?.sameValue?.filter((each) => each !== newest.revision) ?? [];
+  const drafts = plan?.drafts ?? [];
   const addable = equal.slice(0, PURGED_REVISIONS_MAX - 1);
   const revisions = [revision, ...(addsEqual ? addable : [])];
   const purge = useMutation({
-    mutationFn: async () => (await config.purge(namespace, key, { revisions, message }, { confirm: namespace })).data,
+    mutationFn: async () =>
+      (await config.purge(namespace, key, { revisions, message, discardDrafts: discardDrafts || undefined }, { confirm: namespace })).data,
     onSuccess: ({ pending }) => {
       dropPurged(queries);
       if (pending.length > 0) return;
@@ -109,7 +112,15 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
               </CheckField>
             )}
             {equal.length > addable.length ? <p>{words.equalLeft(equal.length - addable.length)}</p> : null}
-            {requests(words.openRequests, plan.openRequests)}
+            {drafts.length === 0 ? null : (
+              <CheckField checked={discardDrafts} onChange={setDiscardDrafts}>
+                {words.discardDrafts(drafts)}
+              </CheckField>
+            )}
+            {requests(
+              words.openRequests,
+              plan.openRequests.filter((number) => !drafts.some((draft) => draft.number === number)),
+            )}
             {requests(words.finishedRequests, plan.finishedRequests)}
             <MessageField value={message} onChange={setMessage} />
             <TypedName label={words.confirm(namespace)} value={typed} onChange={setTyped} />

@@ -1,0 +1,43 @@
+/** An administrator erases a leaked password wherever it lies. */
+import { hash } from 'node:crypto';
+import { afterAll, expect, test } from 'vitest';
+import { EncryptionBed } from '../../http/testing/encryption-bed.ts';
+import { put } from '../../http/testing/review-bed.ts';
+import { groupRule, signInUser } from '../../http/testing/test-users.ts';
+import { type Ended, TestBed } from '../testing/test-io.ts';
+
+const bed = new TestBed();
+afterAll(() => bed.remove());
+
+async function cli(n: EncryptionBed, line: string, key = n.bed.apis.adminKey): Promise<Ended> {
+  return bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: key } });
+}
+
+test("a purge discards other users' drafts on request, also of a user without access, and leaves other requests alone", async () => {
+  const n = await EncryptionBed.start();
+  const { api, apis } = n.bed;
+  await n.write('leaked', 'safe');
+  for (const group of ['team', 'former']) await api.put(`/api/v1/access-rules/${group}`, groupRule(group, 'editor'));
+  const [ann, bob] = [signInUser(apis.cluster, 'ann', ['team']), signInUser(apis.cluster, 'bob', ['former'])];
+  const draft = { title: 'Change', operations: [put('k', 'leaked'), put('other', 'work')], draft: true };
+  for (const who of [ann, bob]) await n.propose(who, draft.operations, { draft: true });
+  await n.propose(ann, [put('other', 'work')], { draft: true });
+  await n.propose(ann, [put('k', 'proposed')]);
+  await api.delete('/api/v1/access-rules/former');
+  await n.bed.group('g');
+  await n.bed.routed('shop', 'g');
+  const admin = (await api.key('admin', ['shop'])).secret;
+
+  const kept = (await cli(n, 'purge shop k 1 --yes', admin)).stdout;
+  expect(kept).toMatch(/Not included:\n.*draft #1 of ann: add --discard-drafts.*\n.*draft #2 of bob.*\n.*#4 is open: close it/);
+  expect((await cli(n, 'purge shop k 1 --discard-drafts --dry-run', admin)).stdout).toMatch(/draft #2 of bob.*\nNot included:\n.*#4.*\n$/);
+  await cli(n, 'purge shop k 1 --discard-drafts', admin);
+  expect(await n.show(ann, 1)).toMatchObject({ state: 'draft', changes: [{ value: 'leaked' }, {}] });
+
+  const purged = await cli(n, 'purge shop k --requests-only --discard-drafts --yes', admin);
+  expect(purged.stdout).toMatch(/draft #1 of ann, and closes it\n.*draft #2 of bob, and closes it\nNot included:\n.*#4.*\n$/);
+  expect(['leaked', hash('sha256', JSON.stringify(draft))].flatMap((text) => n.tablesWith(text))).toEqual([]);
+  expect(await n.show(ann, 1)).toMatchObject({ state: 'closed', changes: [{ purged: true }, { value: 'work' }] });
+  expect([(await n.show(ann, 3)).state, (await n.show(ann, 4)).state]).toEqual(['draft', 'open']);
+  expect((await api.get('/api/v1/audit?action=config.purged')).text).toContain('2 drafts discarded');
+});
