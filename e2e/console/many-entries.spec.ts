@@ -84,8 +84,8 @@ test('says what an import would change before it does, and exports what comes ba
   await expectAccessible(page, 'dialog');
   await config.dialog.getByRole('button', { name: 'Download' }).click();
   const content = await readFile(await (await download).path(), 'utf8');
-  expect(content).toContain('# confman: {"type":"number"}\nlimit=10\n');
-  expect(content).toContain('# confman: {"type":"boolean"}\nnew=true\n');
+  expect(content).toContain('# confman: {"key":"limit","type":"number"}\nlimit=10\n');
+  expect(content).toContain('# confman: {"key":"new","type":"boolean"}\nnew=true\n');
 
   // All of it comes back, types too, over a change and a deletion.
   await api.client.config.put(namespace, 'limit', { value: 'none', type: 'text' });

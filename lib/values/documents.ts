@@ -2,17 +2,20 @@
 import { ENTRY_TYPES } from '../contract/model.ts';
 import type { EntryType } from '../contract/model.ts';
 import { checkValue } from './check-value.ts';
-import type { ParsedEntry } from './entry.ts';
+import type { DocumentNote, OnNote, ParsedEntry } from './entry.ts';
 import { writeEnv, readEnv } from './env.ts';
 import { isFault } from './fault.ts';
+import type { ValueFault } from './fault.ts';
 import { typeOfFile } from './file-type.ts';
-import { readIni } from './ini.ts';
 import { jsonEntries } from './json-entries.ts';
 import { withoutComments } from './json.ts';
+import { withMarkedTypes } from './marks.ts';
 import type { Found } from './moving/found.ts';
 import { plainFault } from './plain-fault.ts';
-import { readProperties, writeProperties } from './properties.ts';
-import { isSection } from './whole-file.ts';
+import { propertiesDocuments, readProperties, writeProperties } from './properties.ts';
+import type { Shape } from './shape.ts';
+import { mergeProfiles, SPRING_SHAPE } from './spring.ts';
+import { CONFLICT, conflictLine, isSection } from './whole-file.ts';
 import { yamlString } from './yaml-text.ts';
 
 export const TRANSFER_FORMATS = ['json', 'yaml', 'env', 'properties'] as const;
@@ -27,6 +30,7 @@ export type Parsed =
       readonly entries: readonly ParsedEntry[];
       /** The namespace that an export names; absent in other documents. */
       readonly namespace?: string | undefined;
+      readonly notes?: readonly DocumentNote[] | undefined;
     }
   /** The document as a whole is invalid. */
   | { readonly kind: 'fault'; readonly message: string };
@@ -74,37 +78,62 @@ export function formatOfExport(text: string): 'json' | 'yaml' | null {
 /**
  * Parses a document into entries, whose values are copied from its text.
  *
- * @param separator flattens nested maps by joining their keys; with null, a nested map becomes one entry
+ * @param how the shape, or only its separator
  */
-export async function parseDocument(format: ImportFormat, source: string, separator: string | null = null): Promise<Parsed> {
-  const parsed = await parseText(format, withPlainLines(source.replace(/^\ufeff/, '')), separator);
-  if (parsed.kind === 'fault' || separator === null || !['json', 'yaml', 'toml'].includes(format)) return parsed;
-  // Flattening can give two different settings the same key.
+export async function parseDocument(format: ImportFormat, source: string, how: Shape | string | null = null): Promise<Parsed> {
+  const shape = how === null || typeof how === 'string' ? { separator: how } : how;
+  const text = withPlainLines(source.replace(/^\ufeff/, ''));
+  const notes: DocumentNote[] = [];
+  const onNote: OnNote = (note) => void notes.push(note);
+  const parsed = await parseText(format, text, shape, onNote);
+  // Markers within a quoted value are part of it.
+  const conflict = conflictLine(text);
+  if (conflict !== null && (parsed.kind === 'fault' || parsed.entries.some(({ line }) => line === conflict)))
+    return { kind: 'fault', message: `line ${conflict}: ${CONFLICT}` };
+  if (parsed.kind === 'fault') return parsed;
+  const isFlattened = typeof shape.separator === 'string' && ['json', 'yaml', 'toml'].includes(format);
+  const collision = isFlattened ? collisionOf(parsed.entries) : null;
+  if (collision !== null) return collision;
+  const entries = format === 'env' || format === 'properties' ? parsed.entries : withMarkedTypes(parsed.entries, text, onNote);
+  return { ...parsed, entries, ...(notes.length === 0 ? {} : { notes }) };
+}
+
+/** Finds two different settings to which flattening has given the same key. */
+function collisionOf(entries: readonly ParsedEntry[]): Parsed | null {
   const lines = new Map<string, number | undefined>();
-  for (const { key, line } of parsed.entries) {
+  for (const { key, line } of entries) {
     const other = lines.get(key);
     if (other !== undefined) return { kind: 'fault', message: `line ${line}: the key ${key} is also set in line ${other}` };
     lines.set(key, line);
   }
-  return parsed;
+  return null;
 }
 
-async function parseText(format: ImportFormat, text: string, separator: string | null): Promise<Parsed> {
+async function parseText(format: ImportFormat, text: string, shape: Shape, onNote: OnNote): Promise<Parsed> {
   if (text.trim() === '' && (format === 'json' || format === 'yaml')) return { kind: 'fault', message: 'there is nothing in it' };
+  const { springProfiles: profiles } = shape;
   switch (format) {
     case 'env':
-      return readLines(readEnv, text);
+      return attempt(() => readEnv(text, onNote));
     case 'properties':
-      return readLines(readProperties, text);
+      return attempt(() =>
+        profiles === undefined ? readProperties(text, onNote) : mergeProfiles(propertiesDocuments(text, onNote), profiles, onNote),
+      );
     case 'json':
-      return parseJson(text, separator);
-    case 'yaml':
-      return parseYaml(text, separator);
-    case 'ini':
-      return readLines((lines) => readIni(lines, separator ?? '/'), text);
+      return parseJson(text, shape);
+    case 'yaml': {
+      if (profiles === undefined) return parseYaml(text, shape);
+      const documents = (await import('./yaml-entries.ts')).yamlDocuments(text, SPRING_SHAPE);
+      if (documents === null) return NO_MAP;
+      return isFault(documents) ? faultOf(documents) : attempt(() => mergeProfiles(documents, profiles, onNote));
+    }
+    case 'ini': {
+      const { readIni } = await import('./ini/ini.ts');
+      return attempt(() => readIni(text, shape, onNote));
+    }
     case 'toml': {
       const { readToml } = await import('./toml.ts');
-      return readLines((lines) => readToml(lines, separator), text);
+      return attempt(() => readToml(text, shape));
     }
   }
 }
@@ -114,28 +143,32 @@ function withPlainLines(text: string): string {
   return text.includes('\n') ? text.replaceAll('\r\n', '\n') : text.replaceAll('\r', '\n');
 }
 
-function readLines(read: (text: string) => readonly ParsedEntry[], text: string): Parsed {
+function faultOf({ line, column, detail }: ValueFault): Parsed {
+  return { kind: 'fault', message: `line ${line}, column ${column}: ${detail}` };
+}
+
+function attempt(read: () => readonly ParsedEntry[]): Parsed {
   try {
-    return { kind: 'entries', entries: read(text) };
+    return { kind: 'entries', entries: read() };
   } catch (error) {
     return { kind: 'fault', message: error instanceof Error ? error.message : String(error) };
   }
 }
 
-async function parseJson(source: string, separator: string | null): Promise<Parsed> {
+async function parseJson(source: string, shape: Shape): Promise<Parsed> {
   const text = plainFault('json', source) === null ? source : withoutComments(source);
   const fault = plainFault('json', text);
-  if (fault !== null) return { kind: 'fault', message: `line ${fault.line}, column ${fault.column}: ${fault.detail}` };
+  if (fault !== null) return faultOf(fault);
   const content: unknown = JSON.parse(text);
   const known = fromExport(content) ?? (await fromAnswer(content, text));
   if (known !== null) return known;
-  const entries = jsonEntries(text, separator);
+  const entries = jsonEntries(text, shape);
   return entries === null ? NO_MAP : { kind: 'entries', entries };
 }
 
-async function parseYaml(text: string, separator: string | null): Promise<Parsed> {
+async function parseYaml(text: string, shape: Shape): Promise<Parsed> {
   const { yamlData, yamlEntries } = await import('./yaml-entries.ts');
-  const entries = yamlEntries(text, separator);
+  const entries = yamlEntries(text, shape);
   if (entries === null) return NO_MAP;
   if (isFault(entries) && /^kind: *(?:ConfigMap|Secret)\b/m.test(text)) {
     // Manifests often have several documents, which other maps may not have.
@@ -143,7 +176,7 @@ async function parseYaml(text: string, separator: string | null): Promise<Parsed
     const found = readFound(() => readKubernetes(text));
     if (found !== null) return entriesOf(found);
   }
-  if (isFault(entries)) return { kind: 'fault', message: `line ${entries.line}, column ${entries.column}: ${entries.detail}` };
+  if (isFault(entries)) return faultOf(entries);
   const keys = new Set(entries.map(({ key }) => key));
   const content = keys.has(DOCUMENT_MARK) || keys.has('apiVersion') ? yamlData(text) : null;
   return fromExport(content) ?? (await fromAnswer(content, text)) ?? { kind: 'entries', entries };

@@ -8,6 +8,8 @@ export interface ParsedEntry {
   readonly type: EntryType;
   /** Whether the source states the type, as an export or a JSON number does. */
   readonly explicitType?: boolean | undefined;
+  /** Whether the source has null here. Over a text entry, that is the empty text. */
+  readonly isNull?: boolean | undefined;
   /** Without one, an existing entry keeps its description; an empty one removes it. */
   readonly description?: string | undefined;
   /** Line of the key in its document, from 1. */
@@ -17,3 +19,11 @@ export interface ParsedEntry {
   /** Warning for the user. It never quotes the value. */
   readonly note?: string | undefined;
 }
+
+/** Warning about a document, which is shown even if no entry changes. It never quotes a value. */
+export interface DocumentNote {
+  readonly line?: number | undefined;
+  readonly text: string;
+}
+
+export type OnNote = (note: DocumentNote) => void;

@@ -3,12 +3,14 @@
 /** The largest value that any node accepts. References can double a value with each line. */
 const EXPANDED_CHARS_MAX = 8 * 1024 * 1024;
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r' };
-/** Matches an escape, `$$`, `$NAME`, `${NAME}`, the start of `${NAME:-word}` or of an unknown form, or a brace. */
-const TOKEN = /\\([^])|\$\$|\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)(\}|:?[-+=?])|\$[{(]|[{}]/g;
+/** Matches an escape, `$NAME`, `${NAME}`, the start of `${NAME:-word}`, another form with `$`, a brace or a quote. */
+const TOKEN = /\\([^])|\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)(\}|:?[-+=?])|\$[-$\d@*#?![{(]|[{}"']/g;
+/** Matches the operators whose word becomes the value. */
+const HAS_WORD = /[-+=]$/;
 
 export interface Expanded {
   readonly text: string;
-  /** Whether the text still contains a reference or a command substitution. */
+  /** Whether the text still contains a reference, a special parameter or a command substitution. */
   readonly unresolved: boolean;
 }
 
@@ -19,12 +21,14 @@ interface Frame {
   readonly operator: string;
   text: string;
   unresolved: boolean;
+  /** The quote that is open in its word, if any. */
+  quote?: string | undefined;
 }
 
 /**
  * Expands references to `variables`. Other references stay as they are written.
  *
- * @param escapes whether backslash escapes apply, as between double quotes
+ * @param escapes whether backslash escapes apply, as between double quotes; otherwise only `\$` is one
  * @throws Error if the result is larger than any value may be
  */
 export function expandReferences(source: string, variables: Map<string, string>, escapes: boolean): Expanded {
@@ -36,24 +40,34 @@ export function expandReferences(source: string, variables: Map<string, string>,
     frame.unresolved ||= unresolved;
     if (frame.text.length > Math.max(EXPANDED_CHARS_MAX, source.length)) throw new Error('a variable expands to more than 8 MiB');
   };
+  /** A quote opens only if another one and a brace follow it. */
+  const lastQuotes = new Map(['"', ...(escapes ? [] : ["'"])].map((quote) => [quote, source.lastIndexOf(quote, source.lastIndexOf('}'))]));
   let at = 0;
   for (const match of source.matchAll(TOKEN)) {
     const [token, letter, plain, braced, operator = ''] = match;
     const name = plain ?? braced ?? '';
     add(source.slice(at, match.index));
     at = match.index + token.length;
-    const closed = token === '}' ? open.pop() : undefined;
-    if (closed !== undefined) {
-      const { text, unresolved } = resolve(closed, variables);
+    const frame = open.at(-1) ?? root;
+    if (token === frame.quote) frame.quote = undefined;
+    else if (frame.quote === "'" || (frame.quote !== undefined && /^[{}']$/.test(token))) add(token);
+    else if (HAS_WORD.test(frame.operator) && match.index < (lastQuotes.get(token) ?? 0)) frame.quote = token;
+    else if (token === '}' && frame !== root) {
+      open.pop();
+      const { text, unresolved } = resolve(frame, variables);
       add(text, unresolved);
-    } else if (letter !== undefined) add(escapes && /[\\"$`nr]/.test(letter) ? (ESCAPED[letter] ?? letter) : token);
+    } else if (letter !== undefined) add(unescaped(letter, escapes));
     else if (plain !== undefined || operator === '}') add(variables.get(name) ?? token, !variables.has(name));
     else if (token.includes('{')) open.push({ opening: token, name, operator, text: '', unresolved: token === '${' });
-    else add(token, token === '$(');
+    else add(token, token.startsWith('$'));
   }
   add(source.slice(at));
   for (const frame of open.splice(0)) add(frame.opening + frame.text, frame.unresolved || frame.name !== '');
   return root;
+}
+
+function unescaped(letter: string, escapes: boolean): string {
+  return letter === '$' || (escapes && /[\\"`nr]/.test(letter)) ? (ESCAPED[letter] ?? letter) : `\\${letter}`;
 }
 
 function resolve(word: Frame, variables: Map<string, string>): Expanded {

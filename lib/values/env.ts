@@ -1,8 +1,9 @@
 /** Reads and writes `.env` files as shells, Node.js, dotenv and Compose do. Where these disagree, a value is never cut or executed. */
-import type { ParsedEntry } from './entry.ts';
+import type { OnNote, ParsedEntry } from './entry.ts';
 import { expandReferences } from './env-references.ts';
 import type { Expanded } from './env-references.ts';
 import { markedEntry, readComments, WARNING, writeComments } from './marks.ts';
+import type { Mark } from './marks.ts';
 import { isSection, sectionFault } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;
@@ -13,9 +14,14 @@ const LINE_END = /[^\S\n]*;?[^\S\n]*(?:\n|$)|[^\S\n]+#/y;
 /** Matches a line that has no value, and passes on what other lines have set. */
 const EXPORT = /^\s*export(?:[^\S\n]+[A-Za-z_]\w*)+[^\S\n]*;?[^\S\n]*(?:#.*)?$/;
 const UNRESOLVED = 'it refers to a variable that no line above sets, or to a shell feature: the reference is stored as written';
+const SHELL_DIFFERS = 'a shell reads this value differently: put it in single quotes if it is meant as written';
+/** Matches what a shell acts on outside quotes, and we do not: escapes, quotes, operators, `~`, and a second assignment. */
+const BARE_SYNTAX = /\\(?!\$)|\\\\|['"`;&|<>()]|(?:^|:)~|\s\w+=/;
+/** Matches a default or an alternative whose quotes we read as a shell does. */
+const QUOTED_WORD = /\$\{\w+:?[-+=](?:"[^"'\\`]*"|'[^"'\\]*')\}/g;
 
 /** @throws Error naming the first invalid line */
-export function readEnv(source: string): readonly ParsedEntry[] {
+export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[] {
   const text = source.replaceAll('\r\n', '\n');
   const entries: ParsedEntry[] = [];
   const variables = new Map<string, string>();
@@ -25,7 +31,9 @@ export function readEnv(source: string): readonly ParsedEntry[] {
     let end = endOfLine(text, at);
     const first = text.slice(at, end);
     if (/^\s*(?:#|$)/.test(first)) comments.push(first);
-    else if (!EXPORT.test(first)) {
+    // An empty comment keeps the distance between a mark and its line.
+    else if (EXPORT.test(first)) comments.push('#');
+    else {
       const name = lengthOf(NAME, text, at);
       if (name === 0) throw new Error(isSection(first) ? sectionFault(line) : `line ${line} is not NAME=value`);
       const found = readValue(text, at + name, line);
@@ -33,19 +41,32 @@ export function readEnv(source: string): readonly ParsedEntry[] {
       const key = /\w[\w.\-/]*(?=[^\S\n]*=$)/.exec(text.slice(at, at + name))?.[0] ?? '';
       const pieces = found.pieces.map((piece) => expand(piece, variables));
       const value = pieces.map((piece) => piece.text).join('');
-      const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : undefined;
+      const differs = found.isLoose === true || found.pieces.some(shellDiffers);
+      const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : differs ? SHELL_DIFFERS : undefined;
+      const mark = readComments(comments, { line, onNote, sets: (marked, each) => exportsAs(marked, each, key, variables) });
       variables.set(key, value);
-      entries.push({
-        ...markedEntry({ key, value, source: text.slice(at + name, found.end) }, readComments(comments), quoted),
-        line,
-        note,
-      });
+      entries.push({ ...markedEntry({ key, value, source: text.slice(at + name, found.end) }, mark, quoted), line, note });
       comments = [];
     }
     for (let each = text.indexOf('\n', at); each !== -1 && each <= end; each = text.indexOf('\n', each + 1)) line += 1;
     at = end + 1;
   }
   return entries;
+}
+
+/** Whether an export writes a key as the variable `name`. */
+function exportsAs(key: string, mark: Mark, name: string, above: ReadonlyMap<string, string>): boolean {
+  if (mark.name !== undefined) return mark.name === name;
+  const plain = plainName(key);
+  // Earlier exports did not record numbered names. Such a name follows the variable that has taken the plain one.
+  return name === plain || name === key || (name.replace(/_\d+$/, '') === plain && (plain === '_' || above.has(plain)));
+}
+
+/** Whether a shell gives a piece another meaning than we do, or than dotenv does. */
+function shellDiffers({ quote, text }: Piece): boolean {
+  if (quote === '') return BARE_SYNTAX.test(text.replaceAll(QUOTED_WORD, ''));
+  if (quote !== '"') return quote === '`' || text.includes("\\'");
+  return /\\[nr\n]|`/.test(text.replaceAll(/\\[\\`]/g, ''));
 }
 
 function endOfLine(text: string, from: number): number {
@@ -73,6 +94,8 @@ interface Found {
   readonly pieces: readonly Piece[];
   /** Offset after the value. */
   readonly end: number;
+  /** Whether a shell would end the value elsewhere. */
+  readonly isLoose?: boolean;
 }
 
 function readValue(text: string, from: number, line: number): Found {
@@ -85,7 +108,10 @@ function readValue(text: string, from: number, line: number): Found {
   if (joined !== null) return joined;
   // dotenv takes everything between quotes at the two ends of a line, other quotes included.
   const rest = text.slice(start, endOfLine(text, start)).trimEnd();
-  if (rest.length > 1 && rest.endsWith(quote)) return { pieces: [{ quote, text: rest.slice(1, -1) }], end: start + rest.length };
+  if (rest.length > 1 && rest.endsWith(quote)) {
+    const inner = rest.slice(1, -1);
+    return { pieces: [{ quote, text: inner }], end: start + rest.length, isLoose: inner.replaceAll(QUOTED_WORD, '').includes(quote) };
+  }
   throw new Error(
     whole === null ? `the quote ${quote} in line ${line} is not closed` : `line ${line} continues after the quote that closes its value`,
   );
@@ -160,11 +186,16 @@ function isVariable(key: string): boolean {
   return /^[A-Za-z_]\w*$/.test(key);
 }
 
-function freeName(key: string, taken: Set<string>): string {
-  const plain = key
+function plainName(key: string): string {
+  if (isVariable(key)) return key;
+  return key
     .toUpperCase()
     .replaceAll(/[^A-Z0-9_]/g, '_')
     .replace(/^(?=\d)/, '_');
+}
+
+function freeName(key: string, taken: Set<string>): string {
+  const plain = plainName(key);
   let name = plain;
   for (let again = 2; taken.has(name); again += 1) name = `${plain}_${again}`;
   taken.add(name);
@@ -174,10 +205,15 @@ function freeName(key: string, taken: Set<string>): string {
 function variable({ key, type, value, description }: ParsedEntry, name: string): string {
   const line = `${name}=${quoted(value)}\n`;
   const back = readEnv(line)[0]?.value === value;
-  const mark = { ...(name === key ? {} : { key }), ...(type === 'text' ? {} : { type }), ...(back ? {} : { value }) };
+  const mark = {
+    ...(name === key ? {} : { key }),
+    ...(name === plainName(key) ? {} : { name }),
+    ...(type === 'text' ? {} : { type }),
+    ...(back ? {} : { value }),
+  };
   const except = misreaders(value);
   const note = except.length === 0 ? '' : `${WARNING}${except.join(', ')}.\n`;
-  return `${note}${writeComments(mark, description)}${line}`;
+  return `${note}${writeComments(key, mark, description)}${line}`;
 }
 
 /** Quotes a value so that most programs read it unchanged and no shell executes it. */

@@ -24,33 +24,37 @@ export function formatJson(text: string): string | null {
   return fault === null ? `${parts.join('')}\n` : null;
 }
 
-/** A member of an object, as its source text. */
-export interface JsonMember {
-  readonly name: string;
+/** A member of an object or an item of an array, as its source text. */
+export interface JsonMember<Name = string | number> {
+  /** The name, or the index of an item. */
+  readonly name: Name;
   readonly value: string;
   /** Position of the value in the text. */
   readonly offset: number;
 }
 
 /** Returns the members of an object in their order, repeated names included; null when the text is not a JSON object. */
-export function jsonMembers(text: string): readonly JsonMember[] | null {
+export function jsonMembers(text: string): readonly JsonMember<string>[] | null {
+  return /^\s*\{/.test(text) ? (jsonChildren(text) as readonly JsonMember<string>[] | null) : null;
+}
+
+/** Returns the members of an object or the items of an array; null when the text is not JSON. */
+export function jsonChildren(text: string): readonly JsonMember[] | null {
   const members: JsonMember[] = [];
   let level = 0;
   let name: string | null = null;
   let valueStart = -1;
-  let first: JsonTokenKind | null = null;
   const fault = readJson(text, (kind, start, end) => {
-    first ??= kind;
     if (CLOSING.has(kind)) level -= 1;
     if (level === 1 && kind === 'name') name = JSON.parse(text.slice(start, end)) as string;
-    else if (level === 1 && name !== null && kind !== ':' && kind !== ',') {
+    else if (level === 1 && kind !== ':' && kind !== ',') {
       if (valueStart === -1) valueStart = start;
       if (kind !== '{' && kind !== '[') {
-        members.push({ name, value: text.slice(valueStart, end), offset: valueStart });
-        [name, valueStart] = [null, -1];
+        members.push({ name: name ?? members.length, value: text.slice(valueStart, end), offset: valueStart });
+        valueStart = -1;
       }
     }
     if (kind === '{' || kind === '[') level += 1;
   });
-  return fault === null && first === '{' ? members : null;
+  return fault === null ? members : null;
 }

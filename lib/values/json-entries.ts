@@ -1,26 +1,24 @@
 /** Reads the entries of a JSON object, with their values as they are written in it. */
 import { KEY_CHARS_MAX } from '../contract/names.ts';
 import { lineFinder } from './fault.ts';
-import { formatJson, jsonMembers } from './format-json.ts';
+import { formatJson, jsonChildren, jsonMembers } from './format-json.ts';
+import { childKey, flattens } from './shape.ts';
 import type { ParsedEntry } from './entry.ts';
 import type { JsonMember } from './format-json.ts';
+import type { Shape } from './shape.ts';
 
-/**
- * Returns the entries of an object; null if the text is not one.
- *
- * @param separator joins the names of nested objects; null keeps each of them as one entry
- */
-export function jsonEntries(text: string, separator: string | null): readonly ParsedEntry[] | null {
+/** Returns the entries of an object; null if the text is not one. */
+export function jsonEntries(text: string, shape: Shape): readonly ParsedEntry[] | null {
   const lineAt = lineFinder(text);
-  const entriesOf = (members: readonly JsonMember[], prefix: string, base: number): readonly ParsedEntry[] =>
+  const entriesOf = (members: readonly JsonMember[], parent: string | null, base: number): readonly ParsedEntry[] =>
     members.flatMap(({ name, value, offset }) => {
-      const key = prefix + name;
-      const inner = separator !== null && value.startsWith('{') && key.length <= KEY_CHARS_MAX ? (jsonMembers(value) ?? []) : [];
-      if (inner.length > 0) return entriesOf(inner, `${key}${separator}`, base + offset);
-      return [{ key, line: lineAt(base + offset), ...jsonValue(value) }];
+      const key = parent === null ? String(name) : childKey(parent, name, shape);
+      const isFlattened = /^[{[]/.test(value) && flattens(value.startsWith('{') ? 'map' : 'list', shape) && key.length <= KEY_CHARS_MAX;
+      const inner = isFlattened ? (jsonChildren(value) ?? []) : [];
+      return inner.length > 0 ? entriesOf(inner, key, base + offset) : [{ key, line: lineAt(base + offset), ...jsonValue(value) }];
     });
   const members = jsonMembers(text);
-  return members === null ? null : entriesOf(members, '', 0);
+  return members === null ? null : entriesOf(members, null, 0);
 }
 
 /** Converts JSON to a value. Strings and null state no type, so that `"eighty"` cannot turn a number into text. */
@@ -28,5 +26,6 @@ export function jsonValue(source: string): Omit<ParsedEntry, 'key'> {
   if (source.startsWith('"')) return { value: JSON.parse(source) as string, type: 'text' };
   if (source === 'true' || source === 'false') return { value: source, type: 'boolean', explicitType: true };
   if (/^[-\d]/.test(source)) return { value: source, type: 'number', explicitType: true };
-  return { value: formatJson(source)?.trimEnd() ?? source, type: 'json', explicitType: source !== 'null' };
+  if (source === 'null') return { value: source, type: 'json', explicitType: false, isNull: true };
+  return { value: formatJson(source)?.trimEnd() ?? source, type: 'json', explicitType: true };
 }

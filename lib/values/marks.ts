@@ -1,9 +1,9 @@
-/** Comments in `.env` and properties files: descriptions, and the marks with which an export preserves keys, types and values. */
+/** Comments that an import reads: descriptions, and the marks (annotations, for users) that state keys, types and values. */
 import { ENTRY_TYPES } from '../contract/model.ts';
 import type { EntryType } from '../contract/model.ts';
 import { textFault } from '../contract/names.ts';
 import { isSecretKey } from '../contract/secrets.ts';
-import type { ParsedEntry } from './entry.ts';
+import type { OnNote, ParsedEntry } from './entry.ts';
 
 const MARK = '# confman: ';
 /** Start of an export's warning about a value. */
@@ -13,30 +13,59 @@ const DESCRIPTION_CHARS_MAX = 2000;
 /** Matches a commented-out assignment or a shebang. */
 const CODE = /^(?:export\s+)?[\w./-]+\s*=|^!/;
 
+const ANY_MARK = /^\s*(?:#|;|\/\/) confman: (?=\{)/;
+const INVALID = `this annotation is ignored: it must be a JSON object, and its type one of ${ENTRY_TYPES.join(', ')}`;
+const MISPLACED = 'this annotation is ignored, because the line below it does not set its key: move, correct or delete it';
+
 /** A comment about the line below it. It contains the value only if the line alone would not bring it back. */
 export interface Mark {
   readonly key?: string | undefined;
+  /** Name of the variable, if it does not follow from the key. */
+  readonly name?: string | undefined;
   readonly type?: EntryType | undefined;
   readonly value?: string | undefined;
   readonly description?: string | undefined;
 }
 
-/** Writes the comments above an entry. A description goes into the mark if plain comments would not bring it back. */
-export function writeComments(fields: Mark, description = ''): string {
+/**
+ * Writes the comments above an entry. A description goes into the mark if plain comments would not bring it back. Every mark has the key,
+ * so that it cannot pass to another line when the file is edited.
+ */
+export function writeComments(key: string, fields: Mark, description = ''): string {
   const lines = description.split('\n').map((line) => `# ${line}`);
   const isPlain = !description.includes('\r') && readComments(lines).description === description;
-  const mark = JSON.stringify(isPlain || description === '' ? fields : { ...fields, description });
-  return [...(isPlain ? lines : []), ...(mark === '{}' ? [] : [MARK + mark])].map((line) => `${line}\n`).join('');
+  const content = isPlain || description === '' ? fields : { ...fields, description };
+  const mark = Object.keys(content).length === 0 ? [] : [MARK + inAscii(JSON.stringify({ key, ...content }))];
+  return [...(isPlain ? lines : []), ...mark].map((line) => `${line}\n`).join('');
+}
+
+/** Escapes what a properties file cannot hold in every encoding. */
+function inAscii(json: string): string {
+  return json.replaceAll(/[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/** The line that follows comments. */
+interface Below {
+  readonly line: number;
+  /** Whether this line sets the key of a mark. */
+  readonly sets: (key: string, mark: Mark) => boolean;
+  readonly onNote: OnNote | undefined;
 }
 
 /** Reads the comments and blank lines before an entry. The prose directly above it is its description. */
-export function readComments(lines: readonly string[]): Mark {
+export function readComments(lines: readonly string[], below?: Below): Mark {
   let mark: Mark = {};
   let prose: string[] = [];
-  for (const line of lines) {
+  for (const [at, line] of lines.entries()) {
     const text = line.replace(/^\s*(?:#+|!)/, '').trim();
-    if (line.startsWith(MARK)) mark = readMark(line) ?? mark;
-    else if (line.trim() === '' || CODE.test(text)) prose = [];
+    if (line.startsWith(MARK)) {
+      const found = readMark(line.slice(MARK.length));
+      if (found !== null && (found.key === undefined || below?.sets(found.key, found) === true)) mark = found;
+      else {
+        below?.onNote?.({ line: below.line - lines.length + at, text: found === null ? INVALID : MISPLACED });
+        if (found !== null) prose = [];
+      }
+    } else if (line.trim() === '' || CODE.test(text)) prose = [];
     else if (/[\p{L}\p{N}]/u.test(text) && !line.startsWith(WARNING)) prose.push(text);
   }
   const description = prose.join('\n');
@@ -46,13 +75,30 @@ export function readComments(lines: readonly string[]): Mark {
   return { ...mark, description: mark.description ?? (isUsable ? description : undefined) };
 }
 
-/** Parses a mark; null if it is no longer valid. */
-function readMark(line: string): Mark | null {
+/** Applies the types that marks state, in formats whose readers skip comments. */
+export function withMarkedTypes(entries: readonly ParsedEntry[], text: string, onNote: OnNote): readonly ParsedEntry[] {
+  if (!text.includes(' confman: {')) return entries;
+  const lines = text.split('\n');
+  return entries.map((entry) => {
+    const line = (entry.line ?? 0) - 1;
+    const above = lines[line - 1] ?? '';
+    if (!ANY_MARK.test(above)) return entry;
+    const { type, key = entry.key } = readMark(above.replace(ANY_MARK, '')) ?? {};
+    if (type !== undefined && key === entry.key) return { ...entry, type, explicitType: true };
+    onNote({ line, text: type === undefined ? INVALID : MISPLACED });
+    return entry;
+  });
+}
+
+/** Parses the JSON of a mark; null if it is not valid. */
+function readMark(json: string): Mark | null {
   try {
-    const { key, type, value, description } = JSON.parse(line.slice(MARK.length)) as { readonly [name in keyof Mark]?: unknown };
+    const { key, name, type, value, description } = JSON.parse(json) as { readonly [field in keyof Mark]?: unknown };
+    if (type !== undefined && !ENTRY_TYPES.includes(type as EntryType)) return null;
     return {
       key: typeof key === 'string' ? key : undefined,
-      type: ENTRY_TYPES.find((known) => known === type),
+      name: typeof name === 'string' ? name : undefined,
+      type: type as EntryType | undefined,
       value: typeof value === 'string' ? value : undefined,
       description: typeof description === 'string' ? description : undefined,
     };

@@ -1,5 +1,5 @@
 /** Reads and writes `.properties` files as `java.util.Properties` does. */
-import type { ParsedEntry } from './entry.ts';
+import type { OnNote, ParsedEntry } from './entry.ts';
 import { markedEntry, readComments, writeComments } from './marks.ts';
 import { documentsFault, isSection, sectionFault } from './whole-file.ts';
 
@@ -10,16 +10,21 @@ const KEY = /^((?:\\[^]|[^\\=: \t\f])*)[ \t\f]*[=:]?[ \t\f]*/;
 const SEPARATOR = /^[#!]---[ \t]*$/;
 const CONTROLS: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
-/** @throws Error naming the first invalid line */
-export function readProperties(source: string): readonly ParsedEntry[] {
+/** @throws Error naming the first invalid line, or if there are several documents */
+export function readProperties(source: string, onNote?: OnNote): readonly ParsedEntry[] {
+  const documents = propertiesDocuments(source, onNote);
+  if (documents.length > 1) throw new Error(documentsFault(documents.length, source));
+  return documents[0] ?? [];
+}
+
+/** Returns the entries of each document that has any. @throws Error naming the first invalid line */
+export function propertiesDocuments(source: string, onNote?: OnNote): readonly (readonly ParsedEntry[])[] {
   const lines = source.split(/\r\n|\n|\r/);
-  const entries: ParsedEntry[] = [];
-  /** Numbers of the entries that are the first of a document. */
-  const documentStarts = new Set([0]);
+  const documents: ParsedEntry[][] = [[]];
   let comments: string[] = [];
   for (let at = 0; at < lines.length; at += 1) {
     const first = at + 1;
-    if (SEPARATOR.test(lines[at] ?? '')) documentStarts.add(entries.length);
+    if (SEPARATOR.test(lines[at] ?? '')) documents.push([]);
     let text = (lines[at] ?? '').replace(BLANK, '');
     if (text === '' || text.startsWith('#') || text.startsWith('!')) {
       comments.push(text);
@@ -33,17 +38,13 @@ export function readProperties(source: string): readonly ParsedEntry[] {
     }
     const whole = [...parts, text].join('');
     if (isSection(whole)) throw new Error(sectionFault(first));
-    const [head = '', key = ''] = KEY.exec(whole) ?? [];
-    const value = whole.slice(head.length);
-    entries.push({
-      ...markedEntry({ key: unescaped(key, first), value: unescaped(value, first), source: value }, readComments(comments), escapedValue),
-      line: first,
-    });
+    const [head = '', name = ''] = KEY.exec(whole) ?? [];
+    const [key, value] = [unescaped(name, first), whole.slice(head.length)];
+    const mark = readComments(comments, { line: first, onNote, sets: (marked) => marked === key });
+    documents.at(-1)?.push({ ...markedEntry({ key, value: unescaped(value, first), source: value }, mark, escapedValue), line: first });
     comments = [];
   }
-  documentStarts.delete(entries.length);
-  if (documentStarts.size > 1) throw new Error(documentsFault(documentStarts.size));
-  return entries;
+  return documents.filter((entries) => entries.length > 0);
 }
 
 function unescaped(text: string, line: number): string {
@@ -59,7 +60,7 @@ export function writeProperties(entries: readonly ParsedEntry[]): string {
   return entries
     .map(
       ({ key, type, value, description }) =>
-        `${writeComments(type === 'text' ? {} : { type }, description)}${escaped(key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(value)}\n`,
+        `${writeComments(key, type === 'text' ? {} : { type }, description)}${escaped(key).replaceAll(/[ =:]/g, '\\$&')}=${escapedValue(value)}\n`,
     )
     .join('');
 }

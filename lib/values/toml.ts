@@ -3,8 +3,10 @@ import { getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
 import { faultAt } from './fault.ts';
 import { jsonValue } from './json-entries.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
+import { childKey, flattens } from './shape.ts';
 import type { AST } from 'toml-eslint-parser';
 import type { ParsedEntry } from './entry.ts';
+import type { Shape } from './shape.ts';
 
 /** A table (children by name), an array (children by index) or a scalar. */
 interface Item {
@@ -12,23 +14,24 @@ interface Item {
   readonly children: Map<string | number, Item>;
   /** The item as JSON, if it has no children. */
   leaf: string;
+  /** Whether the leaf is a string only because JSON lacks its type. */
+  isForeign?: boolean;
 }
 
-/**
- * @param separator joins the names of nested tables; null keeps each top-level table as one entry
- * @throws Error naming the first invalid line
- */
-export function readToml(text: string, separator: string | null): readonly ParsedEntry[] {
+const AS_TEXT = 'a date, a time, inf or nan is stored as text, which an export writes in quotes';
+
+/** @throws Error naming the first invalid line */
+export function readToml(text: string, shape: Shape): readonly ParsedEntry[] {
   const root: Item = { line: 1, children: new Map(), leaf: '{}' };
-  const entriesOf = ({ children }: Item, prefix: string): readonly ParsedEntry[] =>
-    [...children].flatMap(([name, item]) =>
-      separator !== null && item.children.size > 0 && !item.children.has(0)
-        ? entriesOf(item, `${prefix}${name}${separator}`)
-        : [{ key: `${prefix}${name}`, line: item.line, ...jsonValue(jsonOf(item)) }],
-    );
+  const entriesOf = ({ children }: Item, parent: string | null): readonly ParsedEntry[] =>
+    [...children].flatMap(([name, item]) => {
+      const key = parent === null ? String(name) : childKey(parent, name, shape);
+      if (item.children.size > 0 && flattens(item.children.has(0) ? 'list' : 'map', shape)) return entriesOf(item, key);
+      return [{ key, line: item.line, ...jsonValue(jsonOf(item)), ...(losesType(item) ? { note: AS_TEXT } : {}) }];
+    });
   try {
     fill(root, parseTOML(text, { tomlVersion: '1.1' }).body[0]);
-    return entriesOf(root, '');
+    return entriesOf(root, null);
   } catch (cause) {
     if (cause instanceof ParseError) throw new Error(messageOf(text, cause), { cause });
     throw cause instanceof RangeError ? new Error('it is nested too deeply, or a string in it is too long', { cause }) : cause;
@@ -46,8 +49,10 @@ function messageOf(text: string, { index, message }: ParseError): string {
 }
 
 function fill(item: Item, node: AST.TOMLTopLevelTable | AST.TOMLTable | AST.TOMLContentNode): void {
-  if (node.type === 'TOMLValue') item.leaf = scalarJson(node);
-  else if (node.type === 'TOMLArray') {
+  if (node.type === 'TOMLValue') {
+    item.leaf = scalarJson(node);
+    item.isForeign = node.kind !== 'string' && item.leaf.startsWith('"');
+  } else if (node.type === 'TOMLArray') {
     item.leaf = '[]';
     for (const [at, element] of node.elements.entries()) fill(itemAt(item, [at], element), element);
   } else {
@@ -76,6 +81,10 @@ function scalarJson(node: AST.TOMLValue): string {
   const digits = node.number.replaceAll(/^\+|_/g, '');
   // JSON has neither inf nor nan.
   return JSON_NUMBER.test(digits) ? digits : JSON.stringify(digits);
+}
+
+function losesType({ children, isForeign }: Item): boolean {
+  return isForeign === true || [...children.values()].some(losesType);
 }
 
 function jsonOf({ children, leaf }: Item): string {

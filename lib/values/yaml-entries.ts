@@ -5,6 +5,8 @@ import type { ParsedEntry } from './entry.ts';
 import { faultAt, isFault, lineFinder } from './fault.ts';
 import type { ValueFault } from './fault.ts';
 import { JSON_NUMBER } from './plain-fault.ts';
+import { childKey, flattens } from './shape.ts';
+import type { Shape } from './shape.ts';
 import { documentsFault } from './whole-file.ts';
 import { composeYaml, YAML_LEVELS_MAX } from './yaml.ts';
 import type { YamlDocument } from './yaml.ts';
@@ -18,22 +20,43 @@ const COPIED_ENTRIES_MAX = 100_000;
 const ANY_ALIASES = { maxAliasCount: -1 } as const;
 const CORE_TAG = 'tag:yaml.org,2002:';
 
+/** Matches the plain scalars that YAML 1.1 reads as a boolean or a number, and YAML 1.2 as a string. */
+const TYPED_IN_1_1 =
+  /^(?:[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|[-+]?(?:0b[01_]+|0x[\da-fA-F_]+|\d[\d_]*(?::[0-5]?\d)*(?:\.[\d_]*(?:[eE][-+]\d+)?)?|\.\d[\d_]*(?:[eE][-+]\d+)?))$/;
+const AS_TEXT = 'it is stored as text, though YAML parsers may read it as a boolean or a number: quote it, or write it as in JSON';
+const AS_NUMBER = 'it is stored as a number, though parsers of YAML 1.1 read it as text: quote it, or write it like 1.0e+3';
+
 type Item = Pair<Node, Node | null>;
 
-/**
- * Returns the entries of the map in a text; null when it contains none.
- *
- * @param separator joins the keys of nested maps; null keeps each of them as one entry
- */
-export function yamlEntries(text: string, separator: string | null = null): readonly ParsedEntry[] | ValueFault | null {
+/** A member of a map or an item of a list. */
+interface Child {
+  readonly name: string | number;
+  readonly offset: number;
+  readonly value: Node | null;
+}
+
+/** Returns the entries of the map in a text; null when it contains none. */
+export function yamlEntries(text: string, shape: Shape = {}): readonly ParsedEntry[] | ValueFault | null {
   const composed = composeYaml(text);
   if (isFault(composed)) return composed;
   const documents = composed.filter(({ contents }) => !isEmpty(contents));
   const [document, second] = documents;
-  if (second !== undefined) {
-    return faultAt(text, second.contents?.range?.[0] ?? 0, documentsFault(documents.length));
+  if (second !== undefined) return faultAt(text, second.contents?.range?.[0] ?? 0, documentsFault(documents.length, text));
+  return isMap(document?.contents) ? new Reader(text, documents).entries(document.contents, shape) : null;
+}
+
+/** Returns the entries of each document that is not empty; null unless all of them are maps. */
+export function yamlDocuments(text: string, shape: Shape): readonly (readonly ParsedEntry[])[] | ValueFault | null {
+  const composed = composeYaml(text);
+  if (isFault(composed)) return composed;
+  const reader = new Reader(text, composed);
+  const documents: (readonly ParsedEntry[])[] = [];
+  for (const { contents } of composed.filter((document) => !isEmpty(document.contents))) {
+    const entries = isMap(contents) ? reader.entries(contents, shape) : null;
+    if (entries === null || isFault(entries)) return entries;
+    documents.push(entries);
   }
-  return isMap(document?.contents) ? new Reader(text, document).entries(document.contents, separator) : null;
+  return documents.length === 0 ? null : documents;
 }
 
 /** Returns the content of the first document by the rules of YAML 1.2; null when the text is not YAML. */
@@ -67,43 +90,54 @@ class Reader {
   readonly #text: string;
   /** Node of each alias: the last one before it that has its anchor. */
   readonly #targets = new Map<Node, Node>();
+  readonly #lineAt: (offset: number) => number;
   #copied = 0;
+  #count = 0;
 
-  constructor(text: string, document: YamlDocument) {
+  constructor(text: string, documents: readonly YamlDocument[]) {
     this.#text = text;
+    this.#lineAt = lineFinder(text);
     const anchors = new Map<string, Node>();
     const meet = (_: unknown, node: Node): void => {
       if (isAlias(node)) this.#targets.set(node, anchors.get(node.source) ?? node);
       else if ('anchor' in node && node.anchor !== undefined) anchors.set(node.anchor, node);
     };
-    visit(document, { Node: meet });
+    for (const document of documents) visit(document, { Node: meet });
   }
 
-  entries(root: YAMLMap, separator: string | null): readonly ParsedEntry[] | ValueFault {
+  entries(root: YAMLMap, shape: Shape): readonly ParsedEntry[] | ValueFault {
     const entries: ParsedEntry[] = [];
-    const lineAt = lineFinder(this.#text);
-    const add = (map: YAMLMap, prefix: string, level: number): ValueFault | null => {
-      for (const [name, item] of this.#items(map)) {
-        const offset = item.key.range?.[0] ?? 0;
-        const node = this.#resolved(item.value);
-        if (this.#copied > COPIED_CHARS_MAX || level > YAML_LEVELS_MAX || entries.length > COPIED_ENTRIES_MAX + this.#text.length) {
+    const add = (children: readonly Child[], parent: string | null, level: number): ValueFault | null => {
+      for (const { name, offset, value: child } of children) {
+        const key = parent === null ? String(name) : childKey(parent, name, shape);
+        const node = this.#resolved(child);
+        if (this.#copied > COPIED_CHARS_MAX || level > YAML_LEVELS_MAX || this.#count > COPIED_ENTRIES_MAX + this.#text.length) {
           const detail = 'its aliases, written out, are more than an import can hold: import it as a file, which stays as it is';
           return faultAt(this.#text, offset, detail);
         }
-        if (separator !== null && isMap(node) && node.tag === undefined && this.#items(node).size > 0) {
-          const fault = add(node, prefix + name + separator, level + 1);
+        const inner =
+          isCollection(node) && node.tag === undefined && flattens(isMap(node) ? 'map' : 'list', shape) ? this.#children(node) : [];
+        if (inner.length > 0) {
+          const fault = add(inner, key, level + 1);
           if (fault !== null) return fault;
           continue;
         }
         const value = this.#value(node);
         this.#copied += value.value.length;
+        this.#count += 1;
         // Strings and null state no type, so that a typo cannot turn a number into text.
         const explicitType = isCollection(node) || value.type === 'number' || value.type === 'boolean';
-        entries.push({ key: prefix + name, ...value, explicitType, line: lineAt(offset) });
+        entries.push({ key, ...value, explicitType, line: this.#lineAt(offset) });
       }
       return null;
     };
-    return add(root, '', 0) ?? entries;
+    return add(this.#children(root), null, 0) ?? entries;
+  }
+
+  #children(node: YAMLMap | YAMLSeq): readonly Child[] {
+    return isMap(node)
+      ? Array.from(this.#items(node), ([name, { key, value }]) => ({ name, offset: key.range?.[0] ?? 0, value }))
+      : (node.items as Node[]).map((value, name) => ({ name, offset: value.range?.[0] ?? 0, value }));
   }
 
   /** Returns the items of a map by their keys, with merge keys resolved. */
@@ -145,7 +179,7 @@ class Reader {
 
   #value(value: Node | null): Omit<ParsedEntry, 'key'> {
     const node = this.#resolved(value);
-    if (node === null) return { value: '', type: 'yaml' };
+    if (node === null) return { value: '', type: 'yaml', isNull: true };
     if (isScalar(node) && (node.tag === undefined || node.tag === `${CORE_TAG}str`)) return scalarValue(node);
     const slice = this.#slice(node);
     if (slice !== null) return { value: slice, type: 'yaml' };
@@ -201,12 +235,13 @@ function isMergeKey(key: Node): boolean {
   return isScalar(key) && key.value === '<<' && key.type === 'PLAIN';
 }
 
-function scalarValue({ value, source = '', tag }: Scalar): Omit<ParsedEntry, 'key'> {
-  if (tag !== undefined || typeof value === 'string') return { value: source, type: 'text' };
+function scalarValue({ value, source = '', tag, type }: Scalar): Omit<ParsedEntry, 'key'> {
+  if (tag !== undefined || type !== 'PLAIN') return { value: source, type: 'text' };
   if (typeof value === 'boolean') return { value: String(value), type: 'boolean' };
-  if (value === null) return { value: source, type: 'yaml' };
+  if (value === null) return { value: source, type: 'yaml', isNull: true };
+  if (JSON_NUMBER.test(source)) return { value: source, type: 'number', ...(TYPED_IN_1_1.test(source) ? {} : { note: AS_NUMBER }) };
   // 0644, 0x1F and .5 are numbers in YAML, but not valid values of type number.
-  return { value: source, type: JSON_NUMBER.test(source) ? 'number' : 'text' };
+  return { value: source, type: 'text', ...(typeof value !== 'string' || TYPED_IN_1_1.test(source) ? { note: AS_TEXT } : {}) };
 }
 
 /** Returns scalars, tags and anchors with their structure as text, to compare two documents. */

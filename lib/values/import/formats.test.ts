@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseDocument, TRANSFER_FORMATS, writeDocument, writePlainDocument } from '../documents.ts';
 import { readEnv } from '../env.ts';
-import { readIni } from '../ini.ts';
+import { readIni } from '../ini/ini.ts';
 import type { ImportFormat } from '../documents.ts';
 
 /** Returns `line key=value` for each entry, or the error. */
@@ -42,14 +42,14 @@ test('TOML tables become JSON without flattening', async () => {
 
 test('INI has comments, switches and continuation lines', async () => {
   const text = '; top\n[a]\ncolour = #fff\nport = 80 ; http\ndsn = a=1;b=2\nfast\nlist =\n  x\n  y\n';
-  expect(readIni(text, '/').map(({ value }) => value)).toEqual(['#fff', '80', 'a=1;b=2', '', 'x\ny']);
+  expect(readIni(text, {}).map(({ value }) => value)).toEqual(['#fff', '80', 'a=1;b=2', '', 'x\ny']);
   expect(await read('ini', '[a]\n<<<<<<< HEAD\n')).toBe('line 2 is neither [section] nor name = value');
 });
 
 test('a quoted INI value is read unchanged', () => {
   const values = fc.sample(fc.stringMatching(/^[ -[\]-~]*$/), { seed: 7, numRuns: 300 });
   const text = values.map((value) => `k = "${value.replaceAll('"', '\\"')}" ; comment\n`).join('');
-  expect(readIni(text, '/').map(({ value }) => value)).toEqual(values);
+  expect(readIni(text, {}).map(({ value }) => value)).toEqual(values);
 });
 
 test('nested .env references expand as in a shell', () => {
@@ -66,7 +66,7 @@ test('nested .env references expand as in a shell', () => {
 test('.env references that cannot be expanded stay, with a note', () => {
   for (const value of ['$B', '${B}', '${B:?required}', '${B#x}', '$(date)', '${B:-x'])
     expect(readEnv(`A=${value}`).map((entry) => [entry.value, typeof entry.note])).toEqual([[value, 'string']]);
-  expect(readEnv('A={"a":{}}}$\nB=\'$C\'').map(({ note }) => note)).toEqual([undefined, undefined]);
+  expect(readEnv("A={a:{}}}$\nB='$C'").map(({ note }) => note)).toEqual([undefined, undefined]);
   expect(() => readEnv(`A=x\n${'A=$A$A\n'.repeat(40)}`)).toThrow('more than 8 MiB');
 });
 

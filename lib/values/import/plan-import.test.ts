@@ -4,7 +4,7 @@ import { planImport } from './plan-import.ts';
 import { suggestType } from './suggest-type.ts';
 import type { Entry, EntryType } from '../../contract/model.ts';
 import type { ImportFormat } from '../documents.ts';
-import type { PlanOptions } from './plan-import.ts';
+import type { ImportRow, PlanOptions } from './plan-import.ts';
 
 const about = { revision: 1, version: '1:1', createdAt: '', updatedAt: '', updatedBy: '', message: '' };
 const port: Entry = { namespace: 'shop', key: 'port', value: '80', type: 'number', ...about };
@@ -41,4 +41,60 @@ test.each<[EntryType, readonly string[]]>([
   ['text', ['', '007', '1.10', '1e5', '12345678901234567000', 'True', 'null', '[::1]', '"a"']],
 ])('suggests %s for %j', (type, values) => {
   expect(values.filter((value) => suggestType(value) !== type)).toEqual([]);
+});
+
+/** Imports documents one after the other, and returns the last row of their only key. */
+async function importAll(format: ImportFormat, texts: readonly string[], options: PlanOptions = {}): Promise<ImportRow | undefined> {
+  let row: ImportRow | undefined;
+  for (const text of texts) {
+    const parsed = await parseDocument(format, text);
+    if (parsed.kind === 'fault') throw new Error(parsed.message);
+    const existing = row === undefined ? [] : [{ ...port, key: row.key, type: row.wanted.type, value: row.wanted.value }];
+    [row] = await planImport(parsed.entries, existing, options);
+  }
+  return row;
+}
+
+test.each<[ImportFormat, string, string, string]>([
+  ['yaml', 'a:', 'a: "ab #cd"', 'changed text ab #cd'],
+  ['yaml', 'a: ~', 'a: x', 'changed text x'],
+  ['json', '{"a": null}', '{"a": "hello"}', 'changed text hello'],
+  ['json', '{"a": null}', '{"a": "5"}', 'changed text 5'],
+  ['yaml', 'a: x', 'a: null', 'changed text '],
+  ['yaml', 'a: x', 'a: ~', 'changed text '],
+  ['json', '{"a": "x"}', '{"a": null}', 'changed text '],
+  ['yaml', 'a: ""', 'a: null', 'equal text '],
+  ['yaml', 'a: null', 'a: null', 'equal yaml null'],
+  // The second document is the plain export of the first.
+  ['json', '{"a": null}', '{"a": "null"}', 'equal json null'],
+])('null states no type: in %s, %j and then %j', async (format, first, second, expected) => {
+  const row = await importAll(format, [first, second]);
+  expect(`${row?.kind} ${row?.wanted.type} ${row?.wanted.value}`).toBe(expected);
+});
+
+test('a string that a yaml entry would read as something else gets a note', async () => {
+  expect((await importAll('yaml', ['a: [1]', 'a: "ab #cd"']))?.wanted.note).toContain('YAML source');
+  expect((await importAll('yaml', ['a: [1]', 'a: |\n  b: 2\n']))?.wanted.note).toBeUndefined();
+});
+
+test('a value of another type is refused with the ways to change this one type', async () => {
+  const texts = ['timeout: 30', 'timeout: 30s'];
+  expect((await importAll('yaml', texts))?.reason).toMatch(/# confman: \{"type":"text"\}.*--retype-key/);
+  expect((await importAll('yaml', texts, { retypeKeys: ['other'] }))?.kind).toBe('refused');
+  expect((await importAll('yaml', texts, { retypeKeys: ['timeout'] }))?.wanted.type).toBe('text');
+});
+
+test.each<[ImportFormat, string, string]>([
+  ['yaml', 'a: 1', 'b: 2'],
+  ['json', '{"a": 1,', '"b": 2}'],
+  ['toml', 'a = 1', 'b = 2'],
+  ['ini', 'a = 1', 'b = 2'],
+  ['env', 'a=1', 'b=2'],
+  ['properties', 'a=1', 'b=2'],
+])('a merge conflict in %s is named, with its line', async (format, before, line) => {
+  const text = `${before}\n<<<<<<< HEAD\n${line}\n=======\n${line}\n>>>>>>> topic\n`;
+  expect(await parseDocument(format, text)).toEqual({ kind: 'fault', message: 'line 2: it contains the markers of a merge conflict' });
+  const [row] = await planImport([{ key: 'file', type: format === 'json' ? 'json' : 'yaml', value: text }], []);
+  if (format === 'json' || format === 'yaml')
+    expect(row).toMatchObject({ reason: 'it contains the markers of a merge conflict', valueLine: 2 });
 });

@@ -2,6 +2,7 @@
 import { keyFault } from '../../contract/names.ts';
 import { checkValue } from '../check-value.ts';
 import { valueOfFile } from '../file-type.ts';
+import { CONFLICT, conflictLine } from '../whole-file.ts';
 import { suggestType } from './suggest-type.ts';
 import type { Entry, EntryType } from '../../contract/model.ts';
 import type { BatchOperation } from '../../contract/schemas/entries.ts';
@@ -28,7 +29,15 @@ export interface PlanOptions {
   readonly inferTypes?: boolean | undefined;
   /** Chooses the types of existing entries as if they were new. */
   readonly retype?: boolean | undefined;
+  /** The same for these keys only. */
+  readonly retypeKeys?: readonly string[] | undefined;
 }
+
+const NULL = /^(?:|~|null|Null|NULL)\n?$/;
+/** Matches one line that YAML does not read as the same text. */
+const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{]|[^\n]*(?:\s#|: ))[^\n]*$/;
+const AS_SOURCE = 'the entry has the type yaml, so this string is stored as YAML source';
+const NULL_AS_TEXT = 'null is stored as an empty value, because the entry is text';
 
 /** Compares imported entries with the existing ones. If a key occurs twice, the last one counts, as in programs that read such files. */
 export async function planImport(
@@ -49,21 +58,48 @@ export async function planImport(
 /** Plans one key. An existing entry keeps its type unless the source states one, and the value must be valid for that type. */
 export async function planEntry(entry: ParsedEntry, now: Entry | null, options: PlanOptions): Promise<ImportRow> {
   const type = typeOf(entry, now, options);
-  const value = valueOfFile(type, entry.value);
+  const value = valueOf(entry, type);
   const description = entry.description === (now?.description ?? '') ? undefined : entry.description;
-  const row = { key: entry.key, reason: entry.fault ?? keyFault(entry.key), wanted: { ...entry, type, value, description }, now };
+  const wanted = { ...entry, type, value, description, note: noteOf(entry, type) ?? entry.note };
+  const row = { key: entry.key, reason: entry.fault ?? keyFault(entry.key), wanted, now };
   if (row.reason !== null) return { ...row, kind: 'refused' };
   if (now?.value === value && now.type === type && description === undefined) return { ...row, kind: 'equal' };
   const fault = await checkValue(type, value);
   if (fault === null) return { ...row, kind: now === null ? 'added' : 'changed' };
+  const conflict = conflictLine(value);
+  if (conflict !== null) return { ...row, kind: 'refused', reason: CONFLICT, valueLine: conflict };
+  const remedy = now?.type === type && entry.explicitType !== true && type !== entry.type ? `; ${retypeAdvice(entry)}` : '';
   const invalid = now?.type === type ? `not valid for the entry's type, ${type}` : `not valid ${type}`;
-  return { ...row, kind: 'refused', reason: `${invalid}: line ${fault.line}: ${fault.detail}`, valueLine: fault.line };
+  return { ...row, kind: 'refused', reason: `${invalid}: line ${fault.line}: ${fault.detail}${remedy}`, valueLine: fault.line };
 }
 
-function typeOf({ type, explicitType, value }: ParsedEntry, now: Entry | null, { inferTypes, retype }: PlanOptions): EntryType {
+function typeOf(entry: ParsedEntry, now: Entry | null, { inferTypes, retype, retypeKeys }: PlanOptions): EntryType {
+  const { key, type, explicitType, value } = entry;
   if (explicitType === true) return type;
-  if (now !== null && retype !== true) return now.type;
+  if (now !== null && retype !== true && retypeKeys?.includes(key) !== true && !replacesNull(entry, now)) return now.type;
   return inferTypes === true && type === 'text' ? suggestType(valueOfFile('number', value)) : type;
+}
+
+/** Whether a document gives a value to an entry that holds null, whose type only tells the format that it came from. */
+function replacesNull({ line, value, isNull }: ParsedEntry, now: Entry): boolean {
+  const holdsNull = (now.type === 'json' || now.type === 'yaml') && typeof now.value === 'string' && NULL.test(now.value);
+  return holdsNull && line !== undefined && isNull !== true && value !== now.value;
+}
+
+function valueOf({ value, isNull }: ParsedEntry, type: EntryType): string {
+  if (isNull === true && (type === 'text' || type === 'json')) return type === 'text' ? '' : 'null';
+  return valueOfFile(type, value);
+}
+
+function noteOf(entry: ParsedEntry, type: EntryType): string | undefined {
+  if (entry.explicitType === true || entry.line === undefined) return undefined;
+  if (entry.isNull === true) return type === 'text' ? NULL_AS_TEXT : undefined;
+  return type === 'yaml' && entry.type === 'text' && YAML_SYNTAX.test(entry.value) ? `${AS_SOURCE}; ${retypeAdvice(entry)}` : undefined;
+}
+
+function retypeAdvice({ type, line }: ParsedEntry): string {
+  const annotation = line === undefined ? '' : `write the comment # confman: {"type":"${type}"} above it, or `;
+  return `to change this entry's type, ${annotation}name it with --retype-key`;
 }
 
 /** Returns the operations of a plan. Each requires the version that the plan saw, so that concurrent changes are not overwritten. */

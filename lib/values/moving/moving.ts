@@ -4,6 +4,7 @@ import { ROOT_NAMESPACE, homeOf } from '../../contract/paths.ts';
 import { decodeText } from '../decode-text.ts';
 import { parseDocument, IMPORT_FORMATS } from '../documents.ts';
 import type { ImportFormat } from '../documents.ts';
+import type { Shape } from '../shape.ts';
 import { jsonOf, readConsul, readEtcd, readKubernetes, readVault } from './answers.ts';
 import { readApollo, readNacos, unzip } from './archives.ts';
 import type { Found, FoundSetting, Remark, SourceFile } from './found.ts';
@@ -15,7 +16,7 @@ export type Source = (typeof SOURCES)[number];
 /** Folder in which Spring looks for configuration by default. */
 const SPRING_NAMESPACE = 'config';
 
-export interface PlaceOptions {
+export interface PlaceOptions extends Shape {
   /** Namespace that all entries go into or below; null for none. */
   readonly namespace: string | null;
   /** Number of segments of a path that form the namespace; null to divide it as the key-value protocol of Consul does. */
@@ -24,8 +25,6 @@ export interface PlaceOptions {
   readonly existing: ReadonlySet<string>;
   /** Namespace below which all namespaces are put. */
   readonly prefix?: string | null | undefined;
-  /** Joins the keys of nested maps, if documents are to be flattened. */
-  readonly separator?: string | null | undefined;
 }
 
 export interface MovedEntry extends Omit<FoundSetting, 'path'> {
@@ -48,7 +47,7 @@ export interface Moved {
  * @throws SourceError when the files are not in the format of the system
  */
 export async function readMoving(source: Source, files: readonly SourceFile[], options: PlaceOptions): Promise<Moved> {
-  const { found, namespace } = await readSource(source, files, options.separator ?? null);
+  const { found, namespace } = await readSource(source, files, options);
   const named = options.namespace ?? namespace;
   const place = { ...options, namespace: named === null ? null : joinedPath(options.prefix, named) };
   if (named === null && (source === 'nacos' || source === 'kubernetes' || isFormat(source)))
@@ -78,11 +77,11 @@ export function isFormat(source: Source): source is ImportFormat {
 async function readSource(
   source: Source,
   files: readonly SourceFile[],
-  separator: string | null,
+  shape: Shape,
 ): Promise<{ readonly found: Found; readonly namespace: string | null }> {
   const [only] = files;
   if (only === undefined) throw new SourceError('there is nothing in it');
-  if (isFormat(source)) return readFormat(source, textOf(only), separator);
+  if (isFormat(source)) return readFormat(source, only, shape);
   return { found: readSystem(source, files, only), namespace: source === 'spring' ? SPRING_NAMESPACE : null };
 }
 
@@ -145,10 +144,10 @@ function textOf({ path, bytes }: SourceFile): string {
 
 async function readFormat(
   format: ImportFormat,
-  text: string,
-  separator: string | null,
+  file: SourceFile,
+  shape: Shape,
 ): Promise<{ readonly found: Found; readonly namespace: string | null }> {
-  const parsed = await parseDocument(format, text, separator);
+  const parsed = await parseDocument(format, textOf(file), shape);
   if (parsed.kind === 'fault') throw new SourceError(parsed.message);
   const good = parsed.entries.filter(({ fault }) => fault === undefined);
   // Programs that read such a document take the last of equal names.
@@ -162,7 +161,10 @@ async function readFormat(
       namespace: '',
       path: key,
     })),
-    skipped: repeated.map(({ key, line }) => ({ at: key, line, text: 'it occurs more than once: the last one counts' })),
+    skipped: [
+      ...repeated.map(({ key, line }) => ({ at: key, line, text: 'it occurs more than once: the last one counts' })),
+      ...(parsed.notes ?? []).map((note) => ({ at: file.path, ...note })),
+    ],
     refused: parsed.entries.flatMap(({ key, line, fault }) => (fault === undefined ? [] : [{ at: key, line, text: fault }])),
   };
   return { found, namespace: parsed.namespace ?? null };

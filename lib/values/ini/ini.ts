@@ -1,0 +1,124 @@
+/** Reads and writes the entries of INI files, in one dialect or in the syntax that all of them share. */
+import { jsonChildren } from '../format-json.ts';
+import { jsonValue } from '../json-entries.ts';
+import { COMMON } from './common.ts';
+import { inQuotes } from './dialect.ts';
+import { GIT } from './git.ts';
+import { INCLUDE, MYSQL } from './mysql.ts';
+import { PHP } from './php.ts';
+import { PYTHON } from './python.ts';
+import type { OnNote, ParsedEntry } from '../entry.ts';
+import type { IniDialect, Shape } from '../shape.ts';
+import type { Dialect, Setting } from './dialect.ts';
+
+const DIALECTS: Readonly<Record<IniDialect, Dialect>> = { python: PYTHON, git: GIT, mysql: MYSQL, php: PHP };
+
+/** @param names a text with names at the start of its lines; an include among them shows that it is for MySQL */
+function dialectOf({ dialect }: Shape, names: string): Dialect {
+  return dialect === undefined ? (INCLUDE.test(names) ? MYSQL : COMMON) : DIALECTS[dialect];
+}
+
+/** @throws Error naming the first invalid line */
+export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly ParsedEntry[] {
+  const dialect = dialectOf(shape, text);
+  const settings = dialect === COMMON ? withDifferences(COMMON.read(text), text, onNote) : dialect.read(text);
+  const keyOf = ({ path }: Setting): string => path.join(shape.separator ?? '/');
+  const groups = grouped(settings, keyOf);
+  return settings.flatMap((setting): readonly ParsedEntry[] => {
+    const { value, line, note, path } = setting;
+    const key = keyOf(setting);
+    const group = groups.get(key) ?? [];
+    if (isList(dialect, path, group.length)) {
+      const noted = group.find((each) => each.note !== undefined);
+      return group[0] === setting ? [{ key, line, note: noted?.note, ...jsonValue(JSON.stringify(group.map((each) => each.value))) }] : [];
+    }
+    return [typeof value === 'string' ? { key, line, note, value, type: 'text' } : { key, line, note, ...jsonValue(String(value)) }];
+  });
+}
+
+function isList(dialect: Dialect, path: readonly string[], length: number): boolean {
+  const repeats = dialect.repeats(path.at(-1) ?? '');
+  return repeats !== 'never' && length >= (repeats === 'always' ? 1 : 2);
+}
+
+function grouped<T>(items: readonly T[], nameOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const group = groups.get(nameOf(item)) ?? [];
+    group.push(item);
+    groups.set(nameOf(item), group);
+  }
+  return groups;
+}
+
+/** Returns what a dialect reads; null if its program would refuse the text. */
+function readIn(dialect: Dialect, text: string): readonly Setting[] | null {
+  try {
+    return dialect.read(text);
+  } catch {
+    return null;
+  }
+}
+
+/** Adds a note to each setting that is read differently by a program that accepts the file. */
+function withDifferences(settings: readonly Setting[], text: string, onNote?: OnNote): readonly Setting[] {
+  const readings = Object.entries(DIALECTS).flatMap(([name, dialect]) => {
+    const read = readIn(dialect, text);
+    return read === null ? [] : [{ name, dialect, byLine: new Map(read.map((setting) => [setting.line, setting])) }];
+  });
+  const namesOf = (some: typeof readings): string => `--dialect ${some.map(({ name }) => name).join(' or ')}`;
+  for (const group of grouped(settings, ({ path }) => JSON.stringify(path)).values()) {
+    const keeping = group.length < 2 ? [] : readings.filter(({ dialect }) => isList(dialect, group[0]?.path ?? [], group.length));
+    if (keeping.length > 0) onNote?.({ line: group[0]?.line, text: `${namesOf(keeping)} keeps all values of this repeated name` });
+  }
+  return settings.map((setting) => {
+    const { path, value, line, note } = setting;
+    const others = readings.filter(({ byLine }) => {
+      const other = byLine.get(line);
+      return other?.value !== value || other.note !== undefined || other.path.join('\n') !== path.join('\n');
+    });
+    if (others.length === 0) return setting;
+    const difference = `${others.map(({ dialect }) => dialect.title).join(' or ')} would read it differently: see ${namesOf(others)}`;
+    return { ...setting, note: note === undefined ? difference : `${note}; ${difference}` };
+  });
+}
+
+/** Writes entries by sections. Includes come last, so that their files override the others. @throws Error naming a key that cannot be written */
+export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string {
+  const dialect = dialectOf(shape, entries.map(({ key }) => key).join('\n'));
+  const separator = shape.separator ?? '/';
+  const written = entries.map((entry) => {
+    const path = INCLUDE.test(entry.key) ? [entry.key] : dialect.divide(entry.key.split(separator), separator);
+    const [outer, inner] = path.slice(0, -1);
+    const header = outer === undefined ? '' : `[${outer}${inner === undefined ? '' : ` ${inQuotes(inner)}`}]\n`;
+    const lines = valuesOf(entry, dialect, path).map((value) => {
+      const line = dialect.spellings(path.at(-1) ?? '', value).find((each) => givesBack(dialect, `${header}${each}\n`, path, value));
+      if (line !== undefined) return `${line}\n`;
+      throw new Error(`${entry.key}: ${dialect.title} cannot hold this ${isWritable(dialect, header, path) ? 'value' : 'key'}`);
+    });
+    return { header, text: lines.join(''), place: INCLUDE.test(entry.key) ? 2 : header === '' ? 0 : 1 };
+  });
+  const sections = grouped(
+    written.toSorted((a, b) => a.place - b.place),
+    ({ header }) => header,
+  );
+  return Array.from(sections, ([header, members]) => header + members.map(({ text }) => text).join('')).join('\n');
+}
+
+/** Returns the values of an entry's lines: several for a list, if the dialect repeats the name. */
+function valuesOf({ type, value }: ParsedEntry, dialect: Dialect, path: readonly string[]): readonly (string | boolean)[] {
+  if (type === 'boolean') return [value === 'true'];
+  const items = type === 'json' && /^\s*\[/.test(value) ? (jsonChildren(value) ?? []).map((item) => jsonValue(item.value)) : [];
+  if (!isList(dialect, path, items.length) || items.some((item) => item.type === 'json')) return [value];
+  return items.map((item) => (item.type === 'boolean' ? item.value === 'true' : item.value));
+}
+
+function givesBack(dialect: Dialect, text: string, path: readonly string[], value: string | boolean): boolean {
+  // Programs differ in whether a carriage return ends a line, and a null character ends a string in C.
+  const [only, ...others] = text.includes('\r') || text.includes('\0') ? [] : (readIn(dialect, text) ?? []);
+  return others.length === 0 && only?.path.join('\n') === path.join('\n') && String(only.value) === String(value);
+}
+
+function isWritable(dialect: Dialect, header: string, path: readonly string[]): boolean {
+  return givesBack(dialect, `${header}${dialect.spellings(path.at(-1) ?? '', '1')[0]}\n`, path, '1');
+}
