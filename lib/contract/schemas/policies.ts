@@ -7,7 +7,7 @@ import { ScopePattern } from './people.ts';
 import { RolloutRule } from './rollouts.ts';
 
 const LABEL_CHARS_MAX = 40;
-const PATTERNS_MAX = 100;
+export const PATTERNS_MAX = 100;
 const PATHS_MAX = 100;
 
 const Pattern = z
