@@ -1,5 +1,5 @@
 /** Prepares a JSON Schema for the validator, and finds what is invalid, unsupported or probably a typo in it. */
-import { dereference, escapePointer, format, type Schema, type SchemaDraft } from '@cfworker/json-schema';
+import { dereference, escapePointer, format, type Schema, type SchemaDraft, schemaMapKeyword } from '@cfworker/json-schema';
 
 export interface CompiledSchema {
   readonly schema: Schema | boolean;
@@ -30,7 +30,16 @@ const DRAFTS = new Map<string, SchemaDraft>([
 const TYPES: readonly unknown[] = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'];
 
 // The validator's non-standard `url` rejects private addresses and most schemes, which configuration is full of.
-format['url'] = (text) => /^[a-z][a-z0-9+.-]*:\/\/\S+$/i.test(text) && URL.canParse(text);
+format['url'] = (text) => /^[a-z][a-z0-9+.-]*:\/\/\S+$/i.test(text) && (URL.canParse(text) || hasHostList(text));
+// The validator would take the names of dependencies for keywords, and miss the references below some of them.
+schemaMapKeyword['dependencies'] = true;
+
+/** Whether a URL is valid with each of several hosts, as the drivers of databases list them. */
+function hasHostList(url: string): boolean {
+  const [, scheme = '', authority = ''] = /^([^:]+):\/\/([^/?#]*)/.exec(url) ?? [];
+  const hosts = authority.slice(authority.lastIndexOf('@') + 1).split(',');
+  return hosts.length > 1 && hosts.every((host) => host !== '' && URL.canParse(`${scheme}://${host}`));
+}
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,14 +1,22 @@
 /** Parses the value of an entry into the data that schemas validate. */
-import { isCollection, isMap, isNode, isScalar } from 'yaml';
+import { isCollection, isNode, isPair, isScalar, visit } from 'yaml';
 import type { EntryType } from '../../contract/model.ts';
 import { isFault } from '../fault.ts';
 import { readJson } from '../json.ts';
 import { composeYaml, type YamlDocument } from '../yaml.ts';
+import { beside, type Inexact, inexactAt } from './numbers.ts';
 
 export interface Instance {
   readonly data: unknown;
   /** Returns where the member at a path begins in the text. */
   readonly offsetOf: (path: readonly string[]) => number;
+  readonly inexact: readonly Inexact[];
+  /** Returns the data with each inexact number moved up (1) or down (-1) past its true value. */
+  readonly shifted: (direction: 1 | -1) => unknown;
+}
+
+function plainInstance(data: unknown): Instance {
+  return { data, offsetOf: () => 0, inexact: [], shifted: () => data };
 }
 
 function jsonOffset(text: string, path: readonly string[]): number {
@@ -32,13 +40,55 @@ function yamlOffset(document: YamlDocument, path: readonly string[]): number {
   let node: unknown = document.contents;
   for (const step of path) {
     if (!isCollection(node)) break;
-    const next: unknown = isMap(node)
-      ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step)?.value
-      : node.items[Number(step)];
+    const pairs = (node.items as readonly unknown[]).filter((item) => isPair(item));
+    const next: unknown =
+      pairs.length > 0 ? pairs.find(({ key }) => isScalar(key) && String(key.value) === step)?.value : node.items[Number(step)];
     if (!isNode(next)) break;
     node = next;
   }
   return isNode(node) ? (node.range?.[0] ?? 0) : 0;
+}
+
+function jsonInstance(text: string): Instance {
+  const inexact: (Inexact & { readonly end: number })[] = [];
+  readJson(text, (kind, start, end) => {
+    const source = kind === 'literal' ? text.slice(start, end) : '';
+    const found = /^[-\d]/.test(source) ? inexactAt(start, source, Number(source)) : null;
+    if (found !== null) inexact.push({ ...found, end });
+  });
+  const shifted = (direction: 1 | -1): unknown => {
+    const parts = inexact.map(
+      ({ offset, rounded }, at) => text.slice(inexact[at - 1]?.end ?? 0, offset) + JSON.stringify(beside(rounded, direction)),
+    );
+    return JSON.parse(parts.join('') + text.slice(inexact.at(-1)?.end ?? 0));
+  };
+  return { data: JSON.parse(text) as unknown, offsetOf: (path) => jsonOffset(text, path), inexact, shifted };
+}
+
+/** Gives `!!omap`, `!!set` and `!!binary` the form that they have without their tags. */
+function untagged(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+  const original = this[name];
+  if (original instanceof Uint8Array) return btoa(Array.from(original, (byte) => String.fromCodePoint(byte)).join(''));
+  if (value instanceof Set) return Object.fromEntries(Array.from(value, (member) => [member, null]));
+  return value instanceof Map ? Object.fromEntries(value) : value;
+}
+
+function yamlInstance(document: YamlDocument): Instance {
+  // Schemas describe JSON. `.nan` would satisfy every range, and becomes null.
+  const toData = (): unknown => JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }), untagged));
+  const inexact: (Inexact & { readonly node: { value: unknown } })[] = [];
+  visit(document, {
+    Scalar(place, node) {
+      const found =
+        place !== 'key' && typeof node.value === 'number' ? inexactAt(node.range?.[0] ?? 0, node.source ?? '', node.value) : null;
+      if (found !== null) inexact.push({ ...found, node });
+    },
+  });
+  const shifted = (direction: 1 | -1): unknown => {
+    for (const { node, rounded } of inexact) node.value = beside(rounded, direction);
+    return toData();
+  };
+  return { data: toData(), offsetOf: (path) => yamlOffset(document, path), inexact, shifted };
 }
 
 /**
@@ -47,16 +97,10 @@ function yamlOffset(document: YamlDocument, path: readonly string[]): number {
  * @throws if the value is not valid for its type, or if its YAML aliases are circular or expand too far
  */
 export function instancesOf(type: EntryType, value: string): readonly Instance[] {
-  if (type === 'text') return [{ data: value, offsetOf: () => 0 }];
-  if (type !== 'yaml') return [{ data: JSON.parse(value) as unknown, offsetOf: (path) => jsonOffset(value, path) }];
+  if (type === 'text') return [plainInstance(value)];
+  if (type !== 'yaml') return [jsonInstance(value)];
   const documents = composeYaml(value, { merge: true });
   if (isFault(documents)) throw new SyntaxError(documents.detail);
-  const instances = documents
-    .filter(({ contents }) => contents !== null && contents.range[1] > contents.range[0])
-    .map((document): Instance => ({
-      // Schemas describe JSON. `.nan` would satisfy every range, and becomes null.
-      data: JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 }))) as unknown,
-      offsetOf: (path) => yamlOffset(document, path),
-    }));
-  return instances.length > 0 ? instances : [{ data: null, offsetOf: () => 0 }];
+  const instances = documents.filter(({ contents }) => contents !== null && contents.range[1] > contents.range[0]).map(yamlInstance);
+  return instances.length > 0 ? instances : [plainInstance(null)];
 }

@@ -58,14 +58,33 @@ function within<T>(ms: number, work: () => T): T | null {
   }
 }
 
+const INEXACT = 'has too many digits to be validated exactly: round the number, or store it as a string';
+
+/** A mismatch, with its place in the value if no path leads to it. */
+type Found = Mismatch & { readonly offset?: number };
+
+/** A number that a double cannot hold is accepted only if the doubles on both sides of it are. */
+function mismatchesIn(schema: CompiledSchema, text: string, { data, inexact, shifted }: Instance): readonly Found[] {
+  // Large doubles are all integers, and all even.
+  const hasMultiples = inexact.length > 0 && text.includes('"multipleOf"');
+  const lost = inexact.find(
+    ({ rounded, isInteger }) => !Number.isFinite(rounded) || (Math.abs(rounded) >= 2 ** 52 && (hasMultiples || !isInteger)),
+  );
+  if (lost !== undefined) return [{ path: [], detail: INEXACT, offset: lost.offset }];
+  const found = mismatchesOf(schema, data);
+  if (found.length > 0 || inexact.length === 0) return found;
+  const [doubt] = ([1, -1] as const).flatMap((direction) => mismatchesOf(schema, shifted(direction)));
+  return doubt === undefined ? [] : [{ path: doubt.path, detail: INEXACT }];
+}
+
 export function matchValues(job: MatchJob): MatchResult {
   const schemas = job.schemas.map(compiled);
   const results: (readonly PlacedMismatch[])[] = [];
   let restMs = BATCH_MS_MAX;
   for (const { type, value, schemas: indexes } of job.values) {
-    const check = (instance: Instance): readonly (Mismatch & { schema: number; instance: Instance })[] =>
+    const check = (instance: Instance): readonly (Found & { schema: number; instance: Instance })[] =>
       indexes.flatMap((schema) =>
-        mismatchesOf(schemas[schema] as CompiledSchema, instance.data).map((one) => ({ ...one, schema, instance })),
+        mismatchesIn(schemas[schema] as CompiledSchema, job.schemas[schema] ?? '', instance).map((one) => ({ ...one, schema, instance })),
       );
     try {
       const instances = instancesOf(type, value);
@@ -74,7 +93,11 @@ export function matchValues(job: MatchJob): MatchResult {
       restMs -= performance.now() - startMs;
       if (found === null) break;
       results.push(
-        found.map(({ path, detail, schema, instance }) => ({ path, schema, ...faultAt(value, instance.offsetOf(path), detail) })),
+        found.map(({ path, detail, offset, schema, instance }) => ({
+          path,
+          schema,
+          ...faultAt(value, offset ?? instance.offsetOf(path), detail),
+        })),
       );
     } catch {
       // The error is dropped, because it may quote the value.
