@@ -1,5 +1,5 @@
 /** Checks the files in `deploy/` with the programs that read them, or with their schemas. */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -157,4 +157,31 @@ test('an encryption key is created only on request, is never replaced, and is us
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+test('certificates from the script and from the manual pass strict verification, as Python 3.13 demands', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'confman-secrets-'));
+  const shell = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: folder, encoding: 'utf8', stdio: 'pipe' });
+  try {
+    cpSync(join(DEPLOY, 'kubernetes', 'make-secrets.sh'), join(folder, 'make-secrets.sh'));
+    shell('sh make-secrets.sh');
+    expect(shell('openssl verify -x509_strict -CAfile secrets/ca.crt secrets/tls.crt')).toContain('OK');
+    const manual = readFileSync(join(DEPLOY, '..', 'docs', 'operating', 'tls.md'), 'utf8');
+    const [create = '', repair = ''] = manual
+      .split('### Clients that verify strictly')
+      .map((part) => part.match(/^ {4,}(?:openssl|printf) .*/gm)?.join('\n'));
+    const verify = 'openssl verify -x509_strict -CAfile ca.pem node1.pem';
+    expect(shell(`${create}\n${verify}`)).toContain('OK');
+    expect(() => shell(`${create.replace(/-addext \S+/, '')}\n${verify}`)).toThrow(/key usage/);
+    expect(shell(`${repair}\n${verify}`)).toContain('OK');
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
+test.each(['confman.service', 'confman-backup.service'])('%s finds its credentials on systemd 247', (name) => {
+  const unit = readFileSync(join(DEPLOY, 'systemd', name), 'utf8');
+  const loaded = [...unit.matchAll(/^LoadCredential=([^:]+)/gm)].map(([, id]) => id);
+  expect([...unit.matchAll(/\$\{CREDENTIALS_DIRECTORY\}\/(\S+)/g)].map(([, id]) => id)).toEqual(loaded);
+  expect(new Set(unit.match(/%\w/g))).toEqual(new Set(['%S']));
 });
