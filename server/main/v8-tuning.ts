@@ -4,15 +4,19 @@ import { setFlagsFromString } from 'node:v8';
 
 const retained: object[] = [];
 
+/** Major versions of Node.js that `npm run test:nodes` covers. Setting a flag after the start is unsafe in general, so others get none. */
+const TESTED_MAJORS: readonly number[] = [20, 22, 24, 26];
+
 /** To be called once, on the main thread of a node's own process, before other threads start. */
-export function tuneV8(): void {
+export function tuneV8(version = process.versions.node, setFlags = setFlagsFromString): void {
+  if (!TESTED_MAJORS.includes(Number.parseInt(version, 10))) return;
   // While the read cache fills, nearly all rows survive. V8 would from then on allocate every row in the old generation, where those that
   // are not cached pile up until a full collection.
-  setFlagsFromString('--no-allocation-site-pretenuring');
+  setFlags('--no-allocation-site-pretenuring');
   // After a few idle seconds V8 shrinks a heap, and discards optimized code with the unused hidden classes. The next burst of writes is
   // then slow. The flag is read when a thread starts: consensus starts first, and later threads, such as the console's, still shrink.
-  setFlagsFromString('--no-memory-reducer');
-  process.once('worker', (first) => first.once('online', () => setFlagsFromString('--memory-reducer')));
+  setFlags('--no-memory-reducer');
+  process.once('worker', (first) => first.once('online', () => setFlags('--memory-reducer')));
   // A full collection on an idle node frees the hidden class of `process.nextTick`'s records. Creating them then stays on a slow path for
   // good, and each request creates several. One live record keeps the class alive.
   const hook = createHook({ init: (_id, _type, _trigger, record) => void retained.push(record) }).enable();

@@ -1,0 +1,13 @@
+import { expect, test, vi } from 'vitest';
+import { tuneV8 } from './v8-tuning.ts';
+import { NODES } from '../../scripts/nodes.mjs';
+
+test('V8 flags are set only on the versions of Node.js that are tested', () => {
+  vi.spyOn(process, 'once').mockReturnThis();
+  const tuned = Array.from({ length: 20 }, (_, at) => String(18 + at)).filter((major) => {
+    const setFlags = vi.fn<(flags: string) => void>();
+    tuneV8(`${major}.1.0`, setFlags);
+    return setFlags.mock.calls.length > 0;
+  });
+  expect(tuned).toEqual(Object.keys(NODES));
+});
