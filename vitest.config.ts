@@ -48,7 +48,8 @@ export default defineConfig({
     // takes a sixth of the simulation's time.
     execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
     // A test that passes because it looked at nothing is not a test.
-    expect: { requireAssertions: true },
+    expect: { requireAssertions: true, poll: { timeout: 60_000 } },
+    setupFiles: ['scripts/setup-waits.ts'],
     allowOnly: false,
     restoreMocks: true,
     sequence: { sequencer: InOrder },

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { withoutProgress } from '../../server/cli/testing/progress-lines.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
@@ -23,5 +24,5 @@ export async function confman(args: readonly string[], env: Readonly<Record<stri
   child.stdout.on('data', (chunk: Buffer) => (out += chunk.toString()));
   child.stderr.on('data', (chunk: Buffer) => (err += chunk.toString()));
   const [code] = (await once(child, 'close')) as [number | null];
-  return { code, out, err };
+  return { code, out, err: withoutProgress(err) };
 }

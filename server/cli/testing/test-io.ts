@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runBuiltCli } from './built-cli.ts';
+import { withoutProgress } from './progress-lines.ts';
 import type { Io, Output } from '../io.ts';
 
 export interface TestProcess {
@@ -62,7 +63,7 @@ export function captureIo(cwd: string, process: TestProcess): { readonly io: Io;
     interrupted: process.interrupted ?? new AbortController().signal,
     programs: join(cwd, 'dist'),
   };
-  return { io, ended: (code) => ({ code, stdout: stdout.text, stdoutBytes: stdout.data, stderr: stderr.text }) };
+  return { io, ended: (code) => ({ code, stdout: stdout.text, stdoutBytes: stdout.data, stderr: withoutProgress(stderr.text) }) };
 }
 
 class Capture implements Output {
