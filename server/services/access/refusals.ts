@@ -43,7 +43,7 @@ export async function refusalOf(
     case 'namespace-not-found':
       return error('namespace-not-found', `there is no namespace ${subject.namespace}`);
     case 'namespace-not-empty':
-      if (services.rules.review(subject.namespace).review.length === 0)
+      if (services.rules.review(subject.namespace, ['', ...services.rules.folders(subject.namespace)]).review.length === 0)
         return error(
           'rollout-required',
           `${subject.namespace} requires a staged rollout, so it can be deleted only when it is empty: roll out the deletion of its entries first`,

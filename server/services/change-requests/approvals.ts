@@ -1,6 +1,6 @@
 /** Who may see and approve change requests, and what a request still needs. An instance serves one operation, by this node's current rules. */
 import { actorKind } from '../../../lib/contract/names.ts';
-import type { ReviewRule } from '../../../lib/contract/policy.ts';
+import type { ReviewInForce, ReviewRule } from '../../../lib/contract/policy.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { type Claims, fits, grantOf, grantsOf } from '../../auth/access-rules.ts';
@@ -98,31 +98,33 @@ export class Approvals {
     return row.waitsFor !== undefined || this.standingOf(row).missing.length > 0;
   }
 
-  /** Whether the caller is an approver under some policy of the namespace. Without any, its editors may review. */
-  mayReview({ keyId, grants }: Principal, namespace: string): boolean {
+  /** Whether the caller is an approver under some policy of the keys. Without any, the editors of the namespace may review. */
+  mayReview({ keyId, grants }: Principal, { namespace, keys }: Pick<RequestRow, 'namespace' | 'keys'>): boolean {
     if (actorKind(keyId) !== 'person') return false;
     const user = this.user(keyId);
     // A personal key that its owner has limited to reading does not approve in their name.
     if (!mayIn(grants, mayIn(user.grants, 'write', namespace) ? 'write' : 'read', namespace)) return false;
-    const { review } = this.#services.rules.review(namespace);
+    const { review } = this.#services.rules.review(namespace, keys);
     return review.length === 0
       ? isApprover(user, null, namespace)
       : review.some(({ value }) => isApprover(user, value.approvers, namespace));
   }
 
   maySeeAny(principal: Principal, namespace: string): boolean {
-    return mayIn(principal.grants, 'write', namespace) || this.mayReview(principal, namespace);
+    if (mayIn(principal.grants, 'write', namespace)) return true;
+    return this.mayReview(principal, { namespace, keys: ['', ...this.#services.rules.folders(namespace)] });
   }
 
   maySee(principal: Principal, { namespace, isPrivate, author }: RequestHead): boolean {
     return (!isPrivate || author.id === principal.keyId) && this.maySeeAny(principal, namespace);
   }
 
-  standingOf(head: RequestHead): Standing {
+  /** @param review the rules to apply, if they are not those in force */
+  standingOf(head: RequestRow, { review }: ReviewInForce = this.#services.rules.review(head.namespace, head.keys)): Standing {
     const { namespace, reviews } = head;
     const counted = new Set<string>();
     const missing = reviews.filter(({ verdict }) => verdict === 'request-changes').map(({ name }) => `${name} has requested changes`);
-    const requirements = this.#services.rules.review(namespace).review.map(({ from, value: rule }) => {
+    const requirements = review.map(({ from, value: rule }) => {
       const given = reviews.filter(({ id, verdict }) => verdict === 'approve' && isApprover(this.user(id), rule.approvers, namespace));
       for (const { id } of given) counted.add(id);
       const isRaised = hasUnknownWriter(head, rule);

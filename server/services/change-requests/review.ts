@@ -8,7 +8,7 @@ import type {
   RequestReview,
 } from '../../../lib/contract/schemas/change-requests.ts';
 import type { Principal, Right } from '../../auth/principal.ts';
-import type { Step } from '../../state/types.ts';
+import type { RequestRow, Step } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import type { WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -42,12 +42,12 @@ export async function dismissReview(services: Services, call: WriteCall, name: R
   return addStep(services, call, name, body, { kind: 'dismiss', reviewer: body.reviewer, text: body.reason }, 'admin');
 }
 
-function requireApprover(approvals: Approvals, principal: Principal, namespace: string): void {
-  if (approvals.mayReview(principal, namespace)) return;
+function requireApprover(approvals: Approvals, principal: Principal, row: RequestRow): void {
+  if (approvals.mayReview(principal, row)) return;
   throw new ServiceError(
     'forbidden',
     actorKind(principal.keyId) === 'person'
-      ? `you are not an approver of ${namespace}: its policies name who is`
+      ? `you are not an approver of ${row.namespace}: its policies name who is`
       : 'API keys and workloads cannot review: sign in as a user, or use a personal access token',
   );
 }
@@ -58,8 +58,8 @@ export async function reviewRequest(
   name: RequestName,
   { iteration, verdict, text = '' }: RequestReview,
 ): Submitted {
-  const { approvals } = await findRequest(services, linearizable(call), name, 'head');
-  if (verdict !== 'withdraw') requireApprover(approvals, call.principal, name.namespace);
+  const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
+  if (verdict !== 'withdraw') requireApprover(approvals, call.principal, data);
   return submit(services, call, stepBody(name, iteration, { kind: verdict, text }), 'read');
 }
 
@@ -70,7 +70,7 @@ export async function acknowledgeEmergency(
   { iteration }: RequestAction,
 ): Submitted {
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  requireApprover(approvals, call.principal, name.namespace);
+  requireApprover(approvals, call.principal, data);
   return submit(services, call, stepBody(name, iteration ?? data.iteration, { kind: 'acknowledge', text: '' }), 'read');
 }
 

@@ -38,7 +38,7 @@ function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, pri
   const { namespace, state } = row;
   const { keyId, grants } = principal;
   const [writes, administers] = [mayIn(grants, 'write', namespace), mayIn(grants, 'admin', namespace)];
-  const reviews = approvals.mayReview(principal, namespace);
+  const reviews = approvals.mayReview(principal, row);
   const isOpen = state === 'open';
   const edits = writes && (isOpen || state === 'draft');
   const allowed: Readonly<Record<Action, boolean>> = {
@@ -47,7 +47,7 @@ function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, pri
     review: isOpen && reviews && !row.writers.some(({ id }) => id === keyId),
     dismiss: isOpen && administers && row.reviews.some(({ verdict }) => verdict === 'request-changes'),
     publish: isOpen && writes && !isActive(row.rollout?.state),
-    emergency: isOpen && administers && rules.review(namespace).emergency,
+    emergency: isOpen && administers && rules.review(namespace, row.keys).emergency,
     acknowledge: isFlagged(row) && reviews && row.published?.by.id !== keyId,
     close: edits,
     reopen: writes && state === 'closed' && row.superseded !== true,

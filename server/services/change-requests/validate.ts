@@ -8,7 +8,7 @@ import { ServiceError } from '../errors.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals, policyName } from './approvals.ts';
 import { notFound, outOfDate } from './errors.ts';
-import { checkAdvance, requirePlan, rolloutRequired } from '../rollouts/policy.ts';
+import { checkAdvance, coveredPart, requirePlan, rolloutRequired } from '../rollouts/policy.ts';
 import { type Plan, isActive } from '../../../lib/contract/rollouts.ts';
 import { canReveal, withRestricted } from '../restricted/permission.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
@@ -17,18 +17,24 @@ import { blindPuts } from '../restricted/writes.ts';
 /**
  * Returns the command to propose in place of a direct write. Where review or a rollout is required, all others are refused.
  *
+ * @param keys those that the command changes
  * @throws ServiceError `review-required` or `rollout-required`
  */
-export function checkDirectWrite({ rules }: Pick<Services, 'rules'>, namespace: string, body: CommandBody): CommandBody {
-  const [rule] = rules.review(namespace).review;
-  const { requiredBy } = rules.rollout(namespace);
-  if ((rule === undefined && requiredBy === null) || body.type === 'put-namespace') return body;
-  if (body.type === 'write' && body.operations.every(({ op }) => op === 'check')) return body;
+export function checkDirectWrite(
+  { rules }: Pick<Services, 'rules'>,
+  namespace: string,
+  body: CommandBody,
+  keys: readonly string[],
+): CommandBody {
+  if (keys.length === 0) return body;
+  const [rule] = rules.review(namespace, keys).review;
+  const { requiredBy } = rules.rollout(namespace, keys);
+  if (rule === undefined && requiredBy === null) return body;
   if (body.type === 'delete-namespace') return { ...body, ifEmpty: true };
   if (rule === undefined) throw rolloutRequired(requiredBy ?? '', namespace);
   throw new ServiceError(
     'review-required',
-    `${policyName(rule.from)} requires review of changes to ${namespace}: open a change request in the console, with --propose on the command line, or by POST ${namespacePath(namespace)}/change-requests`,
+    `${policyName(rule.from)} requires review of changes to ${coveredPart(rule.from, namespace)}: open a change request in the console, with --propose on the command line, or by POST ${namespacePath(namespace)}/change-requests`,
   );
 }
 
@@ -52,7 +58,7 @@ function planOf(body: StepBody | PublishBody, { rollout }: RequestHead): Plan | 
 async function validateAdvance(services: Services, call: Call, { namespace, number, step }: StepBody): Promise<void> {
   if (step.kind !== 'rollout-control' || step.action !== 'advance') return;
   const { data } = await services.reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'head' }, linearizable(call));
-  if (data?.rollout !== undefined && isActive(data.rollout.state)) checkAdvance(services, namespace, data.rollout, step.text !== '');
+  if (data?.rollout !== undefined && isActive(data.rollout.state)) checkAdvance(services, data, data.rollout, step.text !== '');
 }
 
 function withApprovals(body: StepBody | PublishBody, approvals: readonly string[]): CommandBody {
@@ -73,17 +79,17 @@ async function checkStoredChanges(services: Services, call: Call, namespace: str
   }
 }
 
-/** Returns the command to propose, and the number of entries that it deletes, now or once the request is approved. */
+/** Returns the command to propose, and the keys that it deletes, now or once the request is approved. */
 export async function validateRequestCommand(
   services: Services,
   call: Call,
   body: StepBody | PublishBody,
-): Promise<{ readonly body: CommandBody; readonly deletions: number }> {
+): Promise<{ readonly body: CommandBody; readonly deletions: readonly string[] }> {
   const { namespace, number, iteration } = body;
   if (body.type === 'step-change' && !PUBLISHING.has(body.step.kind)) {
     await validateAdvance(services, call, body);
     if ('changes' in body.step) await checkSchemas(services, namespace, body.step.changes, 'operations');
-    return { body, deletions: 0 };
+    return { body, deletions: [] };
   }
   // The second read brings the claims of users up to date, which can change without a new epoch.
   const [read] = await Promise.all([
@@ -97,7 +103,7 @@ export async function validateRequestCommand(
   const request = read.data;
   if (request === null) throw notFound(body, { read });
   // A published request never changes again, so the state machine can only repeat its result.
-  if (request.state === 'published') return { body, deletions: 0 };
+  if (request.state === 'published') return { body, deletions: [] };
   // Nothing else may be left to the state machine: the request could be edited or reopened before the unvalidated command is applied.
   if (request.iteration !== iteration)
     throw new ServiceError(
@@ -109,15 +115,16 @@ export async function validateRequestCommand(
   if (request.state !== 'open') throw new ServiceError('request-state', `change request ${number} is not open`, {}, { read });
   if (request.outOfDate.length > 0) throw outOfDate(request.outOfDate, { read });
 
-  const { counted, missing } = new Approvals(services).standingOf(request);
+  const keys = request.changes.map(({ key }) => key);
+  const { counted, missing } = new Approvals(services).standingOf({ ...request, keys });
   if (body.type === 'step-change' || body.emergency === null) {
     const waits = body.type === 'step-change' && body.step.kind === 'auto-publish';
     if (!waits && missing.length > 0) throw new ServiceError('not-approved', missing.join('; '), {}, { read });
-    requirePlan(services, namespace, planOf(body, request));
-  } else if (!services.rules.review(namespace).emergency)
+    requirePlan(services, namespace, keys, planOf(body, request));
+  } else if (!services.rules.review(namespace, keys).emergency)
     throw new ServiceError('forbidden', `a policy of ${namespace} does not allow emergency publications: the request needs its approvals`);
   await checkStoredChanges(services, call, namespace, request.changes);
-  const deletions = request.changes.filter(({ op }) => op === 'delete').length;
+  const deletions = request.changes.filter(({ op }) => op === 'delete').map(({ key }) => key);
   const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, request.changes) } : body;
   return { body: withApprovals(blinded, counted), deletions };
 }

@@ -1,5 +1,6 @@
 /** Checks changes to a policy that concern restricted values. */
 import { isDeepStrictEqual } from 'node:util';
+import { ROOT_NAMESPACE } from '../../../lib/contract/paths.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { grantsReveal } from '../../../lib/contract/restricted.ts';
 import { AccessRule } from '../../../lib/contract/schemas/people.ts';
@@ -30,7 +31,7 @@ export function requireMayChange(
   if (canReveal(call, path)) return;
   const before = JSON.parse(stored ?? '{}') as PolicyContent;
   // Whether a proposed value matches a schema of one's choice would disclose it piece by piece.
-  const hasRestrictions = rules.restrictions.some((one) => one.path === '' || overlap(one.path, path) !== null);
+  const hasRestrictions = rules.restrictions.some((one) => one.path === '' || path === ROOT_NAMESPACE || overlap(one.path, path) !== null);
   if (hasRestrictions && !isDeepStrictEqual(before.schemas ?? [], after?.schemas ?? []))
     throw new ServiceError('reveal-required', `${path} has restricted keys: changing its schemas needs the reveal permission`);
   const lifted = restrictedOnlyBy(before, after);

@@ -54,7 +54,7 @@ async function prepare(
 ): Promise<readonly [StepBody, Plan]> {
   requireNamespace(call.principal, 'write', name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  const plan = completePlan(rollout, services.rules.rollout(name.namespace).plan);
+  const plan = completePlan(rollout, services.rules.rollout(name.namespace, data.keys).plan);
   const waits = whenApproved === true && approvals.mustWait(data);
   return [
     waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) : await startBody(services, call, name, iteration, plan),

@@ -1,23 +1,37 @@
 /** Enforces the policy field `rollout`. */
+import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
 import { type Plan, completePlan, isSamePlan } from '../../../lib/contract/rollouts.ts';
 import { policyName } from '../change-requests/approvals.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import type { RolloutHead } from '../../state/types.ts';
+import type { RequestRow, RolloutHead } from '../../state/types.ts';
+
+/** Names what the policy of a path covers in a namespace: all of it, or the keys of one folder. */
+export function coveredPart(path: string, namespace: string): string {
+  const prefix = keyPrefixBelow(path, namespace) ?? '';
+  return prefix === '' ? namespace : `the keys below ${prefix} in ${namespace}`;
+}
 
 export function rolloutRequired(path: string, namespace: string): ServiceError {
   return new ServiceError(
     'rollout-required',
-    `${policyName(path)} requires a staged rollout of changes to ${namespace}: use "Roll out gradually" in the console, --rollout on the command line, or publish a change request with "rollout": {}`,
+    `${policyName(path)} requires a staged rollout of changes to ${coveredPart(path, namespace)}: use "Roll out gradually" in the console, --rollout on the command line, or publish a change request with "rollout": {}`,
   );
 }
 
-/** @param plan the plan by which a request is to be published; undefined for all at once */
-export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: string, plan: Plan | undefined): void {
-  const { plan: binding, requiredBy } = rules.rollout(namespace);
+/** @param plan the plan by which the keys are to be published; undefined for all at once */
+export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: string, keys: readonly string[], plan: Plan | undefined): void {
+  const { plan: binding, requiredBy } = rules.rollout(namespace, keys);
   if (requiredBy === null) return;
   if (plan === undefined) throw rolloutRequired(requiredBy, namespace);
+  for (const { plan: own, requiredBy: other } of keys.map((key) => rules.rollout(namespace, [key]))) {
+    if (other !== null && !isSamePlan(own, binding))
+      throw new ServiceError(
+        'rollout-required',
+        `${policyName(requiredBy)} and ${policyName(other)} prescribe different rollout plans: change their keys in separate requests`,
+      );
+  }
   if (!isSamePlan(plan, binding))
     throw new ServiceError(
       'rollout-required',
@@ -25,9 +39,14 @@ export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: strin
     );
 }
 
-export function checkAdvance({ rules }: Services, namespace: string, { plan, cause }: RolloutHead, isEmergency: boolean): void {
-  if (rules.rollout(namespace).requiredBy === null || plan.bake === 'manual' || cause?.code === 'unaffected') return;
-  if (!rules.review(namespace).emergency)
+export function checkAdvance(
+  { rules }: Services,
+  { namespace, keys }: RequestRow,
+  { plan, cause }: RolloutHead,
+  isEmergency: boolean,
+): void {
+  if (rules.rollout(namespace, keys).requiredBy === null || plan.bake === 'manual' || cause?.code === 'unaffected') return;
+  if (!rules.review(namespace, keys).emergency)
     throw new ServiceError('rollout-required', `the policies of ${namespace} require the full bake time, even in an emergency`);
   if (!isEmergency)
     throw new ServiceError(

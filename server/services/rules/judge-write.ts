@@ -2,9 +2,12 @@
  * Judges every change of a namespace, whatever route it comes by: permission, confirmation, review and schemas. Dry runs pass it too.
  * The verdict is valid for one epoch of the rules, which the command carries.
  */
+import { bindingPolicies } from '../../../lib/contract/policy.ts';
 import type { Principal, Right } from '../../auth/principal.ts';
 import type { CommandBody } from '../../state/types.ts';
+import { linearizable } from '../access/linearizable.ts';
 import type { WriteCall } from '../call.ts';
+import { policyName } from '../change-requests/approvals.ts';
 import { checkDirectWrite, validateRequestCommand } from '../change-requests/validate.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
@@ -49,14 +52,17 @@ export async function judgeWrite(
   }
   if (body.type === 'step-change' || body.type === 'publish-change') {
     const validated = await validateRequestCommand(services, call, body);
-    checkProtection(services, call, namespace, bulkDeletion(validated.deletions));
+    checkProtection(services, call, namespace, validated.deletions, false);
     return { epoch, body: validated.body };
   }
-  checkProtection(services, call, namespace, deletionOf(body));
+  const keys = await changedKeys(services, call, namespace, body);
+  const deleted = body.type === 'write' ? body.operations.filter(({ op }) => op === 'delete').map(({ key }) => key) : [];
+  const isWhole = body.type === 'delete-namespace';
+  checkProtection(services, call, namespace, isWhole ? keys : deleted, isWhole);
   const permitted = checkRestrictedWrite(services, call, namespace, body);
-  const direct = isDryRun ? permitted : checkDirectWrite(services, namespace, permitted);
-  const validated = rules.schemas(namespace).length === 0 ? direct : await validateCommand(services, call, direct, pointerTo);
-  return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated) : validated };
+  const direct = isDryRun ? permitted : checkDirectWrite(services, namespace, permitted, keys);
+  const validated = await validateCommand(services, call, direct, pointerTo);
+  return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated, keys) : validated };
 }
 
 const usualRight = ({ type }: CommandBody): Right => (type === 'put-namespace' || type === 'delete-namespace' ? 'admin' : 'write');
@@ -68,23 +74,34 @@ function goneOf({ vouched, by }: Principal): ServiceError {
     : new ServiceError('no-access', 'no access rule lets you in any more, or your session has ended: nothing was written');
 }
 
-/** Names what a change deletes if a policy may require a confirmation for it; null otherwise. */
-function deletionOf(body: CommandBody): string | null {
-  if (body.type === 'delete-namespace') return 'deleting it';
-  return body.type === 'write' ? bulkDeletion(body.operations.filter(({ op }) => op === 'delete').length) : null;
+/**
+ * Returns the keys that a command changes. For a whole namespace, the empty key stands for its ordinary entries, and the start of a key
+ * for the entries that have policies of their own.
+ */
+async function changedKeys({ rules, reads }: Services, call: WriteCall, namespace: string, body: CommandBody): Promise<readonly string[]> {
+  if (body.type === 'put-namespace') return [];
+  if (body.type === 'write') return body.operations.filter(({ op }) => op !== 'check').map(({ key }) => key);
+  if (body.type === 'restore') return [body.key];
+  const keys = [''];
+  for (const prefix of body.type === 'delete-namespace' ? rules.folders(namespace) : []) {
+    const query = { type: 'entries', namespace, prefix, values: false, after: null, asOf: null, rowsMax: 1, bytesMax: 1 } as const;
+    if ((await reads.scan(namespace, query, linearizable(call))).data.rows.length > 0) keys.push(prefix);
+  }
+  return keys;
 }
 
-function bulkDeletion(count: number): string | null {
-  return count > DELETIONS_MAX ? `deleting ${count} entries at once` : null;
-}
-
-function checkProtection({ rules }: Services, call: WriteCall, namespace: string, deleted: string | null): void {
-  if (deleted === null || call.write.confirmed === namespace) return;
-  const [path] = rules.inForce(namespace).protectedBy;
-  if (path === undefined) return;
-  const by = path === '' ? 'the policy of the cluster' : `the policy of ${path}`;
+/** @param deleted keys that the change deletes. If that is the whole namespace, one protected key is enough */
+function checkProtection({ rules }: Services, call: WriteCall, namespace: string, deleted: readonly string[], isWhole: boolean): void {
+  const allowed = isWhole ? 0 : DELETIONS_MAX;
+  if (deleted.length <= allowed || call.write.confirmed === namespace) return;
+  const paths = deleted.flatMap(
+    (key) => bindingPolicies(namespace, rules.policyOf, key).find(({ value }) => value.protected === true)?.from ?? [],
+  );
+  const [path] = paths;
+  if (path === undefined || paths.length <= allowed) return;
+  const what = isWhole ? 'deleting it' : `deleting ${paths.length} entries at once`;
   throw new ServiceError(
     'confirmation-needed',
-    `${namespace} is protected by ${by}: ${deleted} needs ?confirm=${encodeURIComponent(namespace)}; nothing was deleted`,
+    `${namespace} is protected by ${policyName(path)}: ${what} needs ?confirm=${encodeURIComponent(namespace)}; nothing was deleted`,
   );
 }

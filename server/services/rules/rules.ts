@@ -6,12 +6,16 @@ import {
   type InForce,
   type PolicyContent,
   type PolicyInForce,
+  type PolicyOf,
   policyInForce,
   type ReviewInForce,
   reviewInForce,
   type SchemaRule,
   schemasInForce,
+  schemasOfKey,
 } from '../../../lib/contract/policy.ts';
+import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
+import { ROOT_NAMESPACE, namespacesAbove } from '../../../lib/contract/paths.ts';
 import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from '../access/read-faults.ts';
@@ -28,10 +32,26 @@ interface Bounds {
   readonly gone: AbortSignal;
 }
 
+/** For each namespace, the starts of keys at which a policy or one of its exceptions begins. */
+function foldersOf(policies: ReadonlyMap<string, PolicyContent>): ReadonlyMap<string, readonly string[]> {
+  const folders = new Map<string, string[]>();
+  const paths = new Set([...policies].flatMap(([path, { except = [] }]) => [path, ...except]));
+  for (const path of paths) {
+    for (const namespace of new Set([ROOT_NAMESPACE, ...namespacesAbove(path)])) {
+      const prefix = keyPrefixBelow(path, namespace);
+      if (prefix === null || prefix === '') continue;
+      if (!folders.has(namespace)) folders.set(namespace, []);
+      folders.get(namespace)?.push(prefix);
+    }
+  }
+  return folders;
+}
+
 export class Rules {
   readonly #engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>;
   readonly #tickMs: () => number;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
+  #folders: ReadonlyMap<string, readonly string[]> = new Map();
   #restrictions: readonly Restriction[] = [];
   #encryptionKeyId: string | null = null;
   #epoch = 0;
@@ -55,6 +75,7 @@ export class Rules {
     if (data === this.#epoch) return data;
     const { epoch, rows } = this.#engine.read(GROUP, { type: 'documents', kind: 'policy' }).data;
     this.#policies = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as PolicyContent]));
+    this.#folders = foldersOf(this.#policies);
     const restrictions = [...this.#policies].flatMap(([path, { restricted: patterns = [] }]) =>
       patterns.length === 0 ? [] : [{ path, patterns }],
     );
@@ -84,28 +105,36 @@ export class Rules {
     return this.#encryptionKeyId;
   }
 
+  /** The policy of a path, as of the last call of `epoch`. */
+  readonly policyOf: PolicyOf = (path) => this.#policies.get(path);
+
+  /** Starts of keys, such as `prod/` in `shop`, below which other policies apply than to the rest of the namespace. */
+  folders(namespace: string): readonly string[] {
+    this.epoch();
+    return this.#folders.get(namespace) ?? [];
+  }
+
   /** The policies in force for a namespace, as this node has applied them. */
   inForce(namespace: string): PolicyInForce {
     this.epoch();
-    return policyInForce(namespace, (path) => this.#policies.get(path));
+    return policyInForce(namespace, this.policyOf);
   }
 
-  /** The schemas in force for a namespace, as this node has applied them. */
-  schemas(namespace: string): readonly InForce<SchemaRule>[] {
+  /** The schemas in force for a namespace, or those that one of its keys has to match, as this node has applied them. */
+  schemas(namespace: string, key?: string): readonly InForce<SchemaRule>[] {
     this.epoch();
-    return schemasInForce(namespace, (path) => this.#policies.get(path));
+    if (this.#policies.size === 0) return [];
+    return key === undefined ? schemasInForce(namespace, this.policyOf) : schemasOfKey(namespace, this.policyOf, key);
   }
 
-  /** The review rules in force for a namespace, as this node has applied them. */
-  review(namespace: string): ReviewInForce {
-    this.epoch();
-    return reviewInForce(namespace, (path) => this.#policies.get(path));
+  /** The review rules in force for a namespace, or for a change of some of its keys, as this node has applied them. */
+  review(namespace: string, keys?: readonly string[]): ReviewInForce {
+    return reviewInForce(namespace, this.policyOf, this.folders(namespace).length === 0 ? [] : keys);
   }
 
-  /** The rollout plan in force for a namespace, as this node has applied it. */
-  rollout(namespace: string): RolloutInForce {
-    this.epoch();
-    return rolloutInForce(namespace, (path) => this.#policies.get(path));
+  /** The rollout plan in force for a namespace, or for a change of some of its keys, as this node has applied it. */
+  rollout(namespace: string, keys?: readonly string[]): RolloutInForce {
+    return rolloutInForce(namespace, this.policyOf, this.folders(namespace).length === 0 ? [] : keys);
   }
 
   /** Whether the rules changed so recently that a request now under way may have been admitted by the old ones. */

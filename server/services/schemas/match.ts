@@ -1,6 +1,5 @@
 /** Finds the schemas of entries, has their values validated, and words the result. */
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { type InForce, type SchemaRule } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
@@ -16,7 +15,8 @@ export interface TypedValue {
   readonly value: string;
 }
 
-export type SchemaRules = readonly InForce<SchemaRule>[];
+/** Returns the schemas that the value of a key has to match. */
+export type SchemasOf = (key: string) => readonly InForce<SchemaRule>[];
 
 const texts = new WeakMap<SchemaRule, string>();
 
@@ -25,8 +25,6 @@ function textOf(rule: SchemaRule): string {
   texts.set(rule, text);
   return text;
 }
-
-export const rulesOfKey = (rules: SchemaRules, key: string): SchemaRules => rules.filter(({ value }) => matchesPattern(value.keys, key));
 
 /** Property names are part of a secret value too, unless the schema has them. */
 function pointerOf(path: readonly string[], secretIn: SchemaRule | null): string {
@@ -43,18 +41,20 @@ export async function schemaErrors(
   services: Pick<Services, 'rules' | 'values'>,
   namespace: string,
   all: readonly TypedValue[],
-  rules: SchemaRules = services.rules.schemas(namespace),
+  schemasOf: SchemasOf = (key) => services.rules.schemas(namespace, key),
 ): Promise<ReadonlyMap<string, SchemaError[]>> {
-  const entries = all
-    .map(({ key, type, value }) => ({ key, type, value, own: rulesOfKey(rules, key) }))
-    .filter(({ own }) => own.length > 0);
+  const entries = all.map(({ key, type, value }) => ({ key, type, value, own: schemasOf(key) })).filter(({ own }) => own.length > 0);
   const errors = new Map<string, SchemaError[]>();
   if (entries.length === 0) return errors;
-  const used = [...new Set(entries.flatMap(({ own }) => own))];
+  const used = [...new Map(entries.flatMap(({ own }) => own.map((rule) => [rule.value, rule] as const))).values()];
   const results = await services.values.match(namespace, {
     kind: 'match',
     schemas: used.map(({ value }) => textOf(value)),
-    values: entries.map(({ type, value, own }) => ({ type, value, schemas: own.map((rule) => used.indexOf(rule)) })),
+    values: entries.map(({ type, value, own }) => ({
+      type,
+      value,
+      schemas: own.map((rule) => used.findIndex((one) => one.value === rule.value)),
+    })),
   });
   for (const [at, { key, type, value }] of entries.entries()) {
     const found = results[at];

@@ -5,7 +5,7 @@ import type { WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { checkValue } from '../entries/judged-put.ts';
 import { ServiceError } from '../errors.ts';
-import { requireSchemas, rulesOfKey, type TypedValue } from './match.ts';
+import { requireSchemas, type TypedValue } from './match.ts';
 import { withRestricted } from '../restricted/permission.ts';
 
 type Body<T extends CommandBody['type']> = Extract<CommandBody, { type: T }>;
@@ -26,10 +26,10 @@ export async function validateCommand(
 /** A put without a type becomes valid for the entry's present type alone, so a concurrent change of type forces a new validation. */
 async function validatePuts(services: Services, call: WriteCall, body: Body<'write'>, pointerTo: PointerTo): Promise<CommandBody> {
   const { namespace } = body;
-  const rules = services.rules.schemas(namespace);
-  if (body.operations.every(({ key }) => rulesOfKey(rules, key).length === 0)) return body;
+  const hasSchema = ({ op, key }: Operation): boolean => op === 'put' && services.rules.schemas(namespace, key).length > 0;
+  if (!body.operations.some(hasSchema)) return body;
   const typed = async (operation: Operation, at: number): Promise<readonly [Operation, TypedValue | null]> => {
-    if (operation.op !== 'put' || rulesOfKey(rules, operation.key).length === 0) return [operation, null];
+    if (operation.op !== 'put' || !hasSchema(operation)) return [operation, null];
     const { key, value } = operation;
     const type =
       operation.type ?? (await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call))).data ?? 'text';
@@ -46,7 +46,7 @@ async function validatePuts(services: Services, call: WriteCall, body: Body<'wri
 }
 
 async function validateRestore(services: Services, call: WriteCall, { namespace, key, revision }: Body<'restore'>): Promise<void> {
-  if (rulesOfKey(services.rules.schemas(namespace), key).length === 0) return;
+  if (services.rules.schemas(namespace, key).length === 0) return;
   const read = await services.reads.read(
     namespace,
     { type: 'revision', namespace, key, revision },

@@ -59,7 +59,9 @@ export function prepareRequestReads(
     const changes = head.state === 'draft' || head.state === 'open' ? store.changes(head) : [];
     const changed = changes.filter(({ key, revision }) => (liveEntry(head.namespace, key, moment)?.revision ?? 0) !== revision);
     const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
-    return { ...head, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }) };
+    const isEmergency = head.published !== null && head.published.emergency !== null;
+    const keys = (isEmergency ? store.changes(head) : changes).map(({ key }) => key);
+    return { ...head, keys, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }) };
   }
 
   function changesOf(head: RequestHead, withBases: boolean, moment: Moment): readonly RequestChangeRow[] {

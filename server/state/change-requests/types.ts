@@ -188,6 +188,8 @@ export interface RequestHead {
 export interface RequestRow extends RequestHead {
   /** Keys whose entries are no longer at their base revision. Empty for a finished request. */
   readonly outOfDate: readonly string[];
+  /** Keys that it changes; empty once it is finished, except by an emergency. Nodes of earlier releases leave them out. */
+  readonly keys?: readonly string[] | undefined;
   /** Number of the request with the part before, while that is not published. */
   readonly waitsFor?: number | undefined;
 }
