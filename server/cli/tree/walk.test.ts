@@ -15,7 +15,7 @@ beforeAll(() => {
 afterAll(() => rmSync(base, { recursive: true }));
 
 /** Writes a tree with the same rules for git and for Confman, and compares the files that both leave. */
-function compare(files: readonly string[], rules: readonly (readonly [string, string])[]): readonly string[] {
+function expectAsGit(files: readonly string[], rules: readonly (readonly [string, string])[]): readonly string[] {
   const root = mkdtempSync(join(base, 'tree-'));
   const ignoreFiles = rules.flatMap(([folder, text]) => [`${folder}.gitignore`, `${folder}.confmanignore`].map((path) => [path, text]));
   for (const [path = '', text = ''] of [...files.map((file) => [file]), ...ignoreFiles]) {
@@ -37,7 +37,7 @@ test('a deeper ignore file includes a folder again, and the other outer rules st
     ['', 'build/\n*.md\n'],
     ['shop/', '!build/\n'],
   ] as const;
-  expect(compare(['build/k', 'shop/build/k', 'shop/build/notes.md'], rules)).toEqual(['shop/build/k']);
+  expect(expectAsGit(['build/k', 'shop/build/k', 'shop/build/notes.md'], rules)).toEqual(['shop/build/k']);
 });
 
 test('leaves the files that git check-ignore leaves', () => {
@@ -50,7 +50,7 @@ test('leaves the files that git check-ignore leaves', () => {
   const text = fc.tuple(fc.array(pattern, { maxLength: 4 }), fc.constantFrom('\n', '\r\n')).map(([lines, end]) => lines.join(end) + end);
   const trees = fc.tuple(...['', 'a/', 'a/b/'].map((folder) => text.map((each) => [folder, each] as const)));
   fc.assert(
-    fc.property(trees, (rules) => void compare(files, rules)),
+    fc.property(trees, (rules) => void expectAsGit(files, rules)),
     { seed: 20_261, numRuns: 100 },
   );
 });
