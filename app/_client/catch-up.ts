@@ -17,8 +17,6 @@ export function catchUp(queries: QueryClient, token: string): void {
       .map(({ queryKey: [family] }) => family),
   );
   if (late.size === 0) return;
-  // The latest changes are always read again, because they do not contain the state from which they were read.
-  late.add(keys.latest()[0]);
   late.delete(keys.audit({})[0]);
   void queries.invalidateQueries({ predicate: ({ queryKey: [family] }) => late.has(family) });
 }

@@ -7,9 +7,11 @@ import { createClient } from '@/lib/client/create-client.ts';
 import { Session } from '@/lib/client/session.ts';
 import type { Notice } from '@/lib/client/types.ts';
 import type { Session as SignedIn } from '@/lib/contract/schemas/access.ts';
+import { forwardingReads } from '@/lib/queries/leader-reads.ts';
 import type { Reader } from '@/lib/queries/reader.ts';
 import type { ReadingChoice } from '@/lib/queries/token-cookie.ts';
 import { encodeReadingCookie, readingCookieName } from '@/lib/queries/token-cookie.ts';
+import { nodeBehind, setNodeBehind } from './leader-reads.ts';
 import { SignInWhenEnded } from './sign-in-when-ended.tsx';
 import { browserSlots, cookieSlot, tokenStorage } from './token-storage.ts';
 import { watchSession } from './watch-session.ts';
@@ -30,8 +32,8 @@ export interface Console {
   readonly nonce: string;
   readonly session: SignedIn;
   readonly reader: Reader;
-  /** Repeats all reads for which this page is waiting, and lets the leader answer them. */
-  readonly readFromLeader: () => Promise<void>;
+  /** Lets the leader answer all reads, including those that are waiting, until this node has caught up. */
+  readonly readFromLeader: (node: string) => Promise<void>;
   readonly choice: ReadingChoice;
   readonly setChoice: (choice: ReadingChoice) => void;
   /** Versions that this cluster has refused. The reader has not been told yet. */
@@ -74,7 +76,6 @@ export function ConsoleProvider({
   const [choice, setChoice] = useState(firstChoice);
   const choiceNow = useRef(choice);
   const [hasEnded, setEnded] = useState(false);
-  const fromLeader = useRef(false);
 
   // The server renders these components too, but reads nothing through them. It has no place to store a token.
   const client = useMemo(
@@ -86,7 +87,10 @@ export function ConsoleProvider({
         retry: { attemptsMax: 4 },
         timeouts: { totalMs: 12_000 },
         fetch: watchSession(
-          async (url, init) => fetch(url, init),
+          forwardingReads(
+            async (url, init) => fetch(url, init),
+            () => nodeBehind(clusterId) !== null,
+          ),
           () => setEnded(true),
         ),
         onNotice: (notice) => {
@@ -111,10 +115,6 @@ export function ConsoleProvider({
   }, [queries, client]);
 
   const value = useMemo((): Console => {
-    const chosen = (): { consistency?: 'eventual' | 'linearizable'; node?: string } => {
-      const { mode, node } = choiceNow.current;
-      return { ...(mode === 'session' ? {} : { consistency: mode }), ...(node === null ? {} : { node }) };
-    };
     return {
       clusterId,
       clusterName,
@@ -125,28 +125,23 @@ export function ConsoleProvider({
       reader: {
         client,
         options: (failures) => {
-          // The waiting time must not be 0, because a linearizable read would be refused then.
-          if (fromLeader.current) return { ...chosen(), maxWaitMs: 1, restricted: 'omit', onTimeout: 'forward' };
-          return {
-            ...chosen(),
-            restricted: 'omit',
-            maxWaitMs: choiceNow.current.mode === 'linearizable' ? QUORUM_WAIT_MS : failures === 0 ? FIRST_WAIT_MS : WAIT_MS,
-          };
+          const { mode, node } = choiceNow.current;
+          const options = { restricted: 'omit', ...(mode === 'session' ? {} : { consistency: mode }) } as const;
+          if (nodeBehind(clusterId) !== null) return options;
+          const maxWaitMs = mode === 'linearizable' ? QUORUM_WAIT_MS : failures === 0 ? FIRST_WAIT_MS : WAIT_MS;
+          return { ...options, maxWaitMs, node: node ?? undefined };
         },
       },
-      readFromLeader: async () => {
+      readFromLeader: async (node) => {
+        setNodeBehind(clusterId, node);
         const waiting = queries.getQueryCache().findAll({ fetchStatus: 'fetching' });
         // Waiting reads are cancelled first. Otherwise they would be used instead of the new ones.
         await Promise.all(waiting.map(({ queryKey }) => queries.cancelQueries({ queryKey, exact: true })));
-        fromLeader.current = true;
-        try {
-          await Promise.all(waiting.map(({ queryKey }) => queries.refetchQueries({ queryKey, exact: true })));
-        } finally {
-          fromLeader.current = false;
-        }
+        await Promise.all(waiting.map(({ queryKey }) => queries.refetchQueries({ queryKey, exact: true })));
       },
       setChoice: (next) => {
         cookieSlot(readingCookieName(clusterId)).write(encodeReadingCookie(next));
+        setNodeBehind(clusterId, null);
         choiceNow.current = next;
         setChoice(next);
         void queries.invalidateQueries();

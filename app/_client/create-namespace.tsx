@@ -6,7 +6,8 @@ import { workText } from '@/components/catalogue/config-work.ts';
 import type { NewNamespace } from '@/components/config/new-namespace-dialog.tsx';
 import { NewNamespaceDialog } from '@/components/config/new-namespace-dialog.tsx';
 import { ConfmanError } from '@/lib/client/errors.ts';
-import { keys } from '@/lib/queries/keys.ts';
+import { refreshAfterWrite } from './change/submit.ts';
+import { useOwnWrite } from './change/use-own-write.ts';
 import { useConsole } from './console.tsx';
 
 export interface CreateNamespaceProps {
@@ -18,6 +19,7 @@ export interface CreateNamespaceProps {
 export function CreateNamespace({ onClose, onCreated }: CreateNamespaceProps): ReactElement {
   const { reader } = useConsole();
   const queries = useQueryClient();
+  const wrote = useOwnWrite();
   const mutation = useMutation({
     mutationFn: async ({ namespace, description, owner }: NewNamespace) => {
       if (await exists(namespace)) throw new NamespaceExistsError();
@@ -26,11 +28,9 @@ export function CreateNamespace({ onClose, onCreated }: CreateNamespaceProps): R
         ...(owner === '' ? {} : { owner }),
       });
     },
-    onSuccess: async (_answer, { namespace }) => {
-      await Promise.all([
-        queries.invalidateQueries({ queryKey: keys.namespaces() }),
-        queries.invalidateQueries({ queryKey: keys.namespace(namespace) }),
-      ]);
+    onSuccess: ({ data, meta }, { namespace }) => {
+      wrote(meta, { namespace, revisions: [], record: data });
+      refreshAfterWrite(queries, [namespace]);
       onCreated(namespace);
     },
   });

@@ -43,7 +43,7 @@ test('what was read before the stream began is read again, and nothing else', ()
   queries.setQueryData(old, read(6));
   queries.setQueryData(current, { pages: [read(7)] });
   queries.setQueryData(audit, { pages: [read(6)] });
-  queries.setQueryData(keys.latest(), []);
+  queries.setQueryData(keys.latest(), read(6));
   const stale = (): readonly unknown[] =>
     queries
       .getQueryCache()

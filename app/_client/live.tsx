@@ -22,6 +22,7 @@ import { useConsole } from './console.tsx';
 import { EntryLists } from './entry-lists.ts';
 import type { LiveState } from './live-stream.ts';
 import { LiveStream } from './live-stream.ts';
+import { LeaderReads, NodeLag } from './node-lag.tsx';
 import { followPurge } from '@/lib/queries/purge.ts';
 
 /** Time span of the chart in the strip. */
@@ -127,7 +128,12 @@ export function LiveProvider({
     return () => ending.abort();
   }, [stream]);
 
-  return <Context value={stream}>{children}</Context>;
+  const { status, connection } = useSyncExternalStore(stream.subscribe, stream.state, stream.state);
+  return (
+    <Context value={stream}>
+      <NodeLag status={connection === 'lost' ? null : status}>{children}</NodeLag>
+    </Context>
+  );
 }
 
 /** Pages that always show the whole state of the cluster, because they are about it. */
@@ -144,15 +150,19 @@ export function LiveStatus({ place }: { readonly place: 'bar' | 'strip' }): Reac
   const nowMs = Math.max(now, live.statusAtMs ?? 0);
   const inFull = IN_FULL.includes(path) || needsAttention({ ...live, nowMs });
   if (place === 'bar') return inFull ? null : <StatusButton status={live.status} live={live.connection === 'live'} />;
-  if (!inFull) return null;
   return (
-    <ClusterStrip
-      status={live.status}
-      connection={live.connection}
-      ageMs={live.statusAtMs === null ? null : nowMs - live.statusAtMs}
-      samples={live.samples.filter(({ atMs }) => atMs > nowMs - STRIP_MS * 1.5)}
-      nowMs={nowMs}
-      spanMs={STRIP_MS}
-    />
+    <>
+      {inFull ? (
+        <ClusterStrip
+          status={live.status}
+          connection={live.connection}
+          ageMs={live.statusAtMs === null ? null : nowMs - live.statusAtMs}
+          samples={live.samples.filter(({ atMs }) => atMs > nowMs - STRIP_MS * 1.5)}
+          nowMs={nowMs}
+          spanMs={STRIP_MS}
+        />
+      ) : null}
+      <LeaderReads status={live.status} />
+    </>
   );
 }

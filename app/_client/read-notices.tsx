@@ -5,7 +5,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { ReadFailure } from '@/components/entry/read-failure.tsx';
 import { Waiting } from '@/components/entry/waiting.tsx';
-import { reaches } from '@/lib/queries/newest.ts';
+import { metaOf, reaches } from '@/lib/queries/newest.ts';
 import { useConsole } from './console.tsx';
 import type { ReadState } from './read-state.ts';
 
@@ -18,11 +18,12 @@ export interface ReadNoticesProps {
 /** Notices about a read that is still waiting or has failed. They are empty if everything is well. */
 export function ReadNotices({ state, queryKey, data }: ReadNoticesProps): ReactElement | null {
   const queries = useQueryClient();
-  const { readFromLeader } = useConsole();
+  const { readFromLeader, session } = useConsole();
   if (state.waiting !== null) {
-    const required = state.waiting.groups?.[0]?.required;
-    const shown = data === undefined ? 'nothing' : required !== undefined && reaches(data, required) ? 'required' : 'old';
-    return <Waiting problem={state.waiting} shown={shown} onReadFromLeader={() => void readFromLeader()} />;
+    const { required, node = session.node } = state.waiting.groups?.[0] ?? {};
+    const isOld = required === undefined || !reaches(data, required);
+    const shown = data === undefined ? 'nothing' : !isOld ? 'required' : metaOf(data)?.withOwnWrites === true ? 'saved' : 'old';
+    return <Waiting problem={state.waiting} shown={shown} onReadFromLeader={() => void readFromLeader(node)} />;
   }
   if (state.failure === null) return null;
   const { code, message, problem } = state.failure;

@@ -5,6 +5,8 @@ import { useEnvironment } from '@/components/config/environment.tsx';
 import type { TransferFormat } from '@/components/config/transfer/parse-import.ts';
 import { exportName, writeExport } from '@/components/config/transfer/write-export.ts';
 import { keys } from '@/lib/queries/keys.ts';
+import { refreshAfterWrite } from './change/submit.ts';
+import { useOwnWrite } from './change/use-own-write.ts';
 import { useConsole } from './console.tsx';
 
 /** State of a mutation. */
@@ -18,13 +20,12 @@ export interface Working<T> {
 export function useEditNamespace(namespace: string, onDone: () => void): Working<{ readonly description: string; readonly owner: string }> {
   const { reader } = useConsole();
   const queries = useQueryClient();
+  const wrote = useOwnWrite();
   const mutation = useMutation({
     mutationFn: (about: { readonly description: string; readonly owner: string }) => reader.client.namespaces.put(namespace, about),
-    onSuccess: async () => {
-      await Promise.all([
-        queries.invalidateQueries({ queryKey: keys.namespace(namespace) }),
-        queries.invalidateQueries({ queryKey: keys.namespaces() }),
-      ]);
+    onSuccess: ({ data, meta }) => {
+      wrote(meta, { namespace, revisions: [], record: data });
+      refreshAfterWrite(queries, [namespace]);
       onDone();
     },
   });
@@ -35,13 +36,15 @@ export function useEditNamespace(namespace: string, onDone: () => void): Working
 export function useDeleteNamespace(namespace: string, onDone: () => void): Working<void> {
   const { reader } = useConsole();
   const queries = useQueryClient();
+  const wrote = useOwnWrite();
   const guarded = useEnvironment(namespace).protectedBy.length > 0;
   const mutation = useMutation({
     // The dialog has already asked the reader to type the name.
     mutationFn: () => reader.client.namespaces.delete(namespace, guarded ? { confirm: namespace } : {}),
-    onSuccess: async () => {
+    onSuccess: ({ meta }) => {
       onDone();
-      await queries.invalidateQueries({ queryKey: keys.namespaces() });
+      wrote(meta, { namespace, revisions: null, record: null });
+      void queries.invalidateQueries({ queryKey: keys.namespaces() });
     },
   });
   return { pending: mutation.isPending, error: mutation.error?.message ?? null, run: () => mutation.mutate() };

@@ -4,6 +4,7 @@ import { createClient } from '@/lib/client/create-client.ts';
 import type { ConfmanClient } from '@/lib/client/create-client.ts';
 import { Session } from '@/lib/client/session.ts';
 import type { Notice } from '@/lib/client/types.ts';
+import { forwardingReads, leaderCookieName } from '@/lib/queries/leader-reads.ts';
 import type { ReadingChoice } from '@/lib/queries/token-cookie.ts';
 import { decodeReadingCookie, decodeTokenCookie, defaultReading, readingCookieName, tokenCookieName } from '@/lib/queries/token-cookie.ts';
 import type { Reader } from '@/lib/queries/reader.ts';
@@ -30,13 +31,14 @@ export const serverReader = cache(async (): Promise<ServerReader> => {
   const clusterId = nodeHandle().clusterId();
   const held = clusterId === null ? null : decodeTokenCookie(jar.get(tokenCookieName(clusterId))?.value);
   const choice = clusterId === null ? defaultReading : decodeReadingCookie(jar.get(readingCookieName(clusterId))?.value);
+  const fromLeader = clusterId !== null && (jar.get(leaderCookieName(clusterId))?.value ?? '') !== '';
   const dropped: Extract<Notice, { type: 'version-dropped' }>[] = [];
   const client: ConfmanClient = createClient({
     endpoints: [''],
     session: new Session(held),
     // No rendered page contains a restricted value.
     headers: { 'x-confman-restricted': 'omit' },
-    fetch: apiFetch(head.get('cookie')),
+    fetch: forwardingReads(apiFetch(head.get('cookie')), () => fromLeader),
     timeouts: { totalMs: READ_MS, attemptMs: READ_MS },
     retry: { attemptsMax: 1 },
     onNotice: (notice) => {
@@ -49,9 +51,8 @@ export const serverReader = cache(async (): Promise<ServerReader> => {
     dropped,
     options: () => ({
       timeoutMs: READ_MS,
-      maxWaitMs: WAIT_MS,
       ...(choice.mode === 'session' ? {} : { consistency: choice.mode }),
-      ...(choice.node === null ? {} : { node: choice.node }),
+      ...(fromLeader ? {} : { maxWaitMs: WAIT_MS, node: choice.node ?? undefined }),
     }),
   };
 });

@@ -15,6 +15,7 @@ test('is quiet while all is well, and while a follower takes in a write', () => 
 test('speaks up when something is wrong, or a node stays behind', () => {
   expect(needsAttention({ ...well, status: withVerdict('degraded') })).toBe(true);
   expect(needsAttention({ ...well, connection: 'lost' })).toBe(true);
+  expect(needsAttention({ ...well, samples: [{ atMs: 7_000, lag: 3 }] })).toBe(true);
   expect(
     needsAttention({
       ...well,

@@ -17,7 +17,8 @@ export function needsAttention({ status, connection, samples, nowMs }: Health): 
   if (connection === 'lost') return true;
   if (status === null) return false;
   if (status.cluster.verdict !== 'healthy') return true;
-  const upToDate = samples.findLast(({ lag }) => lag === 0 || lag === null);
+  // A page that was loaded while a node was behind has never seen it up to date.
+  const since = samples.findLast(({ lag }) => lag === 0 || lag === null) ?? samples[0];
   const behind = samples.at(-1)?.lag ?? 0;
-  return behind > 0 && upToDate !== undefined && nowMs - upToDate.atMs > BEHIND_MS;
+  return behind > 0 && since !== undefined && nowMs - since.atMs > BEHIND_MS;
 }

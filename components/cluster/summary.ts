@@ -1,8 +1,12 @@
 import type { ClusterStatus, GroupStatus, NodeRow, ReplicaRole, ReplicaRow, Verdict } from '../../lib/contract/cluster.ts';
+import type { Token } from '../../lib/contract/token.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 
 /** Maximum age of a row that still counts as current. */
 const FRESH_MS_MAX = 3000;
+
+/** Time after which a node that is behind counts as stalled. After every write, followers are a few entries behind for a moment. */
+const STALLED_MS = 500;
 
 /** Whether a row is current. */
 export function isFresh(node: Pick<NodeRow, 'state'>, ageMs: number): boolean {
@@ -92,4 +96,18 @@ export function appliedOn(status: ClusterStatus, groupId: string, index: number)
   const counted = voters.length === 0 ? members : voters;
   // An applied index never decreases, so even an old row proves that the entry is applied. A lower index in an old row proves nothing.
   return { applied: counted.filter(({ appliedIndex }) => appliedIndex >= index).length, of: counted.length };
+}
+
+/** Whether a node has been behind in some group for longer than replication normally takes. */
+export function isStalled({ groups }: ClusterStatus, id: string): boolean {
+  return groups.some(({ members }) => members.some(({ node, lagMs }) => node === id && (lagMs ?? 0) > STALLED_MS));
+}
+
+/** Whether a node has no lag. The token guards against a status from before the writes that it names. */
+export function hasCaughtUp({ groups }: ClusterStatus, id: string, seen: Token): boolean {
+  return groups.every((group) => {
+    const replica = group.members.find(({ node }) => node === id);
+    const index = seen.find((element) => element.group === group.id)?.index ?? 0n;
+    return replica === undefined || (replica.lagEntries === 0 && replica.appliedIndex >= index);
+  });
 }

@@ -2,9 +2,10 @@
 
 import { Check, Server } from 'lucide-react';
 import type { ReactElement } from 'react';
-import type { AnswerMeta } from '../../lib/client/types.ts';
 import { REGISTRY_GROUP } from '../../lib/contract/token.ts';
+import type { ShownMeta } from '../../lib/queries/newest.ts';
 import { text } from '../catalogue.ts';
+import { useLagOf } from '../cluster/live-lag.ts';
 import { cx } from '../ui/cx.ts';
 import { OnDemand } from '../ui/on-demand.tsx';
 import type { OwnChange } from './own-change.ts';
@@ -22,22 +23,26 @@ function bareVersion(version: string): string {
     .join(', ');
 }
 
-/** One line that says which version a page shows, which node served it, and that node's commit lag. A click shows the details. */
-export function FreshnessBadge({ read, own = null }: { readonly read: AnswerMeta; readonly own?: OwnChange | null }): ReactElement | null {
+/** One line that says which version a page shows, which node served it, and that node's current commit lag. A click shows the details. */
+export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta; readonly own?: OwnChange | null }): ReactElement | null {
+  const lagOf = useLagOf();
   const { replicas } = read;
   const [replica] = replicas;
   if (replica === undefined) return null;
   // An answer from several groups is as late and as stale as its worst part.
   const waited = Math.max(...replicas.map(({ waitedMs }) => waitedMs ?? 0));
   const stale = replicas.some((one) => one.stale);
-  const lags = replicas.flatMap(({ lag }) => lag ?? []);
+  const lags = replicas.flatMap(({ node, lag }) => (lagOf(node) === undefined ? lag : lagOf(node)) ?? []);
+  const isAdded = own?.included === false && read.withOwnWrites === true;
+  const included = own?.included === true || isAdded;
   const words = text.freshness;
   const said = [
     own === null
       ? replicas.length > 1 || read.version === null
         ? words.groups(replicas.length)
         : words.version(bareVersion(read.version))
-      : (own.included ? words.includes : words.lacks)(own.version),
+      : (included ? words.includes : words.lacks)(own.version),
+    ...(isAdded && read.version !== null ? [words.othersFrom(bareVersion(read.version))] : []),
     words.servedBy(replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`),
     words.lag(lags.length < replicas.length ? null : Math.max(...lags)),
     ...(waited >= NOTICED_MS ? [words.waited(waited)] : []),
@@ -57,12 +62,8 @@ export function FreshnessBadge({ read, own = null }: { readonly read: AnswerMeta
             stale ? 'border border-bad/40 bg-bad-wash font-medium text-bad' : 'text-ink-faint hover:bg-ink/6 hover:text-ink',
           )}
         >
-          {own?.included === true ? (
-            <Check className="size-3.5 shrink-0 text-ok" aria-hidden />
-          ) : (
-            <Server className="size-3 shrink-0" aria-hidden />
-          )}
-          <span className={cx(own?.included === false && 'text-warn')}>{said}</span>
+          {included ? <Check className="size-3.5 shrink-0 text-ok" aria-hidden /> : <Server className="size-3 shrink-0" aria-hidden />}
+          <span className={cx(own !== null && !included && 'text-warn')}>{said}</span>
           {stale ? <span>{text.freshness.stale}</span> : null}
         </button>
       }

@@ -4,6 +4,7 @@ import type { ReactElement, ReactNode } from 'react';
 import type { AnswerMeta, ReplicaReport } from '../../lib/client/types.ts';
 import { menusText } from '../catalogue/menus.ts';
 import { text } from '../catalogue.ts';
+import { useLagOf } from '../cluster/live-lag.ts';
 import type { PopupProps } from '../ui/on-demand.tsx';
 import { Popover } from '../ui/popover.tsx';
 
@@ -33,6 +34,7 @@ export function Popup({ trigger, read }: PopupProps & { readonly read: AnswerMet
 
 /** Part of an answer that one group has contributed. */
 function Replica({ replica, several }: { readonly replica: ReplicaReport; readonly several: boolean }): ReactElement {
+  const lag = useLagOf()(replica.node);
   return (
     <>
       <p className="mb-1 text-ink-soft">
@@ -42,7 +44,7 @@ function Replica({ replica, several }: { readonly replica: ReplicaReport; readon
       </p>
       <dl className="grid grid-cols-[auto_1fr] gap-x-4 gap-y-1 text-xs">
         <Line term={menusText.freshness.waited}>{text.freshness.waitedMs(replica.waitedMs ?? 0)}</Line>
-        <Line term={menusText.freshness.behind}>{text.cluster.lagValue(replica.lag)}</Line>
+        <Line term={menusText.freshness.behind}>{text.cluster.lagValue(lag === undefined ? replica.lag : lag)}</Line>
         <Line term={menusText.freshness.contact}>
           {replica.contactMs === null ? menusText.freshness.notKnown : menusText.freshness.contactMs(replica.contactMs)}
         </Line>

@@ -3,6 +3,7 @@
 import type { ReactElement } from 'react';
 import type { Problem } from '../../lib/contract/schemas/problem.ts';
 import { text } from '../catalogue.ts';
+import { useLagOf } from '../cluster/live-lag.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
@@ -10,8 +11,8 @@ import { useHydrated } from '../ui/use-hydrated.ts';
 export interface WaitingProps {
   /** Latest answer `version-not-reached`. */
   readonly problem: Problem;
-  /** Content below this notice: nothing yet, something that may be outdated, or exactly the version that the node lacks. */
-  readonly shown: 'nothing' | 'old' | 'required';
+  /** Content below this notice: nothing yet, an earlier state, the same with the user's saves, or the version that the node lacks. */
+  readonly shown: 'nothing' | 'old' | 'saved' | 'required';
   readonly onReadFromLeader: () => void;
 }
 
@@ -21,12 +22,19 @@ export interface WaitingProps {
  */
 export function Waiting({ problem, shown, onReadFromLeader }: WaitingProps): ReactElement {
   const report = problem.groups?.[0];
+  const lagOf = useLagOf();
+  const lag = report === undefined ? undefined : lagOf(report.node);
   const hydrated = useHydrated();
   return (
     <Notice
       look="wait"
       live="polite"
-      title={report === undefined ? text.waiting.plain : text.waiting.title(report.node, report.applied, bare(report.required))}
+      title={
+        report === undefined
+          ? text.waiting.plain
+          : text.waiting.title(report.node, report.applied, bare(report.required)) +
+            (lag === undefined ? '' : ` · ${text.freshness.lag(lag)}`)
+      }
       actions={
         <Button size="sm" disabled={!hydrated} onClick={onReadFromLeader}>
           {text.waiting.fromLeader}
@@ -39,7 +47,12 @@ export function Waiting({ problem, shown, onReadFromLeader }: WaitingProps): Rea
   );
 }
 
-const bodies = { nothing: text.waiting.body, old: text.waiting.bodyOld, required: text.waiting.bodyRequired } as const;
+const bodies = {
+  nothing: text.waiting.body,
+  old: text.waiting.bodyOld,
+  saved: text.waiting.bodySaved,
+  required: text.waiting.bodyRequired,
+} as const;
 
 /** Returns a version without its history, in the form that people compare. */
 function bare(version: string): string {

@@ -1,9 +1,30 @@
+import type { Locator, Page } from '@playwright/test';
 import { paths } from '../../components/paths.ts';
+import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
+import { HistoryPage } from '../pages/history-page.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
 import { test } from '../support/processes.ts';
+
+/** Opens a page as a link does: without a reload, so that everything cached stays. */
+async function follow(page: Page, path: string): Promise<void> {
+  await page.evaluate((to) => (window as unknown as { next: { router: { push: (to: string) => void } } }).next.router.push(to), path);
+  await expect(page).toHaveURL((url) => decodeURIComponent(url.pathname + url.search) === decodeURIComponent(path));
+}
+
+/** Returns a function that lists the paths on which a text has appeared from now on, however briefly. */
+async function watchFor(page: Page, text: string): Promise<() => Promise<readonly string[]>> {
+  const seen = await page.evaluateHandle((wanted) => {
+    const found = new Set<string>();
+    new MutationObserver(() => {
+      if (document.querySelector('main')?.textContent.includes(wanted) === true) found.add(location.pathname);
+    }).observe(document.body, { subtree: true, childList: true, characterData: true });
+    return found;
+  }, text);
+  return async () => seen.evaluate((found) => [...found]);
+}
 
 test('shows waiting, then what was saved, never the old value as new, on a node that is behind', async ({
   as,
@@ -70,7 +91,7 @@ test('after a save on a lagging node, shows neither old client counts nor an old
     await api.holdApply(follower, true);
     await service.review.click();
     await service.save.click();
-    await expect(entry.freshness).toContainText('Does not include your change');
+    await expect(entry.freshness).toContainText(/Includes your change .+ other values from version/);
     await page.reload();
     await expect(entry.waiting).toBeVisible();
     await expect(page.getByRole('table')).toHaveCount(0);
@@ -82,18 +103,162 @@ test('after a save on a lagging node, shows neither old client counts nor an old
   await expect(entry.freshness).toContainText(`Includes your change ${version} · served by ${follower} (follower) · commit lag`);
 });
 
-test('reads from the leader on request while its own node is behind', async ({ as, api, cluster, namespace }) => {
+test('never shows the value from before its own save, on any page or tab that has shown it', async ({ as, api, namespace }) => {
+  const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
+  await api.fill(dev, { limit: 'other' });
+  await api.fill(prod, { limit: 'outdated', pool: 'small' });
+  const { follower } = await api.roles();
+  const page = await as('editor', { node: follower, at: paths.namespace(prod) });
+  const [entry, service, main] = [new EntryPage(page), new ServicePage(page), page.getByRole('main')];
+  await expect(new Shell(page).strip).toContainText('live');
+  const tab = await as('editor', { node: follower, context: page.context(), at: paths.namespace(prod) });
+  await expect(new Shell(tab).strip).toContainText('live');
+  await page.bringToFront();
+  const search = paths.search('limit', 'key');
+  const withValue = [paths.entry(prod, 'limit'), paths.entry(dev, 'limit'), paths.text(prod), paths.compare(dev, prod)];
+  for (const path of [...withValue, search, paths.service(namespace)]) {
+    await follow(page, path);
+    await expect(main).toContainText('outdated');
+  }
+  await api.holdApply(follower, true);
+  try {
+    await service.edit('limit in prod', 'current');
+    await service.edit('pool in dev', 'added');
+    const outdated = await watchFor(page, 'outdated');
+    await service.review.click();
+    await service.save.click();
+    await expect(entry.waiting).toBeVisible();
+    await expect(service.unsaved).toHaveCount(0);
+    await expect(service.cell('limit in prod')).toHaveText('current');
+    await expect(service.cell('pool in dev')).toHaveText('added');
+    await expect(main).not.toContainText('missing');
+    await expect(new EntryPage(tab).waiting).toBeVisible();
+    await expect(tab.getByRole('main')).not.toContainText('outdated');
+
+    // The next edit is based on the saved version.
+    await service.edit('limit in prod', 'current again');
+    await service.review.click();
+    await service.save.click();
+    await expect(service.dialog).toHaveCount(0);
+    await expect(service.cell('limit in prod')).toHaveText('current again');
+
+    // The way back restores pages that the server rendered before the save.
+    await page.goBack();
+    await expect(page.getByRole('heading', { name: 'Search' })).toBeVisible();
+    await expect(entry.waiting).toBeVisible();
+    for (const path of [...withValue.toReversed(), paths.namespace(prod)]) {
+      await page.goBack();
+      await expect(page).toHaveURL((url) => decodeURIComponent(url.pathname + url.search) === decodeURIComponent(path));
+      await expect(main).toContainText('current again');
+    }
+    expect(await outdated()).toEqual([]);
+  } finally {
+    await api.holdApply(follower, false);
+    await tab.close();
+  }
+});
+
+test('shows a restore, a deletion and a new namespace that its node has not applied', async ({ as, api, namespace }) => {
+  await api.fill(namespace, { limit: 'first', pool: 'doomed' });
+  await api.client.config.put(namespace, 'limit', { value: 'second' });
+  const { follower } = await api.roles();
+  const page = await as('admin', { node: follower, at: paths.home });
+  const [config, history, entry] = [new ConfigPages(page), new HistoryPage(page), new EntryPage(page)];
+  await expect(new Shell(page).strip).toContainText('live');
+  await follow(page, paths.namespace(namespace));
+  await expect(config.table).toContainText('second');
+  await follow(page, paths.history(namespace, 'limit', { to: 1 }));
+  await history.restoreButton.click();
+  await api.holdApply(follower, true);
+  try {
+    await history.submit.click();
+    await expect(history.revision(3)).toBeVisible();
+
+    await follow(page, paths.namespace(namespace));
+    await expect(config.table).toContainText('first');
+    await config.select('pool');
+    await page.getByRole('button', { name: /^Delete/ }).click();
+    await config.dialog.getByRole('button', { name: /^Delete/ }).click();
+    await expect(config.dialog).toHaveCount(0);
+    await expect(config.table).not.toContainText('doomed');
+
+    await follow(page, paths.home);
+    await expect(entry.waiting).toBeVisible();
+    await expect(page.getByRole('main').getByRole('link', { name: new RegExp(`^${namespace} .*limit`) })).toHaveCount(0);
+    await entry.readFromLeader.click();
+    await config.createNamespace(`${namespace}-new`, 'Made on a lagging node');
+    await expect(page.getByRole('main')).toContainText('Made on a lagging node');
+  } finally {
+    await api.holdApply(follower, false);
+  }
+});
+
+test('reads from the leader after one click, on every page, until its node has caught up', async ({ as, api, namespace }, info) => {
+  const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
+  for (const name of [dev, prod]) await api.fill(name, { limit: 'outdated' });
+  const { follower, leader } = await api.roles();
+  const page = await as('editor', { node: follower, at: paths.service(namespace) });
+  const [entry, service, shell] = [new EntryPage(page), new ServicePage(page), new Shell(page)];
+  const detour = page.getByText(`Reading from the leader until ${follower} has caught up`);
+  const expectLagsToAgree = async (...places: readonly Locator[]): Promise<void> =>
+    expect(async () => {
+      const [lag] = /^[1-9]\d*/.exec((await shell.lag.innerText()).trim()) ?? ['none'];
+      for (const place of places) expect(await place.innerText()).toMatch(new RegExp(`commit lag ${lag}\\b`, 'i'));
+    }).toPass({ timeout: 30_000 });
+  const notice = page.getByRole('status').filter({ has: entry.waiting });
+  await service.edit('limit in prod', 'current');
+  await api.holdApply(follower, true);
+  try {
+    await service.review.click();
+    await service.save.click();
+    await expectLagsToAgree(entry.freshness, notice);
+    await page.screenshot({ path: info.outputPath('saved.png') });
+    await page.reload();
+    await expectLagsToAgree(notice);
+    await page.screenshot({ path: info.outputPath('reloaded.png') });
+
+    await entry.readFromLeader.click();
+    await expect(service.cell('limit in prod')).toHaveText('current');
+    await expect(entry.freshness).toContainText(`served by ${leader} (leader)`);
+    await expect(detour).toBeVisible();
+    await expectAccessible(page);
+    await page.screenshot({ path: info.outputPath('leader.png') });
+    const waited = await watchFor(page, 'waiting for');
+    const pages = [paths.namespace(prod), paths.entry(prod, 'limit'), paths.history(prod, 'limit'), paths.compare(dev, prod)];
+    for (const path of [...pages, paths.search('limit', 'key')]) {
+      await follow(page, path);
+      await expect(page.getByRole('main')).toContainText('current');
+    }
+    await follow(page, paths.home);
+    await expect(page.getByRole('link', { name: new RegExp(`^${prod} .*limit`) })).toBeVisible();
+    expect(await waited()).toEqual([]);
+    // The server's render reads from the leader too.
+    expect(await (await page.goto(paths.namespace(prod)))?.text()).toContain('>current<');
+    await expect(detour).toBeVisible();
+  } finally {
+    await api.holdApply(follower, false);
+  }
+  await expect(detour).toHaveCount(0);
+  await page.reload();
+  await expect(entry.freshness).toContainText(`served by ${follower} (follower)`);
+  await expect(detour).toHaveCount(0);
+});
+
+test('leaves a chosen node that is behind for the leader', async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'limit', { value: 'old' });
   const { follower, leader } = await api.roles();
-  const page = await as('editor', { node: leader });
+  const page = await as('editor', { node: leader, at: paths.entry(namespace, 'limit') });
   const entry = new EntryPage(page);
-  await entry.open(namespace, 'limit');
+  await expect(new Shell(page).strip).toContainText('live');
+  await new Shell(page).readFrom(follower);
+  await page.keyboard.press('Escape');
+  await expect(entry.freshness).toContainText(follower);
   await api.holdApply(follower, true);
   try {
     await entry.replaceValue('new');
     await entry.reviewAndSave();
     await expect(entry.committed).toBeVisible();
-    await entry.open(namespace, 'limit', cluster.node(follower).url);
+    await page.reload();
     await entry.readFromLeader.click();
     await expect(entry.editor).toHaveText('new');
     await expect(entry.freshness).toContainText(leader);

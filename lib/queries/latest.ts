@@ -1,4 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
+import type { Answer } from '../client/types.ts';
 import type { AuditEvent } from '../contract/model.ts';
 import { keys } from './keys.ts';
 import type { Reader } from './reader.ts';
@@ -42,17 +43,17 @@ export function latestChanges(events: readonly AuditEvent[]): readonly LatestCha
 export function latestQuery(reader: Reader) {
   return queryOptions({
     queryKey: keys.latest(),
-    queryFn: async ({ client, queryKey, signal }): Promise<readonly LatestChange[]> => {
+    queryFn: async ({ client, queryKey, signal }): Promise<Answer<readonly LatestChange[]>> => {
       const options = { ...reader.options(failuresOf(client, queryKey)), limit: PAGE, signal };
-      const events: AuditEvent[] = [];
-      let cursor: string | undefined;
-      for (let page = 0; page < PAGES_MAX; page += 1) {
+      const first = await reader.client.audit(options).page();
+      const events = [...first.data.items];
+      let cursor = first.data.nextCursor;
+      for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length < NAMESPACES; page += 1) {
         const { data } = await reader.client.audit({ ...options, cursor }).page();
         events.push(...data.items);
-        if (data.nextCursor === null || latestChanges(events).length >= NAMESPACES) break;
         cursor = data.nextCursor;
       }
-      return latestChanges(events).slice(0, NAMESPACES);
+      return { data: latestChanges(events).slice(0, NAMESPACES), meta: first.meta };
     },
   });
 }

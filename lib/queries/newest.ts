@@ -7,11 +7,29 @@ interface PagedAnswer {
   readonly pages: readonly { readonly meta: AnswerMeta }[];
 }
 
+/** Metadata of a cached response. */
+export interface ShownMeta extends AnswerMeta {
+  /** Later writes of this browser have been added to the response. */
+  readonly withOwnWrites?: true;
+}
+
+const ownWrites = new WeakMap<QueryClient, Map<string, string>>();
+
+/** Returns, by namespace, the token of the last write of this browser that the cache has been updated for. */
+export function ownWritesOf(cache: QueryClient): Map<string, string> {
+  const writes = ownWrites.get(cache) ?? new Map<string, string>();
+  ownWrites.set(cache, writes);
+  return writes;
+}
+
+export function metaOf(data: unknown): ShownMeta | undefined {
+  if (typeof data !== 'object' || data === null) return undefined;
+  return 'meta' in data ? (data as { readonly meta: AnswerMeta }).meta : 'pages' in data ? (data as PagedAnswer).pages[0]?.meta : undefined;
+}
+
 /** Returns the token of the state from which a cached answer was read; null if it has none. */
 function tokenOf(data: unknown): Token | null {
-  if (typeof data !== 'object' || data === null) return null;
-  const meta =
-    'meta' in data ? (data as { readonly meta: AnswerMeta }).meta : 'pages' in data ? (data as PagedAnswer).pages[0]?.meta : undefined;
+  const meta = metaOf(data);
   if (meta?.token === null || meta?.token === undefined) return null;
   try {
     return parseToken(meta.token);
@@ -50,11 +68,13 @@ export function reaches(data: unknown, required: string): boolean {
 }
 
 /**
- * Removes from a server render everything that the browser's cache has in a later version, and marks the rest as read now. This compares
- * versions, because the clocks of the two machines may differ.
+ * Removes from a server render everything that the browser's cache has in a later version or that precedes a write of this browser, and
+ * marks the rest as read now. This compares versions, because the clocks of the two machines may differ.
  */
 export function onlyNewer(state: DehydratedState, cache: QueryClient, nowMs = Date.now()): DehydratedState {
+  const writes = [...ownWritesOf(cache).values()];
   const queries = state.queries
+    .filter((query) => !writes.some((token) => isOlder(query.state.data, token)))
     .filter((query) => !isNewer(cache.getQueryData(query.queryKey), query.state.data))
     .map((query) => {
       const known = cache.getQueryState(query.queryKey)?.dataUpdatedAt ?? 0;

@@ -6,7 +6,7 @@ import type { EntryList } from '../contract/schemas/entries.ts';
 export type EntryPages = InfiniteData<Answer<EntryList>, string | undefined>;
 
 /** Compares keys by code points, as the server sorts them. Comparing strings would misplace surrogate pairs. */
-function compareKeys(a: string, b: string): number {
+export function compareKeys(a: string, b: string): number {
   if (a === b) return 0;
   const [left, right] = [a[Symbol.iterator](), b[Symbol.iterator]()];
   for (;;) {

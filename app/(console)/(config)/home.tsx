@@ -57,7 +57,7 @@ export function ConfigHome(): ReactElement {
                 <SkeletonLines className="p-4" />
               ) : (
                 <ul className="divide-y">
-                  {latest.data.map((change) => (
+                  {latest.data.data.map((change) => (
                     <ChangeLine key={change.namespace} change={change} />
                   ))}
                 </ul>

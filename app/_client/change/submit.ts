@@ -7,17 +7,21 @@ import { changeText } from '@/components/catalogue/change.ts';
 import type { EditBatch, SavedBatch } from '@/components/change/edit.ts';
 import { operationOf } from '@/components/change/edit.ts';
 import type { ReviewChoices } from '@/components/change/review-dialog.tsx';
-import { useNeedsApproval } from '@/components/config/environment.tsx';
+import { useNeedsApproval, usePolicyOf } from '@/components/config/environment.tsx';
 import type { ConfmanClient } from '@/lib/client/create-client.ts';
 import { systemEnvironment } from '@/lib/client/environment.ts';
 import type { Answer, WriteOptions } from '@/lib/client/types.ts';
 import { TITLE_CHARS_MAX } from '@/lib/contract/change-requests.ts';
+import type { Entry } from '@/lib/contract/model.ts';
+import { isRestrictedKey } from '@/lib/contract/policy.ts';
 import type { NewChangeRequest, RequestReceipt } from '@/lib/contract/schemas/change-requests.ts';
 import type { BatchAnswer, WriteAnswer } from '@/lib/contract/schemas/entries.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { invalidateMatrices } from '@/lib/queries/matrix.ts';
+import type { SavedRevision } from '@/lib/queries/own-writes.ts';
+import { entryOf } from '@/lib/queries/own-writes.ts';
 import { useConsole } from '../console.tsx';
-import { rememberSave } from './last-saves.ts';
+import { useOwnWrite } from './use-own-write.ts';
 import { rolloutsText } from '@/components/catalogue/rollouts.ts';
 import { toast } from '@/components/ui/toast.ts';
 
@@ -35,10 +39,12 @@ export interface Submission extends EditBatch, ReviewChoices {
 export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const {
     reader: { client },
-    clusterId,
+    session,
   } = useConsole();
   const queries = useQueryClient();
   const needsApproval = useNeedsApproval();
+  const policyOf = usePolicyOf();
+  const wrote = useOwnWrite();
   const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
   return async (submission) => {
     const { namespace, edits, message } = submission;
@@ -53,9 +59,14 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
     }
     const { data, meta } = await write(client, submission, options);
     sent.current = null;
-    rememberSave(clusterId, namespace, meta.token);
-    // The page shows the saved entry at once, even if its node has not applied it yet.
-    if ('key' in data) queries.setQueryData(keys.entry(namespace, data.key), { data: { ...data, value: edits[0]?.after?.value }, meta });
+    const revisions = revisionsOf(submission, data, session.actor.name).map((revision) =>
+      isRestrictedKey(policyOf(namespace), revision.key) ? { ...revision, value: null, restricted: true } : revision,
+    );
+    // The page of a new entry shows it at once too.
+    const [only] = 'key' in data ? revisions : [];
+    if (only !== undefined)
+      queries.setQueryData<Answer<Entry>>(keys.entry(namespace, only.key), (known) => ({ data: entryOf(only, known?.data), meta }));
+    wrote(meta, { namespace, revisions });
     return {
       namespace,
       edits,
@@ -64,6 +75,21 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
       replayed: meta.replayed,
     };
   };
+}
+
+/** Returns the revisions that a write has made. The response to a batch has neither their time nor their author. */
+function revisionsOf({ namespace, edits, message }: Submission, data: WriteAnswer | BatchAnswer, user: string): readonly SavedRevision[] {
+  const common =
+    'key' in data
+      ? { author: data.updatedBy, time: data.updatedAt, message: data.message }
+      : { author: user, time: new Date().toISOString(), message };
+  const changes = 'key' in data ? [data] : data.changes.filter(({ op }) => op !== 'describe');
+  return edits.flatMap(({ key, before, after, description }) => {
+    const revision = changes.find((change) => change.key === key)?.revision;
+    if (revision === undefined) return [];
+    const content = { value: after?.value ?? null, type: (after ?? before)?.type ?? 'text', deleted: after === null };
+    return [{ ...common, ...content, namespace, key, revision, description, version: data.version }];
+  });
 }
 
 /** The request exists by now, so a failure only needs a message: its page offers the rollout again. */

@@ -6,6 +6,7 @@ import type { ReactElement } from 'react';
 import { useMemo, useState } from 'react';
 import { Review } from '@/app/_client/change/review.tsx';
 import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
+import { useOwnWrite } from '@/app/_client/change/use-own-write.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import { updatePolicy } from '@/app/_client/policy-writes.ts';
 import { importEdits, useImport } from '@/app/_client/use-import.ts';
@@ -47,8 +48,12 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
     () => (valid ? environments.flatMap((namespace) => importEdits(namespace, preview.plan, false)) : []),
     [valid, environments, preview.plan],
   );
+  const wrote = useOwnWrite();
   const prepare = async (): Promise<void> => {
-    for (const namespace of environments) await reader.client.namespaces.put(namespace);
+    for (const namespace of environments) {
+      const { data, meta } = await reader.client.namespaces.put(namespace);
+      wrote(meta, { namespace, revisions: [], record: data });
+    }
     for (const namespace of labelled ? production : [])
       await updatePolicy(reader, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
     for (const queryKey of [keys.policies(), keys.namespaces()]) void queries.invalidateQueries({ queryKey });

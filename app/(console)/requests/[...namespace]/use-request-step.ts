@@ -2,8 +2,8 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
-import { rememberSave } from '@/app/_client/change/last-saves.ts';
 import { refreshAfterWrite } from '@/app/_client/change/submit.ts';
+import { useOwnWrite } from '@/app/_client/change/use-own-write.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import { paths } from '@/components/paths.ts';
 import type { ChangeRequests } from '@/lib/client/resources/change-requests.ts';
@@ -26,14 +26,15 @@ export interface Stepping {
 
 /** Runs a step of a change request, and refreshes the page. A step that creates another request leads to it. */
 export function useRequestStep({ request }: RequestProps): Stepping {
-  const { reader, clusterId } = useConsole();
+  const { reader } = useConsole();
+  const wrote = useOwnWrite();
   const queries = useQueryClient();
   const router = useRouter();
   const { isPending, error, mutate } = useMutation({
     mutationFn: async (call: StepCall) => call(reader.client.changeRequests),
     onSuccess: ({ data, meta }) => {
       if (data.number !== request.number) router.push(paths.request(data));
-      if (data.state === 'published' && request.state === 'open') rememberSave(clusterId, data.namespace, meta.token);
+      if (data.state === 'published' && request.state === 'open') wrote(meta, { namespace: data.namespace, revisions: null });
     },
     onSettled: () => refreshAfterWrite(queries, [request.namespace]),
   });

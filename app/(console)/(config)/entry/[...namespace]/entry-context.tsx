@@ -5,6 +5,7 @@ import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { openReview } from '@/app/_client/change/proposal.ts';
 import { refreshAfterWrite } from '@/app/_client/change/submit.ts';
+import { useOwnWrite } from '@/app/_client/change/use-own-write.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import { useMay } from '@/app/_client/use-may.ts';
 import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
@@ -73,10 +74,13 @@ function DescriptionPanel({ entry }: Props): ReactElement {
   const queries = useQueryClient();
   const writes = useMay('editor', namespace);
   const [typed, setTyped] = useState<string | null>(null);
+  const wrote = useOwnWrite();
   const save = useMutation({
     mutationFn: async (next: string) =>
       reader.client.config.batch(namespace, { operations: [{ op: 'describe', key, description: next.trim() }] }),
-    onSuccess: () => {
+    onSuccess: ({ meta }, next) => {
+      const { value = null, updatedBy: author, updatedAt: time } = entry;
+      wrote(meta, { namespace, revisions: [{ ...entry, value, author, time, deleted: false, description: next.trim() }] });
       refreshAfterWrite(queries, [namespace]);
       setTyped(null);
     },

@@ -1,6 +1,6 @@
 'use client';
 
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { Columns3, Plus } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useEffect, useRef, useState } from 'react';
@@ -69,7 +69,8 @@ export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixPr
     return () => clearTimeout(timer);
   }, [wanted]);
   const options = matrixQuery(reader, columns, { search, differences, offset });
-  const query = useQuery({ ...options, placeholderData: keepPreviousData });
+  // `keepPreviousData` would keep a copy of the previous rows, which lacks later saves.
+  const query = useQuery({ ...options, placeholderData: (previous) => previous });
   const matrix = query.data;
   const { editing, controls } = useCellEditing(environments);
 

@@ -24,9 +24,11 @@ import { Kbd } from '@/components/ui/kbd.tsx';
 import { Notice } from '@/components/ui/notice.tsx';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import { toast } from '@/components/ui/toast.ts';
+import type { Answer } from '@/lib/client/types.ts';
 import type { Entry } from '@/lib/contract/model.ts';
 import { isSecretKey } from '@/lib/contract/secrets.ts';
 import { wholeQuery } from '@/lib/queries/compare.ts';
+import { metaOf, reaches } from '@/lib/queries/newest.ts';
 import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
 import { VersionLine } from '../../_parts/version-line.tsx';
 
@@ -46,26 +48,30 @@ export function TextPage({ namespace }: { readonly namespace: string }): ReactEl
           <SkeletonLines lines={8} className="p-4" />
         )
       ) : (
-        <TextEditor namespace={namespace} entries={query.data.data} />
+        <TextEditor namespace={namespace} read={query.data} />
       )}
       <VersionLine read={query.data?.meta} namespaces={[namespace]} />
     </>
   );
 }
 
-function TextEditor({ namespace, entries }: { readonly namespace: string; readonly entries: readonly Entry[] }): ReactElement {
+function TextEditor({ namespace, read }: { readonly namespace: string; readonly read: Answer<readonly Entry[]> }): ReactElement {
+  const entries = read.data;
   const { clusterId, nonce } = useConsole();
   const router = useRouter();
   const policy = useEnvironment(namespace);
   const writes = useMay('editor', namespace);
-  // The time of the newest entry serves as the version of the text: later entries are concurrent changes.
+  // The time of the newest entry serves as the version of the text: later entries are concurrent changes. Saves that were added to
+  // the response do not count, because changes before them may be missing.
   const base = useMemo(
     (): StoredContent => ({
       type: 'yaml',
       value: toText(entries, ({ key, value }) => isSecretKey(policy, key, value)),
-      version: entries.reduce((newest, { updatedAt }) => (updatedAt > newest ? updatedAt : newest), ''),
+      version: entries
+        .filter(({ version }) => metaOf(read)?.withOwnWrites !== true || reaches(read, version))
+        .reduce((newest, { updatedAt }) => (updatedAt > newest ? updatedAt : newest), ''),
     }),
-    [entries, policy],
+    [read, entries, policy],
   );
   const { draft, act } = useDraft(`confman_text_${clusterId}_${namespace}`, base);
   const discard = (): void => {
