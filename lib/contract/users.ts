@@ -4,8 +4,10 @@ import type { NameFault } from './names.ts';
 /** Issuer of local users in access rules. Every other issuer is a URL. */
 export const LOCAL_ISSUER = 'local';
 export const LOCAL_USERS_MAX = 1_000;
-export const PASSWORD_CHARS_MIN = 12;
+export const PASSWORD_CHARS_MIN = 15;
 export const PASSWORD_CHARS_MAX = 256;
+/** Kinds of things that outlive the user who created them. */
+export const LEFTOVER_KINDS = ['key', 'invitation', 'rule', 'webhook', 'request'] as const;
 /** Stored claims of a user whose access was withdrawn. No rule matches them. */
 export const NO_CLAIMS = '{}';
 

@@ -1,6 +1,7 @@
 /** Turns what an issuer says about somebody into grants, by the access rules of the cluster. */
 import type { AccessCondition, AccessRule } from '../../lib/contract/schemas/people.ts';
 import { type Grant, revealField } from './principal.ts';
+import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { conditionText } from '../../lib/contract/conditions.ts';
 
 /** Claims of a token, as its issuer wrote them. */
@@ -18,6 +19,11 @@ export function grantOf({ role, namespaces, reveal }: AccessRule): Grant {
 /** Whether every condition of the rule holds. */
 export function fits(rule: AccessRule, issuer: string, claims: Claims): boolean {
   return rule.issuer === issuer && rule.when.length > 0 && rule.when.every((condition) => holds(condition, claims));
+}
+
+/** The local users whom a rule names by username. */
+export function namedUsers({ issuer, when }: AccessRule): readonly string[] {
+  return issuer === LOCAL_ISSUER ? when.flatMap((one) => (/^\/?sub$/.test(one.claim) && 'is' in one ? [String(one.is)] : [])) : [];
 }
 
 /** Whether two issuers differ at most in case, scheme or a trailing slash. */

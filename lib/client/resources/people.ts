@@ -50,6 +50,12 @@ export class AccessRules {
     return this.#change('PUT', name, body, options);
   }
 
+  /** Validates a change and says how it would widen access, without saving it. */
+  async preview(name: string, body: PutAccessRuleRequest, { confirm, ...options }: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
+    const path = `${rulePath(name)}${query({ dryRun: 'true', confirm: confirm === true ? 'true' : undefined })}`;
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body, options, repeatable: 'always' });
+  }
+
   async delete(name: string, options: RuleOptions = {}): Promise<Answer<AccessRuleChange>> {
     return this.#change('DELETE', name, undefined, options);
   }

@@ -1,7 +1,10 @@
 import type { Session } from '../../contract/schemas/access.ts';
 import type {
+  ChangePasswordRequest,
+  ChangedUser,
   Invitation,
   InviteUserRequest,
+  Leftovers,
   LocalUserList,
   PasswordSignInRequest,
   RemovedUser,
@@ -12,7 +15,7 @@ import type { Answer, ReadOptions, WriteOptions } from '../types.ts';
 
 const USERS = '/api/v1/users';
 
-/** Methods of `/users`: local users. All but `signIn` are for cluster administrators. */
+/** Methods of `/users`: local users. All but `signIn` and `changePassword` are for cluster administrators. */
 export class Users {
   readonly #exchange: Exchange;
 
@@ -32,6 +35,33 @@ export class Users {
   async reset(username: string, body: ResetUserRequest = {}, options: WriteOptions = {}): Promise<Answer<Invitation>> {
     const path = `${USERS}/${encodeURIComponent(username)}/reset`;
     return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'key' });
+  }
+
+  /** Changes the display name or the groups, and keeps what is omitted. */
+  async update(username: string, body: ResetUserRequest, options: WriteOptions = {}): Promise<Answer<ChangedUser>> {
+    const path = `${USERS}/${encodeURIComponent(username)}`;
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body, options, repeatable: 'key' });
+  }
+
+  async revokeInvitation(username: string, options: WriteOptions = {}): Promise<Answer<ChangedUser>> {
+    const path = `${USERS}/${encodeURIComponent(username)}/invitation`;
+    return this.#exchange.call({ kind: 'write', method: 'DELETE', path, options, repeatable: 'key' });
+  }
+
+  /** @param user a username, or the id of an SSO user */
+  async leftovers(user: string, options: ReadOptions = {}): Promise<Answer<Leftovers>> {
+    return this.#exchange.call({
+      kind: 'read',
+      method: 'GET',
+      path: `${USERS}/${encodeURIComponent(user)}/leftovers`,
+      options,
+      cacheable: false,
+    });
+  }
+
+  /** Changes the caller's password. All their sessions end, and the response begins a new one. */
+  async changePassword(body: ChangePasswordRequest, options: WriteOptions = {}): Promise<Answer<Session>> {
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path: '/api/v1/session/password', body, options, repeatable: 'never' });
   }
 
   async remove(username: string, options: WriteOptions = {}): Promise<Answer<RemovedUser>> {

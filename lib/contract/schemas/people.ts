@@ -64,6 +64,10 @@ export const AccessRule = z
       .optional()
       .meta({ description: 'These and all below them; without this, all namespaces' }),
     reveal: Reveal,
+    manageRules: z
+      .boolean()
+      .optional()
+      .meta({ description: 'Lets workloads create and widen access rules although their tokens expire. Needs `admin` in all namespaces' }),
   })
   .meta({ id: 'AccessRule' });
 export type AccessRule = z.infer<typeof AccessRule>;
@@ -86,6 +90,12 @@ export const AccessRuleDocument = z
     updatedAt: Time,
     updatedBy: z.string(),
     message: z.string(),
+    removedUser: z
+      .string()
+      .optional()
+      .meta({
+        description: 'A local user whom the rule names, and who was removed after it was saved. It grants nothing until it is saved again',
+      }),
   })
   .meta({ id: 'AccessRuleDocument' });
 export type AccessRuleDocument = z.infer<typeof AccessRuleDocument>;
@@ -111,6 +121,8 @@ export const AccessRuleChange = z
     pending: z
       .array(z.string())
       .meta({ description: 'Groups that do not know of the change yet: writes under the old rules may still succeed there' }),
+    widens: z.array(z.string()).optional().meta({ description: 'The ways in which the change of an existing rule widens access' }),
+    dryRun: z.literal(true).optional().meta({ description: 'Nothing was saved' }),
   })
   .meta({ id: 'AccessRuleChange' });
 export type AccessRuleChange = z.infer<typeof AccessRuleChange>;

@@ -1,7 +1,7 @@
 /** Schemas of local users, invitations and sign-in links. */
 import * as z from 'zod';
-import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, usernameFault } from '../users.ts';
-import { KeyLabel, Role, Time, Version, judged } from './common.ts';
+import { LEFTOVER_KINDS, PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN, usernameFault } from '../users.ts';
+import { KeyLabel, Reveal, Role, Time, Version, judged } from './common.ts';
 import { AccessRule, Grant } from './people.ts';
 
 const GROUPS_MAX = 50;
@@ -18,8 +18,10 @@ export const InviteUserRequest = ResetUserRequest.extend({
   username: judged(usernameFault, { description: 'Name for signing in, and the claim `sub`', examples: ['ana'] }),
   role: Role.optional().meta({ description: 'Also creates the access rule `user-USERNAME` with this role' }),
   namespaces: AccessRule.shape.namespaces,
+  reveal: Reveal,
 })
   .refine(({ role, namespaces }) => role !== undefined || namespaces === undefined, { path: ['role'], error: 'namespaces need a role' })
+  .refine(({ role, reveal }) => role !== undefined || reveal !== true, { path: ['role'], error: 'reveal needs a role' })
   .meta({ id: 'InviteUserRequest' });
 export type InviteUserRequest = z.infer<typeof InviteUserRequest>;
 
@@ -31,6 +33,7 @@ export const Invitation = z
       .string()
       .nullable()
       .meta({ description: 'Single-use link, valid for 24 hours. Shown once; null when this response is a replay' }),
+    grants: z.array(Grant).optional().meta({ description: 'What all rules together grant the user' }),
     version: Version,
   })
   .meta({ id: 'Invitation' });
@@ -53,11 +56,38 @@ export const LocalUserList = z
   .meta({ id: 'LocalUserList' });
 export type LocalUserList = z.infer<typeof LocalUserList>;
 
+export const UpdateUserRequest = ResetUserRequest.extend({})
+  .refine(({ name, groups }) => name !== undefined || groups !== undefined, { error: 'give a name or groups' })
+  .meta({ id: 'UpdateUserRequest' });
+
+export const ChangedUser = LocalUser.extend({ version: Version }).meta({ id: 'ChangedUser' });
+export type ChangedUser = z.infer<typeof ChangedUser>;
+
+const Leftover = z
+  .object({
+    kind: z.enum(LEFTOVER_KINDS),
+    id: z.string().meta({ description: 'Id of the key, invited username, name of the rule or webhook, or number of the change request' }),
+    namespace: z.string().optional().meta({ description: 'Of a change request' }),
+    text: z.string(),
+    revocable: z.boolean().meta({ description: 'False for a draft, a rule for others, and whatever may not be by this user' }),
+  })
+  .meta({ id: 'Leftover' });
+export type Leftover = z.infer<typeof Leftover>;
+
+export const Leftovers = z
+  .object({
+    items: z.array(Leftover),
+    complete: z.boolean().meta({ description: 'False if change requests may be missing, for example because a group was unavailable' }),
+  })
+  .meta({ id: 'Leftovers', description: 'What a user, or an API key that they created, has created. It outlives their removal' });
+export type Leftovers = z.infer<typeof Leftovers>;
+
 export const RemovedUser = z
   .object({
     id: z.string(),
     version: Version,
     remainingRules: z.array(z.string()).meta({ description: 'Access rules that still name this local user' }),
+    leftovers: Leftovers.optional().meta({ description: 'Absent if they could not be read' }),
   })
   .meta({ id: 'RemovedUser' });
 export type RemovedUser = z.infer<typeof RemovedUser>;
@@ -78,6 +108,14 @@ export const PasswordSignInRequest = z
   })
   .meta({ id: 'PasswordSignInRequest' });
 export type PasswordSignInRequest = z.infer<typeof PasswordSignInRequest>;
+
+export const ChangePasswordRequest = z
+  .strictObject({
+    password: z.string().min(1).max(PASSWORD_CHARS_MAX).meta({ description: 'The current password' }),
+    newPassword: z.string().min(1).max(PASSWORD_CHARS_MAX),
+  })
+  .meta({ id: 'ChangePasswordRequest' });
+export type ChangePasswordRequest = z.infer<typeof ChangePasswordRequest>;
 
 export const SignInLink = z.object({ url: z.string(), expiresAt: Time }).meta({ id: 'SignInLink' });
 export type SignInLink = z.infer<typeof SignInLink>;

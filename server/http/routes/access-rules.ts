@@ -1,11 +1,12 @@
 /** Routes of access rules. */
 import * as people from '../../../lib/contract/schemas/people.ts';
-import { LockOutQuery, PageQuery } from '../../../lib/contract/schemas/queries.ts';
+import { DryRunQuery, LockOutQuery, PageQuery } from '../../../lib/contract/schemas/queries.ts';
 import {
   accessRuleHistory,
   checkIssuer,
   getAccessRule,
   listAccessRules,
+  previewAccessRule,
   putAccessRule,
   tryAccess,
 } from '../../services/rules/access-rules.ts';
@@ -66,24 +67,26 @@ export const accessRuleRoutes = [
       return readAnswer(read, { etag: `"${read.data.revision}"` });
     },
   }),
-  route<LockOutQuery, people.PutAccessRuleRequest>({
+  route<LockOutQuery & DryRunQuery, people.PutAccessRuleRequest>({
     id: 'putAccessRule',
     method: 'PUT',
     path: `${RULES}/:name`,
     right: 'admin',
     kind: 'write',
     summary: 'Create or replace an access rule',
-    description: 'Takes effect with the next request, and in open streams. `If-Match` takes the revision.',
-    query: LockOutQuery,
+    description:
+      'Takes effect with the next request, and in open streams. `If-Match` takes the revision. Omitted fields are cleared: `dryRun=true` shows whether that widens access.',
+    query: LockOutQuery.extend(DryRunQuery.shape),
     body: people.PutAccessRuleRequest,
     headers: HEADERS,
     answers: {
       200: { description: 'Changed', schema: people.AccessRuleChange },
       201: { description: 'Created', schema: people.AccessRuleChange },
     },
-    handle: async ({ api, write, params, query, body, request }) => {
+    handle: async ({ api, call, write, params, query, body, request }) => {
       checkIssuer(body.issuer, await issuersOf(api));
       const input = { name: params.name, body, expected: expectedRevision(request), confirmed: query.confirm };
+      if (query.dryRun) return readAnswer(await previewAccessRule(api.services, call, input));
       const written = await putAccessRule(api.services, write(), input);
       return wroteAnswer(written, written.data.revision === 1 ? 201 : 200);
     },

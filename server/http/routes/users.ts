@@ -3,7 +3,10 @@ import { Session } from '../../../lib/contract/schemas/access.ts';
 import * as users from '../../../lib/contract/schemas/users.ts';
 import { setCookie } from '../../auth/session-cookie.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { inviteUser, issueInvitation, listUsers, localUserId, removeUser } from '../../services/users/accounts.ts';
+import type { CookieChange } from '../../services/people/sign-in.ts';
+import { inviteUser, issueInvitation, listUsers, removeUser, revokeInvitation, updateUser } from '../../services/users/accounts.ts';
+import { findLeftovers } from '../../services/users/leftovers.ts';
+import { localUserId } from '../../services/users/local-users.ts';
 import { plainAnswer, readAnswer, wroteAnswer } from '../answer.ts';
 import { publicUrlOf } from '../public-url.ts';
 import { route } from '../route.ts';
@@ -11,6 +14,10 @@ import { checkOrigin, isSecure } from './access.ts';
 
 const USERS = '/api/v1/users';
 const REMOVED = { 200: { description: 'Removed', schema: users.RemovedUser } };
+
+function cookieHeaders({ name, value, maxAgeSeconds }: CookieChange, secure: boolean): Record<string, string> {
+  return { 'set-cookie': setCookie(name, value, maxAgeSeconds, secure), 'cache-control': 'private, no-store' };
+}
 
 export const userRoutes = [
   route({
@@ -57,6 +64,40 @@ export const userRoutes = [
         }),
       ),
   }),
+  route<Record<string, never>, users.ResetUserRequest>({
+    id: 'updateUser',
+    method: 'PUT',
+    path: `${USERS}/:id`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Change the name or groups of a local user',
+    description: '`id` is the username. Omitted fields are kept. Applies at once to sessions and tokens, which stay valid.',
+    body: users.UpdateUserRequest,
+    answers: { 200: { description: 'Changed', schema: users.ChangedUser } },
+    handle: async ({ api, write, body, params }) => wroteAnswer(await updateUser(api.services, write(), params.id, body)),
+  }),
+  route({
+    id: 'revokeInvitation',
+    method: 'DELETE',
+    path: `${USERS}/:id/invitation`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Revoke a pending invitation',
+    description: '`id` is the username. The link stops working. The account stays, and a reset issues a new link.',
+    answers: { 200: { description: 'Revoked', schema: users.ChangedUser } },
+    handle: async ({ api, write, params }) => wroteAnswer(await revokeInvitation(api.services, write(), params.id)),
+  }),
+  route({
+    id: 'listLeftovers',
+    method: 'GET',
+    path: `${USERS}/:id/leftovers`,
+    right: 'admin',
+    kind: 'read',
+    summary: 'List what a user leaves behind',
+    description: '`id` is a username, or the id of an SSO user. Works before and after the removal, and always reads the latest state.',
+    answers: { 200: { description: 'API keys, invitations, rules, webhooks and change requests', schema: users.Leftovers } },
+    handle: async ({ api, call, params }) => readAnswer(await findLeftovers(api.services, call, params.id)),
+  }),
   route({
     id: 'removeUser',
     method: 'DELETE',
@@ -64,7 +105,8 @@ export const userRoutes = [
     right: 'admin',
     kind: 'write',
     summary: 'Remove a local user',
-    description: '`id` is the username. Ends all sessions, revokes all personal access tokens, and deletes the rule `user-USERNAME`.',
+    description:
+      '`id` is the username. Ends all sessions, revokes all personal access tokens, voids approvals, and deletes the rule `user-USERNAME`. `leftovers` lists what stays.',
     answers: REMOVED,
     handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), localUserId(params.id))),
   }),
@@ -95,8 +137,7 @@ export const userRoutes = [
       try {
         const { session, cookie } = await api.passwords.signIn(api.people, write(), body, request.ip);
         api.metrics.signIn('accepted');
-        const header = setCookie(cookie.name, cookie.value, cookie.maxAgeSeconds, isSecure(context as never));
-        return plainAnswer(session, 200, { 'set-cookie': header, 'cache-control': 'private, no-store' });
+        return plainAnswer(session, 200, cookieHeaders(cookie, isSecure(context as never)));
       } catch (error) {
         if (error instanceof ServiceError) {
           api.metrics.signIn(error.code === 'rate-limited' ? 'limited' : 'refused');
@@ -104,6 +145,22 @@ export const userRoutes = [
         }
         throw error;
       }
+    },
+  }),
+  route<Record<string, never>, users.ChangePasswordRequest>({
+    id: 'changePassword',
+    method: 'PUT',
+    path: '/api/v1/session/password',
+    right: 'read',
+    kind: 'node',
+    summary: 'Change your password',
+    description: 'For local users. Ends all your sessions and sets a new session cookie. Personal access tokens stay valid.',
+    body: users.ChangePasswordRequest,
+    answers: { 200: { description: 'Changed', schema: Session } },
+    handle: async (context) => {
+      const { api, write, body, request } = context;
+      const { session, cookie } = await api.passwords.change(api.people, write(), body, request.ip);
+      return plainAnswer(session, 200, cookieHeaders(cookie, isSecure(context as never)));
     },
   }),
 ];

@@ -6,6 +6,7 @@ import { onTestFinished } from 'vitest';
 import { TestBrowser } from '../../auth/testing/provider-process.ts';
 import { TestIssuer } from '../../auth/testing/test-issuer.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
+import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
 import type { ApiSettings } from '../runtime.ts';
 import { type TestApis, startTestApis } from './test-api.ts';
 
@@ -39,7 +40,7 @@ export class AccessBed {
   /** Time by which the nodes' clocks are ahead. */
   laterMs = 0;
 
-  private constructor(issuer: TestIssuer, settings: Partial<ApiSettings>) {
+  private constructor(issuer: TestIssuer, settings: Partial<ApiSettings>, level: number) {
     this.issuer = issuer;
     this.trust([{ issuer: issuer.url, audience: 'api' }]);
     const oidc = {
@@ -56,13 +57,19 @@ export class AccessBed {
       settings: { oidc, trustedIssuersFile: join(this.#folder, 'issuers.json'), sessionMs: HOUR_MS, ...settings },
       sources: { ...SYSTEM_SOURCES, nowMs: () => Date.now() + this.laterMs, tickMs: () => performance.now() + this.laterMs },
     });
-    this.apis.cluster.raiseLevel();
+    this.apis.cluster.append({
+      level: 1,
+      actor: { keyId: '', name: 'confman' },
+      requestId: '',
+      idempotency: null,
+      body: { type: 'raise-level', level },
+    });
     this.admin = bearer(this.apis.adminKey);
   }
 
   /** Starts nodes that stop when the test ends. */
-  static async start(settings: Partial<ApiSettings> = {}): Promise<AccessBed> {
-    const bed = new AccessBed(await TestIssuer.start('ES256'), settings);
+  static async start(settings: Partial<ApiSettings> = {}, level = COMMAND_LEVEL_MAX): Promise<AccessBed> {
+    const bed = new AccessBed(await TestIssuer.start('ES256'), settings, level);
     onTestFinished(async () => {
       await Promise.all([bed.apis.close(), bed.issuer.stop()]);
       rmSync(bed.#folder, { recursive: true });

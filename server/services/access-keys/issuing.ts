@@ -1,4 +1,5 @@
 /** Checks before a credential or a grant is issued. */
+import { fits } from '../../auth/access-rules.ts';
 import type { Principal } from '../../auth/principal.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
@@ -6,30 +7,54 @@ import { ServiceError } from '../errors.ts';
 import { timeOf } from '../rows.ts';
 import { hasWildcard } from '../../../lib/contract/scope.ts';
 import type { Call } from '../call.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
+import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../levels.ts';
 import { requireDocuments } from '../rules/documents.ts';
 
 const INSTEAD = 'sign in as a user, or use an admin API key without expiry';
+
+/** Time at which the caller's credential ends; null for never. A user's session stands for the user, and one begun with a key for that key. */
+function endOf({ engine }: Services, { by, via, keyId, expiresAtMs }: Principal): number | null {
+  if (by !== undefined && 'signedInIndex' in by) return null;
+  const key = via === 'cookie' ? engine.read(CLUSTER_GROUP, { type: 'keyById', id: by?.key ?? keyId }).data : null;
+  return key === null ? expiresAtMs : key.expiresAt === null ? null : Date.parse(key.expiresAt);
+}
 
 /**
  * Checks that an administrator may create an independent credential. A user's session always may: it stands for the user.
  *
  * @param expiresAtMs expiry of the new credential; null for never
  */
-export function requireMayIssue({ engine }: Services, principal: Principal, expiresAtMs: number | null): void {
-  const { by, via, keyId } = principal;
-  if (by !== undefined) {
-    if ('signedInIndex' in by) return;
+export function requireMayIssue(services: Services, principal: Principal, expiresAtMs: number | null): void {
+  if (principal.by !== undefined && 'key' in principal.by)
     throw new ServiceError(
       'forbidden',
       `a personal access token cannot create credentials, which would outlive its owner's access: ${INSTEAD}`,
     );
-  }
-  // A session that began with an API key can be renewed as long as the key lasts.
-  const key = via === 'cookie' ? engine.read(CLUSTER_GROUP, { type: 'keyById', id: keyId }).data : null;
-  const limitMs = key === null ? principal.expiresAtMs : key.expiresAt === null ? null : Date.parse(key.expiresAt);
+  const limitMs = endOf(services, principal);
   if (limitMs === null || (expiresAtMs !== null && expiresAtMs <= limitMs)) return;
   throw new ServiceError('forbidden', `your credential expires at ${timeOf(limitMs)} and cannot create one that lasts longer: ${INSTEAD}`);
+}
+
+/**
+ * Checks that an administrator may grant access by a rule or a group, neither of which expires.
+ *
+ * @param how the way in which the change grants access
+ */
+export function requireMayGrant(services: Services, principal: Principal, how: string): void {
+  const { vouched } = principal;
+  const limitMs = endOf(services, principal);
+  if (limitMs === null) return;
+  if (vouched !== undefined) {
+    // No rule can have `manageRules` before this level, so a pipeline keeps working until it can be allowed to.
+    if (services.engine.view(CLUSTER_GROUP).level < IDENTITY_LEVEL) return;
+    if (services.accessRules.inForce().some((rule) => rule.manageRules === true && fits(rule, vouched.issuer, vouched.claims))) return;
+  }
+  const instead =
+    vouched === undefined ? INSTEAD : "an administrator can allow it with manageRules (--manage-rules) in this workload's rule";
+  throw new ServiceError(
+    'forbidden',
+    `your credential expires at ${timeOf(limitMs)} and cannot grant access that lasts longer (${how}): ${instead}`,
+  );
 }
 
 /** @throws ServiceError `level-too-low` for a scope with wildcards, or the reveal permission, while a member cannot evaluate them */

@@ -5,7 +5,8 @@ import type { RequestSummary } from '../../../lib/contract/schemas/change-reques
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import { type Claims, fits, grantOf, grantsOf } from '../../auth/access-rules.ts';
 import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
-import type { PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
+import { removedUserOf } from '../../auth/rule-table.ts';
+import type { AnswerOf, Participant, PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
@@ -43,11 +44,20 @@ export class Approvals {
   readonly #services: Pick<Services, 'engine' | 'rules' | 'accessRules'>;
   readonly #accessRules: ReadonlyMap<string, AccessRule>;
   readonly #users = new Map<string, Membership>();
+  readonly #removals = new Map<string, AnswerOf<'userRemoval'>>();
+  /** Names of the rules that were saved for a user who has been removed since. */
+  readonly #void = new Set<string>();
 
   constructor(services: Pick<Services, 'engine' | 'rules' | 'accessRules'>) {
     this.#services = services;
     const { rows } = services.engine.read(CLUSTER_GROUP, { type: 'documents', kind: 'access-rule' }).data;
-    this.#accessRules = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as AccessRule]));
+    this.#accessRules = new Map(
+      rows.map((row) => {
+        const rule = JSON.parse(row.content ?? '{}') as AccessRule;
+        if (removedUserOf(services.engine, rule, row) !== undefined) this.#void.add(row.name);
+        return [row.name, rule];
+      }),
+    );
   }
 
   hasRule(name: string): boolean {
@@ -56,7 +66,7 @@ export class Approvals {
 
   #match(issuer: string, claims: Claims): Membership {
     if (issuer === LOCAL_ISSUER && !this.#services.accessRules.localUsers) return { rules: [], grants: [] };
-    const matching = new Map([...this.#accessRules].filter(([, rule]) => fits(rule, issuer, claims)));
+    const matching = new Map([...this.#accessRules].filter(([name, rule]) => !this.#void.has(name) && fits(rule, issuer, claims)));
     return { rules: [...matching.keys()], grants: grantsOf([...matching.values()], issuer, claims) };
   }
 
@@ -70,6 +80,30 @@ export class Approvals {
     return found;
   }
 
+  /**
+   * Whether a user was removed after taking part in a request, so that whoever has their id now is somebody else. Older steps have no
+   * epoch: they count as before the removal if the request is.
+   */
+  #isRemoved({ id, epoch }: Participant, { createdMs }: RequestHead): boolean {
+    const { engine } = this.#services;
+    if (!this.#removals.has(id)) {
+      const user = engine.read(CLUSTER_GROUP, { type: 'person', id }).data;
+      this.#removals.set(id, user && engine.read(CLUSTER_GROUP, { type: 'userRemoval', issuer: user.issuer, subject: user.subject }).data);
+    }
+    const removal = this.#removals.get(id) ?? null;
+    return removal !== null && (epoch === undefined ? createdMs <= removal.timeMs : epoch < removal.index);
+  }
+
+  /** Whether this very account opened a request. */
+  isOwn(keyId: string, head: RequestHead): boolean {
+    return head.author.id === keyId && !this.#isRemoved(head.author, head);
+  }
+
+  /** The reviews of a request. Approvals by removed users are void, unless it was published with them. */
+  reviewsOf(head: RequestHead): RequestHead['reviews'] {
+    return head.reviews.filter((review) => head.state === 'published' || review.verdict !== 'approve' || !this.#isRemoved(review, head));
+  }
+
   /** What `trustedProposers` may call the caller, besides its id. */
   aliasesOf({ keyId, name, vouched }: Principal): readonly string[] {
     if (vouched !== undefined) return this.#match(vouched.issuer, vouched.claims).rules;
@@ -80,8 +114,9 @@ export class Approvals {
    * Whether the caller opened a request. A pipeline outlives its credentials: a rotated API key keeps its name, and some issuers give each
    * job another subject, so workloads are the same if the same access rule lets them write.
    */
-  isAuthor(principal: Principal, { namespace, author, writers }: RequestHead): boolean {
-    if (author.id === principal.keyId) return true;
+  isAuthor(principal: Principal, head: RequestHead): boolean {
+    const { namespace, author, writers } = head;
+    if (this.isOwn(principal.keyId, head)) return true;
     const kind = actorKind(author.id);
     if (kind === 'person' || kind !== actorKind(principal.keyId)) return false;
     const shared = this.aliasesOf(principal).filter((alias) => writers[0]?.aliases.includes(alias));
@@ -115,13 +150,13 @@ export class Approvals {
     return this.mayReview(principal, { namespace, keys: ['', ...this.#services.rules.folders(namespace)] });
   }
 
-  maySee(principal: Principal, { namespace, isPrivate, author }: RequestHead): boolean {
-    return (!isPrivate || author.id === principal.keyId) && this.maySeeAny(principal, namespace);
+  maySee(principal: Principal, head: RequestHead): boolean {
+    return (!head.isPrivate || this.isOwn(principal.keyId, head)) && this.maySeeAny(principal, head.namespace);
   }
 
   /** @param review the rules to apply, if they are not those in force */
   standingOf(head: RequestRow, { review }: ReviewInForce = this.#services.rules.review(head.namespace, head.keys)): Standing {
-    const { namespace, reviews } = head;
+    const [{ namespace }, reviews] = [head, this.reviewsOf(head)];
     const counted = new Set<string>();
     const missing = reviews.filter(({ verdict }) => verdict === 'request-changes').map(({ name }) => `${name} has requested changes`);
     const requirements = review.map(({ from, value: rule }) => {

@@ -61,8 +61,8 @@ function waitsFor(approvals: Approvals, { keyId }: Principal, row: RequestRow, s
   if (row.state !== 'open') return allowed.includes('acknowledge');
   if (row.rollout?.state === 'running') return false;
   const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
-  if (needsEdit || standing.missing.length === 0) return row.author.id === keyId && (needsEdit || row.waitsFor === undefined);
-  if (!allowed.includes('review') || row.reviews.some(({ id }) => id === keyId)) return false;
+  if (needsEdit || standing.missing.length === 0) return approvals.isOwn(keyId, row) && (needsEdit || row.waitsFor === undefined);
+  if (!allowed.includes('review') || approvals.reviewsOf(row).some(({ id }) => id === keyId)) return false;
   return standing.requirements.some((one) => one.given < one.required && isApprover(approvals.user(keyId), one.approvers, row.namespace));
 }
 
@@ -86,7 +86,7 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     updatedAt: timeOf(row.updatedMs),
     changeCount,
     commentCount,
-    reviews: row.reviews.map((review) => ({ reviewer: toActor(review), verdict: review.verdict })),
+    reviews: approvals.reviewsOf(row).map((review) => ({ reviewer: toActor(review), verdict: review.verdict })),
     requirements: standing.requirements,
     approved: state === 'open' && standing.missing.length === 0,
     outOfDate: [...row.outOfDate],

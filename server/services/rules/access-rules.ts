@@ -9,34 +9,33 @@ import type {
   TryAccessRequest,
 } from '../../../lib/contract/schemas/people.ts';
 import { AccessRule } from '../../../lib/contract/schemas/people.ts';
+import { widenings } from '../../../lib/contract/rule-changes.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { fits, grantsOf, isSimilarIssuer, missOf } from '../../auth/access-rules.ts';
+import { fits, grantOf, grantsOf, isSimilarIssuer, missOf } from '../../auth/access-rules.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import { mayAdminister } from '../../auth/principal.ts';
 import type { Grant, Principal } from '../../auth/principal.ts';
+import { removedUserOf } from '../../auth/rule-table.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../context.ts';
+import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
+import { IDENTITY_LEVEL } from '../levels.ts';
 import { timeOf } from '../rows.ts';
-import { changeDocument } from './documents.ts';
-import { requireScopeLevel } from '../access-keys/issuing.ts';
+import { changeDocument, readDocument, requireDocuments } from './documents.ts';
+import { requireMayGrant, requireScopeLevel } from '../access-keys/issuing.ts';
 
 const RULES_MAX = 500;
 const DOCUMENTS = { type: 'documents', kind: 'access-rule' } as const;
 
-interface Kept {
-  readonly name: string;
-  readonly rule: AccessRule;
-}
-
 export async function listAccessRules(services: Services, call: Call): Promise<ReadResult<AccessRuleList>> {
   requireCluster(call.principal);
   const read = await services.reads.ofCluster(DOCUMENTS, call);
-  return { ...read, data: { items: read.data.rows.map(toDocument) } };
+  return { ...read, data: { items: read.data.rows.map((row) => toDocument(services, row)) } };
 }
 
 export async function getAccessRule(services: Services, call: Call, name: string): Promise<ReadResult<AccessRuleDocument>> {
@@ -56,7 +55,7 @@ export async function accessRuleHistory(
     throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
   const beforeRevision = cursor === null ? null : Number(cursor);
   const read = await services.reads.ofCluster({ type: 'documentHistory', kind: 'access-rule', name, beforeRevision, rowsMax: limit }, call);
-  const items = read.data.rows.map((row) => ({ ...revisionOf(row), rule: row.content === null ? null : toKept(row).rule }));
+  const items = read.data.rows.map((row) => ({ ...revisionOf(row), rule: row.content === null ? null : ruleOf(row) }));
   return { ...read, data: { items, nextCursor: read.data.more ? String(items.at(-1)?.revision) : null } };
 }
 
@@ -78,30 +77,43 @@ export interface AccessRuleInput {
   readonly confirmed: boolean;
 }
 
-export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
+async function checkRule(services: Services, call: Call, rule: PutAccessRuleRequest | null): Promise<void> {
   requireCluster(call.principal);
-  const { name, body } = input;
-  await requireScopeLevel(services, call, body?.namespaces, body?.reveal);
-  const { message = '', ...rule } = body ?? { message: '' };
-  const written = await changeDocument(services, call, { kind: 'access-rule', name }, () => {
-    // A rule is judged together with all others, so the change is refused and judged again if any of them changes meanwhile.
-    judge(services, call.principal, services.engine.read(CLUSTER_GROUP, DOCUMENTS).data.rows, input);
-    return {
-      content: body === null ? null : JSON.stringify({ ...rule, reveal: body.reveal === true || undefined }),
-      message,
-      weakens: false,
-    };
-  });
-  const { revision, pending } = written.data;
-  return { ...written, data: { name, revision, version: formatVersion(CLUSTER_GROUP, written.position), pending: [...pending] } };
+  await requireScopeLevel(services, call, rule?.namespaces, rule?.reveal);
+  if (rule?.manageRules !== true) return;
+  const detail = 'manageRules needs the role admin in all namespaces';
+  if (!mayAdminister([grantOf(rule)])) throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/manageRules', detail }] });
+  await requireDocuments(services, call, IDENTITY_LEVEL);
 }
 
-function judge(
-  services: Services,
-  principal: Principal,
-  rows: readonly DocumentRow[],
-  { name, body, expected, confirmed }: AccessRuleInput,
-): void {
+export async function putAccessRule(services: Services, call: WriteCall, input: AccessRuleInput): Promise<WriteResult<AccessRuleChange>> {
+  const { name, body } = input;
+  await checkRule(services, call, body);
+  const { message = '', ...rule } = body ?? { message: '' };
+  const flags = { reveal: body?.reveal === true || undefined, manageRules: body?.manageRules === true || undefined };
+  let widens: string[] = [];
+  const written = await changeDocument(services, call, { kind: 'access-rule', name }, () => {
+    // A rule is judged together with all others, so the change is refused and judged again if any of them changes meanwhile.
+    widens = judge(services, call.principal, input);
+    return { content: body === null ? null : JSON.stringify({ ...rule, ...flags }), message, weakens: false };
+  });
+  const { revision, pending } = written.data;
+  return { ...written, data: { name, revision, version: formatVersion(CLUSTER_GROUP, written.position), pending: [...pending], widens } };
+}
+
+/** Validates a change like `putAccessRule`, and saves nothing. */
+export async function previewAccessRule(services: Services, call: Call, input: AccessRuleInput): Promise<ReadResult<AccessRuleChange>> {
+  const { name, body } = input;
+  await checkRule(services, call, body);
+  const read = await readDocument(services, linearizable(call), 'access-rule', name);
+  const [revision, version] = [(read.data.document?.revision ?? 0) + 1, formatVersion(CLUSTER_GROUP, read.applied)];
+  const widens = judge(services, call.principal, input);
+  return { ...read, rendered: undefined, data: { name, revision, version, pending: [], widens, dryRun: true } };
+}
+
+/** @returns the ways in which the change widens an existing rule */
+function judge(services: Services, principal: Principal, { name, body, expected, confirmed }: AccessRuleInput): string[] {
+  const rows = services.engine.read(CLUSTER_GROUP, DOCUMENTS).data.rows.map((row) => toDocument(services, row));
   const current = rows.find((row) => row.name === name);
   const revision = current?.revision ?? 0;
   if (body === null && current === undefined) throw new ServiceError('document-not-found', `there is no access rule ${name}`);
@@ -110,8 +122,10 @@ function judge(
   if (current === undefined && rows.length >= RULES_MAX)
     throw new ServiceError('invalid-body', `a cluster has at most ${RULES_MAX} access rules`);
   if (body === null) checkRuleUnused(services, name);
-  const others = rows.filter((row) => row.name !== name).map(toKept);
-  if (confirmed || mayStillChange(services, principal, body === null ? others : [...others, { name, rule: body }])) return;
+  const widens = body === null || current === undefined ? [] : widenings(current, body);
+  if (current === undefined || widens.length > 0) requireMayGrant(services, principal, widens[0] ?? 'the rule is new');
+  const others = rows.filter((row) => row.name !== name && row.removedUser === undefined).map(({ rule }) => rule);
+  if (confirmed || mayStillChange(services, principal, body === null ? others : [...others, body])) return widens;
   throw new ServiceError(
     'confirmation-needed',
     'with this change you could no longer change access rules yourself: an administrator’s API key could. Repeat it with ?confirm=true if you mean it',
@@ -119,20 +133,11 @@ function judge(
 }
 
 /** Whether a caller whose rights come from rules would still administer the cluster after the change. */
-function mayStillChange({ engine }: Services, principal: Principal, rules: readonly Kept[]): boolean {
+function mayStillChange({ engine }: Services, principal: Principal, rules: readonly AccessRule[]): boolean {
   const { vouched, by, keyId } = principal;
   const person = by === undefined ? null : engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data;
   const who = vouched ?? (person === null ? null : { issuer: person.issuer, claims: JSON.parse(person.claims) as Claims });
-  return (
-    who === null ||
-    mayAdminister(
-      grantsOf(
-        rules.map(({ rule }) => rule),
-        who.issuer,
-        who.claims,
-      ),
-    )
-  );
+  return who === null || mayAdminister(grantsOf(rules, who.issuer, who.claims));
 }
 
 /** Which rules match a person or workload, and the rights that follow. */
@@ -140,14 +145,17 @@ export async function tryAccess(services: Services, call: Call, body: TryAccessR
   requireCluster(call.principal);
   const read = await services.reads.ofCluster(DOCUMENTS, call);
   const { issuer, claims } = 'person' in body ? claimsOf(services, body.person) : body;
-  const fitting = read.data.rows.map(toKept).filter(({ rule }) => fits(rule, issuer, claims));
+  const documents = read.data.rows.map((row) => toDocument(services, row));
+  const fitting = documents.filter(({ rule, removedUser }) => removedUser === undefined && fits(rule, issuer, claims));
   const grants = grantsOf(
     fitting.map(({ rule }) => rule),
     issuer,
     claims,
   );
-  const misses = read.data.rows.map(toKept).flatMap(({ name, rule }) => {
-    const reason = missOf(rule, issuer, claims);
+  const misses = documents.flatMap(({ name, rule, removedUser }) => {
+    const reason =
+      missOf(rule, issuer, claims) ??
+      (removedUser !== undefined && rule.issuer === issuer ? `it was saved for the removed user ${removedUser}` : null);
     return reason === null ? [] : [{ rule: name, reason }];
   });
   return { ...read, data: { issuer, claims, misses, rules: fitting.map(({ name }) => name), grants: grants.map(copyOf) } };
@@ -164,12 +172,13 @@ export function copyOf({ scope, ...grant }: Grant): Omit<Grant, 'scope'> & { sco
   return { ...grant, scope: scope === null ? null : [...scope] };
 }
 
-function toKept({ name, content }: DocumentRow): Kept {
-  return { name, rule: AccessRule.parse(JSON.parse(content ?? 'null')) };
+function ruleOf({ content }: DocumentRow): AccessRule {
+  return AccessRule.parse(JSON.parse(content ?? 'null'));
 }
 
-function toDocument(row: DocumentRow): AccessRuleDocument {
-  return { ...revisionOf(row), rule: toKept(row).rule };
+function toDocument({ engine }: Services, row: DocumentRow): AccessRuleDocument {
+  const rule = ruleOf(row);
+  return { ...revisionOf(row), rule, removedUser: removedUserOf(engine, rule, row) };
 }
 
 function revisionOf(row: DocumentRow): Omit<AccessRuleDocument, 'rule'> {

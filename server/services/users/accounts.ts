@@ -1,6 +1,7 @@
-/** Invites, lists, resets and removes users. For cluster administrators. */
-import type { AccessRule, AccessRuleDocument } from '../../../lib/contract/schemas/people.ts';
+/** Invites, lists, changes, resets and removes users. For cluster administrators. */
+import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import type {
+  ChangedUser,
   Invitation,
   InviteUserRequest,
   LocalUser,
@@ -10,53 +11,49 @@ import type {
 } from '../../../lib/contract/schemas/users.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
-import type { Grant } from '../../auth/principal.ts';
+import { namedUsers } from '../../auth/access-rules.ts';
 import { hashSecret, mintSecret } from '../../auth/secret.ts';
-import { subjectId } from '../../auth/subject-id.ts';
 import type { LocalUserRow, UserCommandBody } from '../../state/users/types.ts';
 import { linearizable } from '../access/linearizable.ts';
-import { requireMayIssue } from '../access-keys/issuing.ts';
+import { requireMayGrant, requireMayIssue, requireScopeLevel } from '../access-keys/issuing.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { type Written, writeCommand } from '../access/write.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
+import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../context.ts';
-import { ServiceError } from '../errors.ts';
+import { ServiceError, asServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
+import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../levels.ts';
 import { copyOf, listAccessRules, putAccessRule } from '../rules/access-rules.ts';
 import { requireDocuments, tellEpoch } from '../rules/documents.ts';
+import { listLeftovers } from './leftovers.ts';
+import { grantsOfUser, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
 
-const INVITATION_MS = 24 * 3_600_000;
-
-export const localUserId = (username: string): string => subjectId('person', LOCAL_ISSUER, username);
-
-export function requireLocalUsers({ accessRules }: Services): void {
-  if (!accessRules.localUsers) throw new ServiceError('forbidden', 'local users are disabled: set local-users to true on every node');
+function describeUser(services: Services, row: LocalUserRow): LocalUser {
+  const { person: id, username, name } = row;
+  const [groups, grants] = [JSON.parse(row.groups) as string[], grantsOfUser(services, row).map(copyOf)];
+  return { id, username, name, groups, state: stateOf(row, services.sources.nowMs()), grants };
 }
 
-export function stateOf({ invitedMs }: LocalUserRow, nowMs: number): LocalUser['state'] {
-  if (invitedMs === null) return 'active';
-  return nowMs < invitedMs + INVITATION_MS ? 'invited' : 'invitation-expired';
+async function findUser(services: Services, call: Call, username: string): Promise<LocalUser> {
+  const { data } = await services.reads.ofCluster({ type: 'localUser', person: localUserId(username) }, linearizable(call));
+  if (data === null) throw new ServiceError('person-not-found', `there is no local user ${username}`);
+  return describeUser(services, data);
 }
 
-export function grantsOfUser({ accessRules }: Services, { username, groups }: LocalUserRow): readonly Grant[] {
-  return accessRules.grants(LOCAL_ISSUER, { sub: username, groups: JSON.parse(groups) as unknown });
+/** Reads details for the response to a write that has succeeded, which a failure of this read must not hide. */
+async function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
+  return read.catch((error: unknown) => {
+    if (asServiceError(error) === null) throw error;
+    return undefined;
+  });
 }
 
 export async function listUsers(services: Services, call: Call): Promise<ReadResult<LocalUserList>> {
   requireCluster(call.principal);
   const read = await services.reads.ofCluster({ type: 'localUsers' }, call, 'scan');
-  const items = read.data
-    .toSorted((a, b) => (a.username < b.username ? -1 : 1))
-    .map((row) => ({
-      id: row.person,
-      username: row.username,
-      name: row.name,
-      groups: JSON.parse(row.groups) as string[],
-      state: stateOf(row, services.sources.nowMs()),
-      grants: grantsOfUser(services, row).map(copyOf),
-    }));
+  const items = read.data.toSorted((a, b) => (a.username < b.username ? -1 : 1)).map((row) => describeUser(services, row));
   return { ...read, data: { items, enabled: services.accessRules.localUsers } };
 }
 
@@ -67,6 +64,11 @@ async function write(services: Services, call: WriteCall, body: UserCommandBody,
   if (written.data.kind === 'refused') throw await refusalOf(services, call, written, written.data, { namespace: '', keys: [] });
   if (withdraws) await tellEpoch(services, call, written.position.index, written.deadlineMs);
   return written;
+}
+
+async function wasRemoved({ engine, reads }: Services, call: Call, person: string): Promise<boolean> {
+  const { data } = await reads.ofCluster({ type: 'person', id: person }, linearizable(call));
+  return data !== null && engine.read(CLUSTER_GROUP, { type: 'localUser', person }).data === null;
 }
 
 /** Issues an invitation: for a new user, or with `reset` in place of a user's password. */
@@ -85,6 +87,8 @@ export async function issueInvitation(
   requireLocalUsers(services);
   requireMayIssue(services, call.principal, null);
   const [person, token] = [localUserId(username), mintSecret(services.sources.randomBytes, '')];
+  // Below this level no removal is stored, so a new user would inherit from a removed one.
+  if (!reset && (await wasRemoved(services, call, person))) await requireDocuments(services, call, IDENTITY_LEVEL);
   const fields = { person, username, name: name ?? null, groups: groups ?? null, tokenHash: hashSecret(token), reset };
   const written = await write(services, call, { type: 'invite-user', ...fields }, reset);
   // The token is in the fragment, which reaches no server log.
@@ -92,10 +96,33 @@ export async function issueInvitation(
   return { ...written, data: { id: person, username, url, version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
-/** The username if the rule applies only to the local user with this id; null otherwise. */
-function namedUser({ rule }: AccessRuleDocument, id: string): string | null {
-  const names = rule.when.flatMap((condition) => (condition.claim === 'sub' && 'is' in condition ? [String(condition.is)] : []));
-  return rule.issuer === LOCAL_ISSUER ? (names.find((name) => localUserId(name) === id) ?? null) : null;
+/** Changes the display name or the groups of a user, whose password, sessions and tokens stay. */
+export async function updateUser(
+  services: Services,
+  call: WriteCall,
+  username: string,
+  { name, groups }: ResetUserRequest,
+): Promise<WriteResult<ChangedUser>> {
+  requireCluster(call.principal);
+  await requireDocuments(services, call, IDENTITY_LEVEL);
+  const before = await findUser(services, call, username);
+  const joined = groups?.find((group) => !before.groups.includes(group));
+  if (joined !== undefined) requireMayGrant(services, call.principal, `${username} joins the group ${joined}`);
+  const written = await write(services, call, { type: 'update-user', person: before.id, name: name ?? null, groups: groups ?? null }, true);
+  const user = { ...before, name: name ?? before.name, groups: groups ?? before.groups };
+  const grants = grantsOfUser(services, { username, groups: JSON.stringify(user.groups) }).map(copyOf);
+  return { ...written, data: { ...user, grants, version: formatVersion(CLUSTER_GROUP, written.position) } };
+}
+
+/** Makes the pending invitation of a user expire. The account stays. */
+export async function revokeInvitation(services: Services, call: WriteCall, username: string): Promise<WriteResult<ChangedUser>> {
+  requireCluster(call.principal);
+  await requireDocuments(services, call, IDENTITY_LEVEL);
+  const user = await findUser(services, call, username);
+  if (user.state === 'active')
+    throw new ServiceError('version-conflict', `${username} has already accepted the invitation: reset or remove the user`);
+  const written = await write(services, call, { type: 'revoke-invitation', person: user.id }, false);
+  return { ...written, data: { ...user, state: 'invitation-expired', version: formatVersion(CLUSTER_GROUP, written.position) } };
 }
 
 /** Writes the rule of a user. As the second command of a request, it needs its own idempotency scope. */
@@ -110,25 +137,32 @@ export async function inviteUser(
   body: InviteUserRequest,
   origin: string,
 ): Promise<WriteResult<Invitation>> {
-  const { username, role, namespaces } = body;
+  const { username, role, namespaces, reveal } = body;
+  requireCluster(call.principal);
+  await requireScopeLevel(services, call, namespaces, reveal);
   const name = `user-${username}`;
   const taken =
     role === undefined ? undefined : (await listAccessRules(services, linearizable(call))).data.items.find((one) => one.name === name);
-  if (taken !== undefined && namedUser(taken, localUserId(username)) === null)
+  if (taken !== undefined && !namedUsers(taken.rule).includes(username))
     throw new ServiceError(
       'version-conflict',
       `the access rule ${name} exists for somebody else: invite without a role, and add a rule yourself`,
     );
+  // Saving this rule again would make the new user an approver in place of the removed one.
+  if (taken?.removedUser !== undefined) checkRuleUnused(services, name);
   const invited = await issueInvitation(services, call, { ...body, reset: false, origin });
-  if (role === undefined) return invited;
+  const grants = (): Invitation['grants'] => grantsOfUser(services, { username, groups: JSON.stringify(body.groups ?? []) }).map(copyOf);
+  if (role === undefined) return { ...invited, data: { ...invited.data, grants: grants() } };
   try {
     const ruled = await putOwnRule(services, call, name, {
       issuer: LOCAL_ISSUER,
       when: [{ claim: 'sub', is: username }],
       role,
       namespaces,
+      reveal,
     });
-    return { ...ruled, data: { ...invited.data, version: ruled.data.version } };
+    await ifReadable(services.reads.ofCluster({ type: 'guard' }, linearizable(call)));
+    return { ...ruled, data: { ...invited.data, grants: grants(), version: ruled.data.version } };
   } catch (cause) {
     if (!(cause instanceof ServiceError)) throw cause;
     const detail = `${username} was created, but saving the access rule failed (${cause.message}): remove the user and invite again`;
@@ -143,8 +177,8 @@ export async function removeUser(services: Services, call: WriteCall, id: string
   let last: WriteResult<unknown> = await write(services, call, { type: 'remove-user', person: id }, true);
   const remainingRules: string[] = [];
   for (const document of (await listAccessRules(services, linearizable(call))).data.items) {
-    const username = namedUser(document, id);
-    if (username === null) continue;
+    const username = namedUsers(document.rule).find((name) => localUserId(name) === id);
+    if (username === undefined) continue;
     // The removal stands even if the rule cannot be deleted, for example because a policy names it.
     const deleted =
       document.name === `user-${username}` && !last.replayed
@@ -153,5 +187,6 @@ export async function removeUser(services: Services, call: WriteCall, id: string
     if (deleted === null) remainingRules.push(document.name);
     else last = deleted;
   }
-  return { ...last, data: { id, version: formatVersion(CLUSTER_GROUP, last.position), remainingRules } };
+  const leftovers = (await ifReadable(listLeftovers(services, call, id)))?.data;
+  return { ...last, data: { id, version: formatVersion(CLUSTER_GROUP, last.position), remainingRules, leftovers } };
 }

@@ -2,6 +2,7 @@
 import type { StepKind } from '../../../lib/contract/change-requests.ts';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { ApplyContext } from '../apply/context.ts';
+import { IDENTITY_LEVEL } from '../levels.ts';
 import { changeRequests, requestSteps } from './schema.ts';
 import type { prepareRequestStore } from './store.ts';
 import type { Participant, RequestHead, RequestRefusal, RequestResult, Target } from './types.ts';
@@ -22,8 +23,8 @@ export function awaitedPart({ namespace, part }: RequestHead, requests: Pick<Req
   return number === undefined || requests.head({ namespace, number })?.state === 'published' ? undefined : number;
 }
 
-export function actorOf({ actor }: ApplyContext): Participant {
-  return { id: actor.keyId, name: actor.name };
+export function actorOf({ actor, epoch, progress }: ApplyContext): Participant {
+  return { id: actor.keyId, name: actor.name, ...(progress.level >= IDENTITY_LEVEL && epoch > 0 ? { epoch } : {}) };
 }
 
 /** @param mayBeOlder whether the command may name an earlier iteration, as a comment may */

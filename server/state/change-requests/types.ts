@@ -144,6 +144,8 @@ export type RequestResult =
 export interface Participant {
   readonly id: string;
   readonly name: string;
+  /** From level 6 on, the epoch of the rules by which they acted. It shows whether that was before a removal of the user. */
+  readonly epoch?: number | undefined;
 }
 
 /** What the steps of a request add up to. */
