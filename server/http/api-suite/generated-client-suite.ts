@@ -107,6 +107,10 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.listUsers();
   await api.resetUser('generated', {});
   await refused(api.signInWithPassword({ username: 'generated', password: 'not set yet' }));
+  await api.updateUser('generated', { groups: ['leads'] });
+  await api.revokeInvitation('generated');
+  await api.listLeftovers('generated');
+  await refused(api.changePassword({ password: 'none', newPassword: 'none' }));
   await api.removeUser('generated');
   await refused(api.removeAccess('nobody'));
   await api.createSignInLink();
