@@ -41,7 +41,7 @@ async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, look
 }
 
 async function untilEnded(run: Run, { client, write }: Connection, name: RequestName, progress: Progress): Promise<Rollout> {
-  const options = { ...write, consistency: 'linearizable' } as const;
+  const options = { ...write, consistency: 'linearizable', restricted: 'omit' } as const;
   const id = await poll(run, progress, APPROVAL_POLL_MS, async () => {
     const { whenApproved, status, steps, rollout } = (await client.changeRequests.get(name, options)).data;
     if (whenApproved !== null) {

@@ -24,10 +24,10 @@ export class RolloutBed {
   }
 
   /** Connects an instance to the node that does not drive. */
-  async connect(): Promise<string> {
+  async connect(who?: string): Promise<string> {
     const id = fresh('instance');
     const url = `${this.n.bed.urls[1]}/api/v1/watch?namespace=${this.n.name}&subtree=false&values=true`;
-    this.streams.set(id, await EventReader.open(url, this.headers(id)));
+    this.streams.set(id, await EventReader.open(url, this.headers(id, who)));
     expect(await this.next(id)).toEqual({ id: null });
     return id;
   }
