@@ -237,7 +237,7 @@ describe('how commands end', () => {
   });
 
   test('says what a switch does that turns something off', async () => {
-    expect((await confman(['up', '--help'])).stdout).toMatch(/--no-web +Do not serve the console\./);
+    expect((await confman(['up', '--help'])).stdout).toMatch(/--no-web +do not serve the console\n/);
   });
 });
 

@@ -13,7 +13,7 @@ import { isLoopback } from '../config/units.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { Fetch } from '../../lib/client/fetch.ts';
-import type { Notice, ReadOptions, WriteOptions } from '../../lib/client/types.ts';
+import type { ClientOptions, Notice, ReadOptions, WriteOptions } from '../../lib/client/types.ts';
 import type { OutputFormat } from '../config/client-table.ts';
 import type { Values } from '../config/setting.ts';
 import type { Resolved } from '../config/sources.ts';
@@ -26,6 +26,8 @@ export type ClientValues = Values<typeof clientTable>;
 
 export interface Connection {
   readonly client: ConfmanClient;
+  /** Returns a client with the same credentials and session for another address. */
+  readonly clientAt: (endpoint: string) => ConfmanClient;
   readonly endpoints: readonly string[];
   readonly key: string | null;
   readonly output: OutputFormat | null;
@@ -64,7 +66,7 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
   const met = new Map<string, string>();
   const lost = new Set<string>();
   const { fetch, close } = httpFetch({ ca: values.ca === null ? undefined : readFileSync(values.ca, 'utf8') });
-  const client = createClient({
+  const options: ClientOptions = {
     source: 'cli',
     headers: reader === null ? {} : { 'x-confman-client': reader.name },
     endpoints,
@@ -78,9 +80,10 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
     },
     retry: { attemptsMax: 8 },
     timeouts: { totalMs: values.timeout },
-  });
+  };
   return {
-    client,
+    client: createClient(options),
+    clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
     endpoints,
     key: typeof key === 'function' ? tokenFile : key,
     output: values.output,
@@ -95,10 +98,14 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
       await close();
       const after = session.export();
       if (after.token === before.token && after.clock === before.clock && lost.size === 0) return;
+      // Long-running readers have state of their own, and warn about that.
+      if (state.path === null && reader !== null) return;
       try {
         await state.save(after, met, lost);
       } catch (error) {
-        await io.stderr.write(`confman: the version token could not be saved: ${error instanceof Error ? error.message : String(error)}\n`);
+        const reason = error instanceof Error ? error.message : String(error);
+        const advice = error instanceof Error && 'code' in error ? '; set XDG_STATE_HOME to a writable directory' : '';
+        await io.stderr.write(`confman: the version token could not be saved: ${reason}${advice}\n`);
       }
     },
   };

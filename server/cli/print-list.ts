@@ -14,6 +14,8 @@ export interface PrintedList<T> {
   readonly open: (pageSize: number) => AsyncIterable<T>;
   readonly header: readonly string[];
   readonly row: (item: T) => readonly string[];
+  /** Changes the items before they are printed in any format. */
+  readonly prepare?: ((items: readonly T[]) => Promise<readonly T[]>) | undefined;
   /** Most items that are shown on a terminal without `--limit`. Only for lists that may be very long. */
   readonly onTerminal?: number | undefined;
 }
@@ -22,7 +24,7 @@ export async function printList<T>(run: Run, output: OutputFormat | null, list: 
   const asked = limitOption(run);
   const limit = asked === Number.POSITIVE_INFINITY && run.io.stdout.isTerminal ? (list.onTerminal ?? asked) : asked;
   const found = await take(limit + 1, list.open);
-  const items = found.slice(0, limit);
+  const items = (await list.prepare?.(found.slice(0, limit))) ?? found.slice(0, limit);
   await print(run.io, output, items, () => ({ header: list.header, rows: items.map(list.row) }));
   if (found.length > limit) await run.io.stderr.write(`confman: there are more than these ${limit}; --limit N shows N of them\n`);
 }

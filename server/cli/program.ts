@@ -7,7 +7,7 @@ import { clientTable } from '../config/client-table.ts';
 import { upTable } from '../config/up-table.ts';
 import { addBackupCommands } from './backup-commands.ts';
 import { CliCommand } from './cli-command.ts';
-import { confirmOption, limitOption, messageOption, settingOption, yesOption } from './shared-options.ts';
+import { confirmOption, limitOption, messageOption, optionText, revealOption, settingOption, yesOption } from './shared-options.ts';
 import { addEnvironmentCommands } from './environment-commands.ts';
 import { addHelp } from './help/add-help.ts';
 import { addLogCommands } from './log-commands.ts';
@@ -39,13 +39,10 @@ type Action = (run: Run, args: readonly string[]) => Promise<number | undefined>
 
 export function createProgram(io: Io, outcome: { exitCode: number }): Command {
   const program = new CliCommand(COMMAND).description('Distributed configuration with version tokens that every node honours.');
-  program
-    .exitOverride()
-    .configureOutput({
-      writeOut: (text) => void io.stdout.write(text),
-      writeErr: (text) => void io.stderr.write(text),
-    })
-    .configureHelp({ showGlobalOptions: true });
+  program.exitOverride().configureOutput({
+    writeOut: (text) => void io.stdout.write(text),
+    writeErr: (text) => void io.stderr.write(text),
+  });
   addGlobalOptions(program);
 
   const command = (
@@ -106,11 +103,11 @@ function addGlobalOptions(program: Command): void {
   program.option('--config <file>', 'settings as YAML or JSON; flags and CONFMAN_ variables take precedence');
   for (const [name, setting] of Object.entries(clientTable)) {
     const short = name === 'output' ? '-o, ' : '';
-    const option = new Option(`${short}--${name} <${setting.placeholder.toLowerCase()}>`, setting.doc);
+    const option = new Option(`${short}--${name} <${setting.placeholder.toLowerCase()}>`, optionText(setting.doc));
     if (setting.shape === 'list')
       option.argParser((text: string, before: string | undefined) => (before === undefined ? text : `${before},${text}`));
     program.addOption(option);
-    if (setting.secret) program.addOption(new Option(`--${name}-file <file>`, 'the same, from a file'));
+    if (setting.secret) program.addOption(new Option(`--${name}-file <file>`, `read --${name} from a file`));
   }
 }
 
@@ -172,13 +169,13 @@ function addEntryCommands(command: Register): void {
     'history <namespace> <key>',
     'list the revisions of an entry, newest first',
     async () => (await import('./commands/history.ts')).history,
-    [limitOption],
+    [limitOption, revealOption],
   );
   command(
     'diff <namespace> <key> [from] [to]',
     'compare two revisions of an entry; by default the last two',
     async () => (await import('./commands/diff.ts')).diff,
-    [['--file <file>', 'compare with a file instead']],
+    [['--file <file>', 'compare with a file instead'], revealOption],
   );
   command(
     'restore <namespace> <key> <revision>',
@@ -211,6 +208,7 @@ function addEntryCommands(command: Register): void {
     ['--in <where>', 'key, value, or key,value'],
     ['--prefix <text>', 'only keys that start with this'],
     limitOption,
+    revealOption,
   ]);
 }
 

@@ -5,6 +5,7 @@ import type { Setting } from '../config/setting.ts';
 export const messageOption = ['-m, --message <text>', 'why the change is made; kept with the revision'] as const;
 export const limitOption = ['--limit <n>', 'at most this many'] as const;
 export const yesOption = ['-y, --yes', 'do not ask for confirmation'] as const;
+export const revealOption = ['--reveal', 'show secrets, which are otherwise masked on a terminal'] as const;
 export const exitCodeOption = ['--exit-code', 'exit with 8 if there are differences'] as const;
 
 export function confirmOption(): Option {
@@ -13,9 +14,17 @@ export function confirmOption(): Option {
   );
 }
 
+/** Converts the sentences that describe a setting to the style of all other options: lower case, and no full stops. */
+export function optionText(doc: string): string {
+  return doc
+    .replaceAll(/(^|\. )([A-Z](?![A-Z])[a-z]*)(?![A-Za-z])/g, (_, before: string, word: string) => before + word.toLowerCase())
+    .replaceAll('. ', '; ')
+    .replace(/\.$/, '');
+}
+
 /** Returns a command's option for a setting of the settings table. */
 export function settingOption([name, setting]: readonly [string, Setting<unknown>]): Option {
-  if (setting.shape !== 'switch') return new Option(`--${name} <${setting.placeholder.toLowerCase()}>`, setting.doc);
-  if (setting.fallback !== true) return new Option(`--${name}`, setting.doc);
-  return new Option(`--no-${name}`, `Do not ${setting.doc.charAt(0).toLowerCase()}${setting.doc.slice(1)}`);
+  const text = optionText(setting.doc);
+  if (setting.shape !== 'switch') return new Option(`--${name} <${setting.placeholder.toLowerCase()}>`, text);
+  return setting.fallback === true ? new Option(`--no-${name}`, `do not ${text}`) : new Option(`--${name}`, text);
 }

@@ -26,15 +26,23 @@ const lockAgeMsMax = 10_000;
 
 /**
  * Returns the directory for everything that is kept between calls. A relative XDG_STATE_HOME is ignored (XDG Base Directory Specification),
- * because it would depend on the working directory.
+ * because it would depend on the working directory. Returns null if the user has no home directory, as in many containers.
  */
-export function stateDirectory(env: Readonly<Record<string, string | undefined>>): string {
+export function stateDirectory(env: Readonly<Record<string, string | undefined>>): string | null {
   const given = env['XDG_STATE_HOME'] ?? '';
-  return join(isAbsolute(given) ? given : join(env['HOME'] || homedir(), '.local', 'state'), 'confman');
+  if (isAbsolute(given)) return join(given, 'confman');
+  try {
+    const home = env['HOME'] || homedir();
+    return home === '' ? null : join(home, '.local', 'state', 'confman');
+  } catch {
+    // The user id has no passwd entry.
+    return null;
+  }
 }
 
-export function stateFilePath(env: Readonly<Record<string, string | undefined>>): string {
-  return join(stateDirectory(env), 'tokens.json');
+export function stateFilePath(env: Readonly<Record<string, string | undefined>>): string | null {
+  const directory = stateDirectory(env);
+  return directory === null ? null : join(directory, 'tokens.json');
 }
 
 /** Returns the cluster id in a history. */
@@ -43,13 +51,14 @@ function clusterOf(history: string): string {
 }
 
 export class StateFile {
-  readonly #path: string;
+  readonly #path: string | null;
 
-  constructor(path: string) {
+  /** @param path null if there is no place for the file */
+  constructor(path: string | null) {
     this.#path = path;
   }
 
-  get path(): string {
+  get path(): string | null {
     return this.#path;
   }
 
@@ -71,8 +80,7 @@ export class StateFile {
    * @param lost histories that the cluster has reported as lost
    */
   async save(seen: SessionState, met: ReadonlyMap<string, string>, lost: ReadonlySet<string>): Promise<void> {
-    await this.#locked(() => {
-      const state = this.#read();
+    await this.#update((state) => {
       const clusters = new Map(Object.entries(state.clusters));
       for (const [cluster, session] of split(seen)) {
         const known = readSession(clusters.get(cluster));
@@ -84,23 +92,24 @@ export class StateFile {
       }
       const endpoints = { ...state.endpoints };
       for (const [endpoint, history] of met) endpoints[endpoint] = clusterOf(history);
-      this.#write({ format: 1, clusters: Object.fromEntries(clusters), endpoints });
+      return { format: 1, clusters: Object.fromEntries(clusters), endpoints };
     });
   }
 
   /** Removes the stored state of the clusters at these addresses. */
   async clear(endpoints: readonly string[]): Promise<void> {
-    await this.#locked(() => {
-      const state = this.#read();
+    if (this.#path === null) return;
+    await this.#update((state) => {
       const gone = new Set(endpoints.map((endpoint) => state.endpoints[endpoint]));
-      this.#write({ ...state, clusters: Object.fromEntries(Object.entries(state.clusters).filter(([cluster]) => !gone.has(cluster))) });
+      return { ...state, clusters: Object.fromEntries(Object.entries(state.clusters).filter(([cluster]) => !gone.has(cluster))) };
     });
   }
 
+  /** A file that cannot be read counts as empty. Saving reports the fault. */
   #read(): StateDocument {
-    const text = readFileIfAny(this.#path);
-    if (text === null) return empty;
     try {
+      const text = this.#path === null ? null : readFileIfAny(this.#path);
+      if (text === null) return empty;
       const content: unknown = JSON.parse(text);
       // A later format may contain rules that this version does not know. Writing over the file would lose them.
       const format = formatOf(content);
@@ -116,12 +125,10 @@ export class StateFile {
     }
   }
 
-  #write(state: StateDocument): void {
-    replaceFile(this.#path, `${JSON.stringify(state, null, 2)}\n`);
-  }
-
-  async #locked(work: () => void): Promise<void> {
-    const lock = `${this.#path}.lock`;
+  async #update(change: (state: StateDocument) => StateDocument): Promise<void> {
+    const path = this.#path;
+    if (path === null) throw new CommandError('there is no home directory: set XDG_STATE_HOME to a writable directory');
+    const lock = `${path}.lock`;
     makeDirectory(dirname(lock), 0o700);
     const giveUpAt = performance.now() + lockWaitMsMax;
     for (;;) {
@@ -137,7 +144,7 @@ export class StateFile {
       }
     }
     try {
-      work();
+      replaceFile(path, `${JSON.stringify(change(this.#read()), null, 2)}\n`);
     } finally {
       rmSync(lock, { force: true });
     }

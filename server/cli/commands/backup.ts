@@ -6,6 +6,7 @@ import { renameDurable } from '../../disk/durable.ts';
 import { flagOption, numberArgument, textOption } from '../arguments.ts';
 import { resolveClientSettings } from '../connect.ts';
 import { UsageError } from '../exit.ts';
+import { streamClient } from '../named-node.ts';
 import { print } from '../print.ts';
 import { Progress } from '../tree/progress.ts';
 import { PENDING_NAME, prune, scheduledName } from './backup-retention.ts';
@@ -27,7 +28,9 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
   if (keep === null && isDirectory) throw new UsageError(`${file} is a directory: name a file, or use --keep N to keep N backups in it`);
   if (keep === null && !flagOption(run, 'force') && existsSync(path))
     throw new UsageError(`${file} exists: name a new file, or use --force`);
-  await withClient(run, async ({ client, read, output }) => {
+  await withClient(run, async (connection) => {
+    const { read, output } = connection;
+    const client = await streamClient(run, connection);
     if (run.io.stderr.isTerminal) await run.io.stderr.write('confman: waiting for the node to take a snapshot\r');
     const download = await client.backup(wanted(read));
     const now = new Date();
@@ -70,8 +73,9 @@ function describe(header: BackupHeader, version: string | null): string {
 /** Writes a backup to standard output. What was written cannot be taken back, so the exit code tells whether it is complete. */
 async function toOutput({ io, ...run }: Run): Promise<undefined> {
   if (io.stdout.isTerminal) throw new UsageError('a backup is not for a terminal: send it to a file or a program');
-  await withClient({ io, ...run }, async ({ client, read }) => {
-    const { chunks } = await client.backup(wanted(read));
+  await withClient({ io, ...run }, async (connection) => {
+    const client = await streamClient({ io, ...run }, connection);
+    const { chunks } = await client.backup(wanted(connection.read));
     const reader = new BackupReader();
     for await (const chunk of chunks) {
       reader.write(chunk);

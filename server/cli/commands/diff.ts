@@ -1,11 +1,11 @@
 import { keyArgument, namespaceArgument, numberArgument, readValueFile, textOption } from '../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { unifiedDiff } from '../line-diff.ts';
+import { MASK, masked } from '../masking.ts';
 import { hasColor } from '../print.ts';
 import { withClient } from './with-client.ts';
 import type { Revision } from '../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../connect.ts';
-import type { Io } from '../io.ts';
 import type { Run } from '../program.ts';
 
 /** Prints a unified diff; nothing if there is no difference. */
@@ -15,10 +15,20 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
   if (file !== undefined && toText !== undefined) throw new UsageError('--file takes the place of the second revision');
   const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : numberArgument(text, 'a revision', 1)));
   await withClient(run, async (connection) => {
+    const printDiff = async (beforeName: string, before: string, afterName: string, after: string): Promise<void> => {
+      const text = unifiedDiff(before, after);
+      if (text === '') return;
+      const sides = await masked(
+        run,
+        connection,
+        [before, after].map((value) => ({ namespace, key, value })),
+      );
+      const shown = sides.some((side) => side.masked === true) ? `-${MASK}\n+${MASK}\n` : text;
+      await run.io.stdout.write(paint(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
+    };
     if (file === undefined) {
       const [before, after] = await twoRevisions(connection, namespace, key, from, to);
       await printDiff(
-        run.io,
         `revision ${before.revision}`,
         before.value ?? '',
         after.deleted ? '(deleted)' : `revision ${after.revision}`,
@@ -31,7 +41,6 @@ export async function diff(run: Run, [namespaceText, keyText, fromText, toText]:
         ? (await connection.client.config.get(namespace, key, connection.read)).data
         : (await connection.client.config.getRevision(namespace, key, from, connection.read)).data;
     await printDiff(
-      run.io,
       `revision ${stored.revision}`,
       stored.value ?? '',
       file === '-' ? 'standard input' : file,
@@ -56,11 +65,6 @@ async function twoRevisions(
   if (previous === undefined) throw new CommandError('the entry has a single revision: there is nothing to compare it with', EXIT.notFound);
   // Reading a purged revision fails, so that it is not compared as an empty value.
   return [previous.purged === true ? await one(previous.revision) : previous, newest];
-}
-
-async function printDiff(io: Io, beforeName: string, before: string, afterName: string, after: string): Promise<void> {
-  const text = unifiedDiff(before, after);
-  if (text !== '') await io.stdout.write(paint(`--- ${beforeName}\n+++ ${afterName}\n${text}`, hasColor(io)));
 }
 
 function paint(text: string, color: boolean): string {

@@ -1,4 +1,5 @@
 import { keyArgument, namespaceArgument, numberArgument, textOption, versionOption } from '../arguments.ts';
+import { MASK, type Masked, masked } from '../masking.ts';
 import { printList } from '../print-list.ts';
 import { print } from '../print.ts';
 import { preview } from '../text-table.ts';
@@ -9,17 +10,20 @@ import { CommandError, EXIT } from '../exit.ts';
 import { RESTRICTED } from '../restricted.ts';
 import type { Revision } from '../../../lib/contract/schemas/entries.ts';
 
-function valueCell({ deleted, purged, restricted, value }: Revision): string {
+function valueCell({ deleted, purged, restricted, value, masked: isMasked }: Masked<Revision>): string {
   if (deleted) return '(deleted)';
   if (purged === true) return '(purged)';
+  if (isMasked === true) return MASK;
   return restricted === true ? RESTRICTED : preview(value ?? '', 40);
 }
 
 export async function history(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
-  await withClient(run, async ({ client, read, output }) => {
-    await printList(run, output, {
+  await withClient(run, async (connection) => {
+    const { client, read, output } = connection;
+    await printList<Masked<Revision>>(run, output, {
       open: (limit) => client.config.history(namespace, key, { ...read, restricted: 'omit', limit }),
+      prepare: async (items) => masked(run, connection, items),
       header: ['REVISION', 'VERSION', 'TIME', 'BY', 'TYPE', 'VALUE', 'MESSAGE'],
       row: (revision) => [
         String(revision.revision),

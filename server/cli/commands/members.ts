@@ -5,7 +5,7 @@ import { nodeIdFault } from '../../../lib/contract/names.ts';
 import { flagOption, textOption } from '../arguments.ts';
 import { CommandError, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
-import { age, readStatus } from './status.ts';
+import { age, demandedStatus, readStatus } from './status.ts';
 import { withClient } from './with-client.ts';
 import type { ClusterStatus, NodeRow } from '../../../lib/contract/cluster.ts';
 import type { AddMemberRequest } from '../../../lib/contract/schemas/cluster.ts';
@@ -15,7 +15,7 @@ import type { Run } from '../program.ts';
 
 export async function listMembers(run: Run): Promise<undefined> {
   await withClient(run, async (connection) => {
-    const data = await readStatus(connection);
+    const data = await demandedStatus(run, connection);
     await print(run.io, connection.output, data.nodes, () => memberTable(data));
   });
 }

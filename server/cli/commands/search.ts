@@ -1,5 +1,6 @@
 import { textOption } from '../arguments.ts';
 import { UsageError } from '../exit.ts';
+import { MASK, type Masked, masked } from '../masking.ts';
 import { printList } from '../print-list.ts';
 import { preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
@@ -14,20 +15,22 @@ const CLEAR_LINE = '\r\u001B[K';
 
 export async function search(run: Run, [text = '']: readonly string[]): Promise<undefined> {
   const where = searchIn(textOption(run, 'in'));
-  await withClient(run, async ({ client, read, output }) => {
-    await printList(run, output, {
+  await withClient(run, async (connection) => {
+    const { client, read, output } = connection;
+    await printList<Masked<Entry>>(run, output, {
       open: (limit) =>
         withProgress(
           run.io.stderr,
           client.search({ ...read, restricted: 'omit', search: text, in: where, prefix: textOption(run, 'prefix'), limit }),
         ),
       onTerminal: 100,
+      prepare: async (items) => masked(run, connection, items),
       header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
-      row: ({ namespace, key, type, value, restricted }) => [
+      row: ({ namespace, key, type, value, restricted, masked: isMasked }) => [
         namespace,
         key,
         type,
-        restricted === true ? RESTRICTED : excerpt(value ?? '', text),
+        restricted === true ? RESTRICTED : isMasked === true ? MASK : excerpt(value ?? '', text),
       ],
     });
   });

@@ -14,12 +14,25 @@ export async function readStatus({ client, read }: Connection): Promise<ClusterS
   return (await client.cluster.status({ ...read, session: false })).data;
 }
 
+/**
+ * Reads the status once its node meets `--min-version` and `--consistency`. Only flags count: a default for all commands would hide the
+ * status during an outage.
+ */
+export async function demandedStatus({ flags }: Run, connection: Connection): Promise<ClusterStatus> {
+  const { client, read } = connection;
+  if (flags['min-version'] === undefined && (flags['consistency'] ?? 'eventual') === 'eventual') return readStatus(connection);
+  // The status itself never waits, but this read does, in every group.
+  const { meta } = await client.namespaces.list({ ...read, limit: 1 }).page();
+  const mayBePassedOn = (read.onTimeout ?? 'fail') !== 'fail';
+  return readStatus({ ...connection, read: { ...read, node: read.node ?? (mayBePassedOn ? meta.replicas[0]?.node : undefined) } });
+}
+
 const CHECK_EXIT = { healthy: EXIT.ok, degraded: EXIT.other, unavailable: EXIT.unavailable } as const;
 
 export async function status(run: Run): Promise<number> {
   let exitCode: number = EXIT.ok;
   await withClient(run, async (connection) => {
-    const data = await readStatus(connection);
+    const data = await demandedStatus(run, connection);
     await print(run.io, connection.output, data, () => describe(data));
     if (flagOption(run, 'check')) exitCode = CHECK_EXIT[data.cluster.verdict];
   });
@@ -28,7 +41,7 @@ export async function status(run: Run): Promise<number> {
 
 export async function groups(run: Run): Promise<undefined> {
   await withClient(run, async (connection) => {
-    const data = await readStatus(connection);
+    const data = await demandedStatus(run, connection);
     await print(run.io, connection.output, data.groups, () => groupTable(data.groups));
   });
 }

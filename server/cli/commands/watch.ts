@@ -1,6 +1,7 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { flagOption, namespaceArgument, textOption, versionOption } from '../arguments.ts';
 import { CommandError, EXIT } from '../exit.ts';
+import { streamClient } from '../named-node.ts';
 import { preview } from '../text-table.ts';
 import { withClient } from './with-client.ts';
 import type { WatchChange, WatchEvent } from '../../../lib/contract/schemas/audit.ts';
@@ -10,8 +11,10 @@ import type { Run } from '../program.ts';
 /** Prints one line per change, or one JSON document per line, until interrupted. */
 export async function watch(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
   const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
-  await withClient(run, async ({ client, read, output }) => {
+  await withClient(run, async (connection) => {
+    const { read, output } = connection;
     try {
+      const client = await streamClient(run, connection);
       for await (const item of client.watch({
         ...read,
         restricted: 'omit',

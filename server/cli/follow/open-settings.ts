@@ -73,9 +73,10 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
   const connection = await connect(run.flags, io, { name });
   const { client, read } = connection;
   const stateFile = textOption(run, 'state');
+  const home = stateDirectory(io.env);
   const saved = new SavedState({
     file: stateFile === undefined ? null : resolve(io.cwd, stateFile),
-    directory: join(stateDirectory(io.env), 'settings'),
+    directory: home === null ? null : join(home, 'settings'),
     enabled: run.options['state'] !== false && !live,
     scope: JSON.stringify([connection.endpoints.toSorted(), connection.key, namespaces, ...Object.keys(skipRestricted(run))]),
     consumer,

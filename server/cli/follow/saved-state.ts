@@ -12,7 +12,8 @@ import type { Setting } from './settings.ts';
 export interface SavedStateOptions {
   /** File of `--state`; null for files in `directory`. */
   readonly file: string | null;
-  readonly directory: string;
+  /** null if the user has no home directory. */
+  readonly directory: string | null;
   /** Whether values are read from and written to disk. */
   readonly enabled: boolean;
   /** Endpoints, credential and namespaces. A state is used only for the same ones. */
@@ -31,7 +32,8 @@ interface Format1 {
 
 export class SavedState implements AnswerCache {
   readonly #options: SavedStateOptions;
-  readonly #path: string;
+  /** null if there is no place for files. */
+  readonly #path: string | null;
   /** The consumer's own file, then the one that all consumers share, for those that have never run. */
   readonly #files: readonly LastKnownGood[];
   #isDirty = false;
@@ -39,10 +41,12 @@ export class SavedState implements AnswerCache {
 
   constructor(options: SavedStateOptions) {
     const { file, directory, enabled, scope, consumer } = options;
-    const pathOf = (name: string): string => join(directory, `${sha256(name).slice(0, 32)}.json`);
+    const pathOf = (name: string): string | null => (directory === null ? null : join(directory, `${sha256(name).slice(0, 32)}.json`));
     this.#options = options;
     this.#path = file ?? pathOf(scope);
-    const paths = file === null ? [pathOf(JSON.stringify([scope, consumer])), this.#path] : [file];
+    const paths = (file === null ? [pathOf(JSON.stringify([scope, consumer])), this.#path] : [file]).filter((path) => path !== null);
+    if (enabled && this.#path === null)
+      options.onNotice('without a home directory, no values are kept for outages: use --state FILE or --no-state, or set XDG_STATE_HOME');
     const common = { scope, bytesMax: Infinity, migrate: (text: string) => this.#migrate(text) };
     this.#files = enabled
       ? paths.map((path) => new LastKnownGood({ ...common, file: path, onError: (error) => this.#failed(path, error) }))
@@ -69,11 +73,12 @@ export class SavedState implements AnswerCache {
 
   /** Whether `file` has changed without `command` having succeeded since. */
   isOwed(file: string, command: string): boolean {
-    return existsSync(this.#marker(file, command)) || existsSync(this.#marker(null, command));
+    return this.#path !== null && [file, null].some((owner) => existsSync(this.#marker(owner, command)));
   }
 
   /** Each debt is an empty file of its own, so no other process overwrites it. @param file null if unknown */
   setOwed(file: string | null, command: string, owed: boolean): void {
+    if (this.#path === null) return;
     try {
       if (owed) replaceFile(this.#marker(file, command), '');
       else for (const owner of [file, null]) rmSync(this.#marker(owner, command), { force: true });
@@ -102,7 +107,7 @@ export class SavedState implements AnswerCache {
   }
 
   #failed(path: string, error: unknown): void {
-    if (!this.#hasFailed) this.#options.onNotice(`the state file ${path} cannot be used: ${explain(error)}`);
+    if (!this.#hasFailed) this.#options.onNotice(`the state file ${path} cannot be used: ${explain(error)}; --state names another`);
     this.#hasFailed = true;
   }
 }

@@ -25,6 +25,11 @@ export function examplesText(name: string): string {
     .join('\n')}`;
 }
 
+function globalsText(unused: readonly string[]): string {
+  const some = ['endpoint', 'key', 'output', 'config'].filter((option) => !unused.includes(option)).slice(0, 3);
+  return some.length === 0 ? '' : `\nGlobal options (${some.map((option) => `--${option}`).join(', ')}, …): see ${COMMAND} --help`;
+}
+
 export function addHelp(program: Command, io: Io, flags: () => Flags): void {
   const sections = [...new Set(COMMANDS.map(({ section }) => `${section}:`))];
   program.commandsGroup(sections.at(-1) ?? '').helpCommand('help [command]', 'show the options and examples of a command');
@@ -40,13 +45,8 @@ export function addHelp(program: Command, io: Io, flags: () => Flags): void {
     const [row] = rowsOf(name);
     if (row === undefined) continue;
     if (command.parent === program) command.helpGroup(`${row.section}:`);
-    command.addHelpText('after', () => examplesText(name));
+    command.addHelpText('after', () => `${examplesText(name)}\n${globalsText(row.name === name ? unusedOptions(row.kind) : [])}`);
     if (row.name !== name) continue;
-    const hidden = new Set(['version', ...unusedOptions(row.kind)]);
-    command.configureHelp({
-      showGlobalOptions: true,
-      visibleGlobalOptions: () => program.options.filter((option) => !hidden.has(option.name())),
-    });
     command.hook('preAction', async () => {
       if (program.getOptionValue('version') === true) await io.stderr.write(`confman: --version has no effect on ${name}\n`);
       await checkGlobalOptions(io, name, row.kind, flags());

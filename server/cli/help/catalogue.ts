@@ -113,9 +113,9 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   Cluster: {
     up: ['server', '--nodes 3', '--demo', '--encryption-key-file encryption-keys'],
     node: ['settings', '--config node.yaml'],
-    status: ['status', ''],
+    status: ['read', ''],
     'transfer-leader': ['membership', 'n2'],
-    'members list': ['status', ''],
+    'members list': ['read', ''],
     'members add': ['membership', 'n4 --peer n4.example.com:6101 --url https://n4.example.com'],
     'members rm': ['membership', 'n4'],
     'members replace': ['membership', 'n2'],
@@ -128,7 +128,7 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     recover: ['local', '--data data'],
   },
   Sharding: {
-    'groups list': ['status', ''],
+    'groups list': ['read', ''],
     'groups create': ['write', 'payments'],
     'groups rm': ['write', 'payments'],
     'routes list': ['read', ''],

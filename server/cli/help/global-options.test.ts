@@ -50,7 +50,8 @@ const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>
   'on-timeout': ['forward', reads('x-confman-on-timeout', 'forward')],
   'min-version': ['1:2', sends('x-confman-min-version', '1:')],
   'max-wait': ['7s', sends('x-confman-max-wait', '7000ms')],
-  node: ['n1', sends('x-confman-node', 'n1')],
+  // A command that streams first asks which node its endpoint is.
+  node: ['n1', (asked, ended) => sends('x-confman-node', 'n1')(asked, ended) || asked[0]?.path === '/api/v1/session'],
   timeout: ['1ms', (_, { stderr }) => /deadline|unreachable|no node/.test(stderr)],
 };
 
@@ -83,7 +84,7 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
       const line = `${name}${wait} --${option} ${value.replace('FILE', cli.path('credential'))}${(INVOCATIONS[name] ?? examples[0])?.slice(name.length)}`;
       const env = { CONFMAN_ENDPOINT: proxy.url, EDITOR: 'echo 50 >', ...(option === 'token-file' ? { CONFMAN_KEY: '' } : {}) };
       const ended = await cli.confman(line, { env, interrupted: stop.signal });
-      const reported = new RegExp(`--${option} (has no effect on|does not work with) ${name}`).test(ended.stderr);
+      const reported = new RegExp(`--${option} has no effect on ${name}`).test(ended.stderr);
       if (!reported && !hasEffect(proxy.asked, ended)) silent.push(`--${option}: ${ended.stderr}`);
     }
     expect(silent).toEqual([]);
@@ -91,8 +92,6 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
 );
 
 test.each<[string, number, string]>([
-  ['status --min-version 1:1', 2, '--min-version does not work'],
-  ['watch --node n1', 2, '--node does not work'],
   ['put a k 2 --min-version bbbbbbbb.00000001/1:1', 4, 'version-of-another-cluster'],
   ['rm a --recursive --yes --if-match 9:9', 2, '--if-match'],
   ['ls --values', 0, '--values has no effect'],

@@ -56,8 +56,20 @@ test('the help is grouped, and each command has examples that use its own option
   for (const { name, kind, examples } of COMMANDS) {
     const [options, shown] = (await help(name)).split('\nExamples:\n');
     for (const example of examples) expect(shown).toContain(example);
-    for (const flag of kind === 'settings' ? [] : (examples.join(' ').match(/--[a-z-]+/g) ?? [])) expect(options).toContain(flag);
+    const flags = kind === 'settings' ? [] : (examples.join(' ').match(/--[a-z-]+/g) ?? []);
+    for (const flag of flags.filter((each) => !program.options.some(({ long }) => long === each))) expect(options).toContain(flag);
   }
+});
+
+test('the help of a command ends with one line for the global options, which the main help lists in the same style', async () => {
+  for (const name of ['put', 'keys', 'keys create']) {
+    const text = await help(name);
+    expect(text).toMatch(/\nExamples:\n[^]+\n\nGlobal options \(--endpoint.*: see \S+ --help\n$/);
+    expect(text).not.toContain('--max-wait');
+  }
+  expect(await help('')).toContain('--max-wait');
+  const texts = [program, ...commands.values()].flatMap(({ options }) => options.map(({ description }) => description));
+  expect(texts.filter((text) => /^[A-Z][a-z]+ |\.$/.test(text))).toEqual([]);
 });
 
 test('docs/reference/cli.md shows every command and option', () => {

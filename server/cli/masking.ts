@@ -1,0 +1,57 @@
+/** Secrets in the output of `search`, `history` and `diff`: masked on a terminal, and reported when they go anywhere else. */
+import { isConfmanError } from '../../lib/client/errors.ts';
+import { policyInForce } from '../../lib/contract/policy.ts';
+import { isSecretKey, type Masks, masksAmong } from '../../lib/contract/secrets.ts';
+import { flagOption } from './arguments.ts';
+import type { Connection } from './connect.ts';
+import type { Run } from './program.ts';
+import { readPolicies } from './read-policies.ts';
+
+export const MASK = '********';
+
+interface Valued {
+  readonly namespace: string;
+  readonly key: string;
+  readonly value?: string | null | undefined;
+}
+
+/** A masked item has no value. */
+export type Masked<T extends Valued> = T & { readonly masked?: true };
+
+/** Returns the items as they are to be printed, and says on standard error if there are secrets among them. */
+export async function masked<T extends Valued>(run: Run, connection: Connection, items: readonly T[]): Promise<readonly Masked<T>[]> {
+  const valued = items.filter(({ value }) => typeof value === 'string');
+  if (valued.length === 0 || flagOption(run, 'reveal')) return items;
+  const { stdout, stderr } = run.io;
+  // A script must not fail for the sake of a warning, nor wait for whole namespaces.
+  const policyOf = await readPolicies(connection.client, connection.read).catch((error: unknown) => {
+    if (stdout.isTerminal) throw error;
+    return () => undefined;
+  });
+  const masks = new Map<string, Masks>();
+  for (const namespace of new Set(valued.map((item) => item.namespace)))
+    masks.set(namespace, masksAmong(policyInForce(namespace, policyOf), stdout.isTerminal ? await entriesOf(connection, namespace) : []));
+  const secrets = new Set(
+    valued.filter(({ namespace, key, value }) => {
+      const inForce = masks.get(namespace);
+      return inForce !== undefined && isSecretKey(inForce, key, value);
+    }),
+  );
+  if (secrets.size === 0) return items;
+  if (!stdout.isTerminal) {
+    await stderr.write('confman: this output contains secrets; add --reveal if that is intended\n');
+    return items;
+  }
+  await stderr.write('confman: secrets are masked; --reveal shows them\n');
+  return items.map((item) => (secrets.has(item) ? { ...item, value: null, masked: true } : item));
+}
+
+/** The entries whose secrets other values may contain. */
+async function entriesOf({ client, read }: Connection, namespace: string): Promise<readonly Valued[]> {
+  try {
+    return await client.config.list(namespace, { ...read, restricted: 'omit', limit: 1000 }).all();
+  } catch (error) {
+    if (isConfmanError(error, 'namespace-not-found')) return [];
+    throw error;
+  }
+}
