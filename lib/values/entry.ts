@@ -16,6 +16,8 @@ export interface ParsedEntry {
   readonly line?: number | undefined;
   /** Reason why this cannot become an entry, if the document alone shows it. */
   readonly fault?: string | undefined;
+  /** Keys of the entries whose values were expanded into this one. */
+  readonly expands?: readonly string[] | undefined;
   /** Warning for the user. It never quotes the value. */
   readonly note?: string | undefined;
 }

@@ -25,6 +25,8 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
   const text = source.replaceAll('\r\n', '\n');
   const entries: ParsedEntry[] = [];
   const variables = new Map<string, string>();
+  /** Key of the entry that each variable has become. */
+  const keys = new Map<string, string>();
   let comments: string[] = [];
   let line = 1;
   for (let at = 0; at < text.length;) {
@@ -45,13 +47,20 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
       const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : differs ? SHELL_DIFFERS : undefined;
       const mark = readComments(comments, { line, onNote, sets: (marked, each) => exportsAs(marked, each, key, variables) });
       variables.set(key, value);
-      entries.push({ ...markedEntry({ key, value, source: text.slice(at + name, found.end) }, mark, quoted), line, note });
+      const entry = markedEntry({ key, value, source: text.slice(at + name, found.end) }, mark, quoted);
+      const expands = found.pieces.flatMap(referencesIn).flatMap((used) => keys.get(used) ?? []);
+      keys.set(key, entry.key);
+      entries.push({ ...entry, line, note, ...(expands.length === 0 ? {} : { expands }) });
       comments = [];
     }
     for (let each = text.indexOf('\n', at); each !== -1 && each <= end; each = text.indexOf('\n', each + 1)) line += 1;
     at = end + 1;
   }
   return entries;
+}
+
+function referencesIn({ quote, text }: Piece): readonly string[] {
+  return quote === '' || quote === '"' ? Array.from(text.matchAll(/\$\{?([A-Za-z_]\w*)/g), ([, name = '']) => name) : [];
 }
 
 /** Whether an export writes a key as the variable `name`. */

@@ -213,6 +213,12 @@ export const ROOMS: readonly Room[] = [
     instead: 'Settings are read before anything else exists.',
   },
   {
+    path: 'server/schema-match',
+    holds: 'validation of values against JSON Schemas, within time limits',
+    mayImport: LIB,
+    instead: 'Nodes and the command line share it: take schemas and values as arguments.',
+  },
+  {
     path: 'server/services',
     holds: 'one verb per file: authorise, parse, call the engine, return',
     mayImport: [
@@ -224,6 +230,7 @@ export const ROOMS: readonly Room[] = [
       'server/clock',
       'server/metrics',
       'server/encryption',
+      'server/schema-match',
     ],
     mayImportTypesOf: ['server/state'],
     instead: 'Services know the engine port (server/engine) only, never the engine behind it.',
@@ -254,7 +261,17 @@ export const ROOMS: readonly Room[] = [
   {
     path: 'server/cli',
     holds: 'the command line',
-    mayImport: [...LIB, 'lib/client', 'server/auth', 'server/config', 'server/disk', 'server/backup', 'server/encryption', 'server/main'],
+    mayImport: [
+      ...LIB,
+      'lib/client',
+      'server/auth',
+      'server/config',
+      'server/disk',
+      'server/backup',
+      'server/encryption',
+      'server/schema-match',
+      'server/main',
+    ],
     instead: 'The command line speaks HTTP through lib/client; what works on a data directory offline goes through server/main.',
   },
   { path: 'server/sim', holds: 'whole clusters on virtual time, from a seed, and their checkers', mayImport: 'anything', instead: '' },

@@ -3,7 +3,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { type InForce, type SchemaRule } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
-import { must } from '../../../lib/kernel/assert.ts';
+import { textOf, toSchemaErrors } from '../../schema-match/schema-errors.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 
@@ -17,20 +17,6 @@ export interface TypedValue {
 
 /** Returns the schemas that the value of a key has to match. */
 export type SchemasOf = (key: string) => readonly InForce<SchemaRule>[];
-
-const texts = new WeakMap<SchemaRule, string>();
-
-function textOf(rule: SchemaRule): string {
-  const text = texts.get(rule) ?? JSON.stringify(rule.schema);
-  texts.set(rule, text);
-  return text;
-}
-
-/** Property names are part of a secret value too, unless the schema has them. */
-function pointerOf(path: readonly string[], secretIn: SchemaRule | null): string {
-  const isShown = (step: string): boolean => secretIn === null || /^\d{1,3}$/.test(step) || textOf(secretIn).includes(JSON.stringify(step));
-  return path.map((step) => `/${isShown(step) ? step.slice(0, 200).replaceAll('~', '~0').replaceAll('/', '~1') : '*'}`).join('');
-}
 
 /**
  * Returns the errors of those entries that do not match their schemas, by key.
@@ -65,12 +51,7 @@ export async function schemaErrors(
       );
     if (found.length === 0) continue;
     const isSecret = isSecretKey(services.rules.inForce(namespace), key, value);
-    const worded = found.map(({ path, schema, detail, ...place }) => {
-      const rule = must(used[schema], 'a mismatch names a schema of its job');
-      const hint = type === 'text' && detail.startsWith('must be of type') ? ', but the entry has the type text: change its type' : '';
-      return { ...place, key, detail: detail + hint, valuePointer: pointerOf(path, isSecret ? rule.value : null), policy: rule.from };
-    });
-    errors.set(key, worded);
+    errors.set(key, toSchemaErrors({ key, type, isSecret }, found, used));
   }
   return errors;
 }

@@ -1,10 +1,10 @@
 /** Validates values against schemas within time limits. Runs on a value thread. */
 import { createContext, Script } from 'node:vm';
-import type { EntryType } from '../../../lib/contract/model.ts';
-import { faultAt, type ValueFault } from '../../../lib/values/fault.ts';
-import { type CompiledSchema, compileSchema } from '../../../lib/values/schema/compile.ts';
-import { type Instance, instancesOf } from '../../../lib/values/schema/instances.ts';
-import { type Mismatch, MISMATCHES_MAX, mismatchesOf } from '../../../lib/values/schema/mismatches.ts';
+import type { EntryType } from '../../lib/contract/model.ts';
+import { faultAt, type ValueFault } from '../../lib/values/fault.ts';
+import { type CompiledSchema, compileSchema } from '../../lib/values/schema/compile.ts';
+import { type Instance, instancesOf } from '../../lib/values/schema/instances.ts';
+import { type Mismatch, MISMATCHES_MAX, mismatchesOf } from '../../lib/values/schema/mismatches.ts';
 
 const VALUE_MS_MAX = 1000;
 const BATCH_MS_MAX = 3000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { EntryType } from '../../../lib/contract/model.ts';
-import { lintSchema } from '../../../lib/values/schema/compile.ts';
+import type { EntryType } from '../../lib/contract/model.ts';
+import { lintSchema } from '../../lib/values/schema/compile.ts';
 import { matchValues } from './match-job.ts';
 
 function errorsOf(schema: object, type: EntryType, value: string): readonly string[] {
