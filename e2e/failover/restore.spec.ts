@@ -10,7 +10,7 @@ import { expect, expectAccessible } from '../support/fixtures.ts';
 import { GONE, testOnProcesses } from '../support/processes.ts';
 
 const test = testOnProcesses({ nodes: 1 });
-test.use({ tolerated: GONE });
+test.use({ tolerated: new RegExp(`${GONE.source}|status of 401`) });
 const LONG = { timeout: 60_000 };
 const folder = mkdtempSync(join(tmpdir(), 'confman-console-restore-'));
 const file = join(folder, 'all.confman-backup');
@@ -48,6 +48,11 @@ test('says what a restore has lost, shows what there is, and lets what was typed
   await command(['restore-backup', file, ...node.spec.flags], processes);
   node.start();
   await processes.ready();
+
+  // A restore ends all sessions.
+  const signedOut = page.getByRole('dialog', { name: 'Signed out' });
+  await signedOut.getByLabel('API key', { exact: true }).fill(await api.keyOf('editor'), LONG);
+  await signedOut.getByRole('button', { name: 'Sign in', exact: true }).click();
 
   // The open page finds out by itself: in another lineage its version is lost, which is said once.
   await expect(shell.strip).toContainText('live', LONG);

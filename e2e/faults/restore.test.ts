@@ -25,11 +25,21 @@ let load: Load;
 let [before, lost]: [RawAnswer, RawAnswer] = [null as never, null as never];
 /** Last index that the backup holds. */
 let fork: number;
+/** Session from before the backup. */
+let cookie: string;
 
 const one = (cluster: RealCluster): NodeProcess => cluster.nodes[0] as NodeProcess;
 
 async function read(cluster: RealCluster, key: string, min: string, wait = '20s'): Promise<RawAnswer> {
   return cluster.get(one(cluster), 'drill', key, { 'x-confman-min-version': min, 'x-confman-max-wait': wait });
+}
+
+const sameSecret = (): Record<string, string> => ({ CONFMAN_CLUSTER_SECRET: one(source).spec.env?.['CONFMAN_CLUSTER_SECRET'] ?? '' });
+
+async function signIn(cluster: RealCluster): Promise<string> {
+  const request = { method: 'POST', key: null, headers: { origin: one(cluster).url }, body: { key: cluster.adminKey } };
+  const { headers } = await cluster.api(one(cluster), '/session', request);
+  return String(headers['set-cookie']).split(';')[0] ?? '';
 }
 
 /** @returns the last index that the file holds */
@@ -42,10 +52,10 @@ async function save(node: NodeProcess): Promise<number> {
 
 /** A cluster of one node, on what is restored from `from`; `joining` others may join it later. */
 async function restoreInto(from: string, joining: number): Promise<RealCluster> {
-  const cluster = await RealCluster.prepare({ nodes: 1 + joining, joining, adminKey: source.adminKey });
+  const cluster = await RealCluster.prepare({ nodes: 1 + joining, joining, adminKey: source.adminKey, env: sameSecret() });
   const ended = await confman(['restore-backup', from, ...one(cluster).spec.flags]);
   expect([ended.code, ended.err]).toEqual([0, '']);
-  expect(ended.out).toContain('new lineage');
+  expect(ended.out).toMatch(/new lineage[^]*API keys: .*\(admin\)/);
   one(cluster).start();
   await cluster.ready([one(cluster)]);
   return cluster;
@@ -58,6 +68,7 @@ beforeAll(async () => {
   const leader = await source.leader();
   before = await source.put(leader, 'drill', 'before', 'kept');
   const [follower] = source.others(leader) as [NodeProcess];
+  cookie = await signIn(source);
   fork = await save(follower);
   lost = await source.put(leader, 'drill', 'after', 'lost');
   const acknowledged = load.acknowledged;
@@ -71,6 +82,13 @@ afterAll(async () => {
 });
 
 describe('a restored cluster', () => {
+  test('ends the sessions from before the restore, although it has the same secret', async () => {
+    const statusOf = async (cluster: RealCluster, session: string): Promise<number> =>
+      (await cluster.api(one(cluster), '/namespaces', { key: null, headers: { cookie: session } })).status;
+    expect([await statusOf(source, cookie), await statusOf(restored, cookie)]).toEqual([200, 401]);
+    expect(await statusOf(restored, await signIn(restored))).toBe(200);
+  });
+
   test('holds exactly what the backup held, from a file that is for its owner alone', async () => {
     expect(load.faults).toEqual([]);
     expect(fork).toBeGreaterThanOrEqual(before.index);

@@ -1,21 +1,26 @@
 import { describe, expect, test } from 'vitest';
+import type { Engine } from '../engine/types.ts';
 import { KeyUses } from './key-uses.ts';
 import { isOwnOrigin } from './origin.ts';
 import { covers, hasRight } from './principal.ts';
 import { hashSecret, mintSecret, sameHash } from './secret.ts';
 import { SessionSealer, cookieValue, sessionCookieName } from './session-cookie.ts';
+import { sessionLineage } from './session-lineage.ts';
 import { SignInLimit, sourceOf } from './sign-in-limit.ts';
 
 const chance = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
 
 describe('SessionSealer', () => {
   const claims = { keyId: 'key_1', expiresAtMs: 5 };
-  const sealer = new SessionSealer('one secret', chance);
+  const lineageOf = (ids: readonly string[], level: number) => () =>
+    sessionLineage({ identity: () => ({ lineages: ids.map((id) => ({ id })) }), view: () => ({ level }) } as unknown as Engine);
+  const lineage = lineageOf(['first'], 6);
+  const sealer = new SessionSealer('one secret', chance, lineage);
 
   test('opens what any node with the same secret sealed, and nothing else', () => {
     const sealed = sealer.seal('a', claims);
-    expect(new SessionSealer('one secret', chance).open('a', sealed)).toEqual(claims);
-    expect(new SessionSealer('another secret', chance).open('a', sealed)).toBeNull();
+    expect(new SessionSealer('one secret', chance, lineage).open('a', sealed)).toEqual(claims);
+    expect(new SessionSealer('another secret', chance, lineage).open('a', sealed)).toBeNull();
     // The seal covers the cookie's name, so the cookie of another cluster does not open.
     expect(sealer.open('b', sealed)).toBeNull();
     for (let at = 0; at < sealed.length; at += 1) {
@@ -25,6 +30,17 @@ describe('SessionSealer', () => {
       if (!Buffer.from(changed, 'base64url').equals(Buffer.from(sealed, 'base64url'))) expect(opened).toBeNull();
     }
     for (const broken of ['', 'A', 'x'.repeat(2000), sealed.slice(0, 20)]) expect(sealer.open('a', broken)).toBeNull();
+  });
+
+  test.each([
+    [['first'], 6, true, true],
+    [['first', 'restored'], 5, false, true],
+    [['first', 'restored'], 6, false, false],
+  ])('in the lineages %j at level %i opens a cookie of the first: %s, and one of an earlier version: %s', (ids, level, ...opens) => {
+    const cookies = [sealer.seal('a', claims), sealer.sealText('a', JSON.stringify({ k: 'key_1', e: 5 }))];
+    const later = new SessionSealer('one secret', chance, lineageOf(ids, level));
+    expect(cookies.map((cookie) => later.open('a', cookie) !== null)).toEqual(opens);
+    expect(later.open('a', later.seal('a', claims))).toEqual(claims);
   });
 
   test('never seals twice alike, and shows nothing of what is inside', () => {

@@ -5,6 +5,8 @@
  * A person's cookie also holds "i", the log index of the sign-in. A node that has not applied the sign-in yet can therefore tell a new
  * session from one that is over.
  *
+ * "l" is the lineage of the cluster. A restore may bring back a key or user that was removed, so it ends all sessions.
+ *
  *     base64url( nonce 12 | AES-256-GCM( {"k": id of key or person, "e": ends at, ms} ) | tag 16 ), the cookie's name authenticated with it
  */
 import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
@@ -14,6 +16,13 @@ export interface SessionClaims {
   readonly expiresAtMs: number;
   /** Log index of the sign-in, in sessions of people only. */
   readonly signedInIndex?: number | undefined;
+}
+
+/** The lineage to which sessions belong. */
+export interface SessionLineage {
+  readonly id: string | undefined;
+  /** Whether cookies without a lineage are valid, which earlier versions have sealed. */
+  readonly acceptsUnbound: boolean;
 }
 
 const NONCE_BYTES = 12;
@@ -29,19 +38,21 @@ export class SessionSealer {
   readonly #key: Buffer;
   readonly #openingKeys: readonly Buffer[];
   readonly #randomBytes: (count: number) => Uint8Array;
+  readonly #lineage: () => SessionLineage;
 
   /**
    * @param secret the cluster's secret, so that every node can open what another one has sealed
    * @param accepted further secrets whose cookies are valid, while the secret is rotated
    */
-  constructor(secret: string, randomBytes: (count: number) => Uint8Array, accepted: readonly string[] = []) {
+  constructor(secret: string, randomBytes: (count: number) => Uint8Array, lineage: () => SessionLineage, accepted: readonly string[] = []) {
+    this.#lineage = lineage;
     this.#key = cookieKey(secret);
     this.#openingKeys = [this.#key, ...accepted.map(cookieKey)];
     this.#randomBytes = randomBytes;
   }
 
   seal(cookieName: string, { keyId, expiresAtMs, signedInIndex }: SessionClaims): string {
-    return this.sealText(cookieName, JSON.stringify({ k: keyId, e: expiresAtMs, i: signedInIndex }));
+    return this.sealText(cookieName, JSON.stringify({ k: keyId, e: expiresAtMs, i: signedInIndex, l: this.#lineage().id }));
   }
 
   /** Seals a text for the cookie of this name. */
@@ -54,8 +65,8 @@ export class SessionSealer {
   }
 
   /**
-   * Opens a session cookie; null if it was not sealed for this name with this cluster's secret. The caller checks whether the session has
-   * ended.
+   * Opens a session cookie; null if it was not sealed for this name with this cluster's secret, or in another lineage. The caller
+   * checks whether the session has ended.
    */
   open(cookieName: string, value: string): SessionClaims | null {
     const text = this.openText(cookieName, value);
@@ -64,7 +75,10 @@ export class SessionSealer {
       k: keyId,
       e: expiresAtMs,
       i: signedInIndex,
-    } = JSON.parse(text) as { readonly k: string; readonly e: number; readonly i?: number };
+      l: sealedIn,
+    } = JSON.parse(text) as { readonly k: string; readonly e: number; readonly i?: number; readonly l?: string };
+    const { id, acceptsUnbound } = this.#lineage();
+    if (sealedIn === undefined ? !acceptsUnbound : sealedIn !== id) return null;
     return { keyId, expiresAtMs, ...(signedInIndex === undefined ? {} : { signedInIndex }) };
   }
 

@@ -15,6 +15,7 @@ import { TrustedIssuers } from '../auth/trusted-issuers.ts';
 import { WorkloadTokens } from '../auth/workload-tokens.ts';
 import { KeyUses } from '../auth/key-uses.ts';
 import { SessionSealer } from '../auth/session-cookie.ts';
+import { sessionLineage } from '../auth/session-lineage.ts';
 import { SignInLimit } from '../auth/sign-in-limit.ts';
 import { SignInNotes } from '../auth/sign-in-notes.ts';
 import type { Engine, RelayAnswer, RelayRequest } from '../engine/types.ts';
@@ -173,7 +174,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
   const { tickMs } = sources;
   const access = accessTo(engine, settings, tickMs);
   const values = new ValueValidator(options.valueThread ?? null);
-  const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, options.acceptedSecrets);
+  const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineage(engine), options.acceptedSecrets);
   const { rules } = access;
   const issuers = new TrustedIssuers({
     file: settings.trustedIssuersFile,

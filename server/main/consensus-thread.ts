@@ -5,6 +5,7 @@ import { workerData } from 'node:worker_threads';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { FileLogStore } from '../log/file-log-store.ts';
 import { LogCorruptionError, type LogStore } from '../log/types.ts';
+import { backupBarrier } from '../node/copies/backup-barrier.ts';
 import { backupMoment } from '../node/copies/backup-moment.ts';
 import { CHECKPOINT_LIMITS } from '../node/copies/checkpoints.ts';
 import { EngineHost } from '../node/threads/engine-host.ts';
@@ -91,10 +92,6 @@ async function start(): Promise<void> {
     relayServer: (request) => engine.serveRelay(request),
     onRemoved: (reason) => tell({ type: 'removed', reason }),
   });
-  const serving = (group: string): NonNullable<ReturnType<NonNullable<ConsensusNode['host']>['replica']>> | null => {
-    const replica = node.host?.replica(group) ?? null;
-    return replica?.serving === true ? replica : null;
-  };
   const engine: EngineHost = new EngineHost({
     nodeId: settings.id,
     runtime,
@@ -105,19 +102,7 @@ async function start(): Promise<void> {
     waitersMax: settings.waitersMax,
     services: node,
     journal: (group, index) => node.host?.journal(group, index) ?? null,
-    backups: backupsOf(data, files, {
-      groups: () =>
-        (node.host?.groups() ?? []).flatMap((group) => {
-          const replica = serving(group);
-          return replica === null ? [] : [{ group, sizeBytes: replica.machine.sizeBytes() }];
-        }),
-      moment: () =>
-        backupMoment(node.host?.replica(DEFAULT_GROUP)?.machine.registry() ?? null, (group) => {
-          const index = serving(group)?.machine.applied().index ?? 0;
-          return index > 0 ? index : null;
-        }),
-      damaged: (group, detail) => node.damaged(group, detail),
-    }),
+    backups: backupsOf(data, files, replicasOf(node)),
   });
   engine.opened('default', null);
   engine.publish('default');
@@ -135,3 +120,28 @@ async function start(): Promise<void> {
 }
 
 start().catch((error: unknown) => fatal('the node cannot start', error instanceof Error ? error : new Error(String(error))));
+
+/** What a backup has to know of this node's replicas. */
+function replicasOf(node: ConsensusNode): Parameters<typeof backupsOf>[2] {
+  const serving = (group: string): NonNullable<ReturnType<NonNullable<ConsensusNode['host']>['replica']>> | null => {
+    const replica = node.host?.replica(group) ?? null;
+    return replica?.serving === true ? replica : null;
+  };
+  const appliedIn = (group: string): number | null => {
+    const index = serving(group)?.machine.applied().index ?? 0;
+    return index > 0 ? index : null;
+  };
+  return {
+    groups: () =>
+      (node.host?.groups() ?? []).flatMap((group) => {
+        const replica = serving(group);
+        return replica === null ? [] : [{ group, sizeBytes: replica.machine.sizeBytes() }];
+      }),
+    moment: () => {
+      const purges = JSON.stringify(node.host?.groups().map((group) => serving(group)?.machine.encryption().purged));
+      return backupMoment(node.host?.replica(DEFAULT_GROUP)?.machine.registry() ?? null, appliedIn, purges);
+    },
+    barrier: backupBarrier(node, appliedIn, runtime),
+    damaged: (group, detail) => node.damaged(group, detail),
+  };
+}

@@ -113,7 +113,7 @@ export function openFiles({ settings, copyScript }: Pick<ConsensusThreadData, 's
 export function backupsOf(
   { settings, version }: Pick<ConsensusThreadData, 'settings' | 'version'>,
   { storage, disk }: NodeFiles,
-  node: Pick<BackupsOptions, 'groups' | 'moment' | 'damaged'>,
+  node: Pick<BackupsOptions, 'groups' | 'moment' | 'barrier' | 'damaged'>,
 ): Backups {
   return new Backups({
     ...node,

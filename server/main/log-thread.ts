@@ -78,7 +78,8 @@ async function start(): Promise<void> {
         return machine === null ? [] : [{ group: DEFAULT_GROUP, sizeBytes: machine.sizeBytes() }];
       },
       // A cluster with a shared log has only one group, so nothing moves.
-      moment: () => ({ epoch: 0, missing: [], moving: false }),
+      moment: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
+      barrier: async () => undefined,
       damaged: (group, detail) => node.damaged(group, detail),
     }),
   });

@@ -6,6 +6,7 @@ import { closeSync, existsSync, fsyncSync, openSync, rmSync, statSync } from 'no
 import { dirname } from 'node:path';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ConfState } from '../raft/types.ts';
+import { type KnownEpochs, readKnownEpochs } from './across-groups.ts';
 import { CONTENT_HASH_SCHEME, contentHash, verifyValues } from './content-hash.ts';
 import { type Connection, connectCopier } from './database.ts';
 import { checkFormat } from './ddl.ts';
@@ -88,14 +89,21 @@ export function verifyCopy(path: string): StateCopy {
 }
 
 /**
- * Verifies a copy like `verifyCopy`, hashes its content, and finds the keys that it needs.
+ * Verifies a copy like `verifyCopy`, hashes its content, and finds the keys and epochs that it needs.
  *
  * @throws StateFormatError if it is no state, StateCorruptionError if it is damaged
  */
-export function verifyAndHash(path: string): StateCopy & { readonly stateHash: string; readonly keys: KeyUse } {
+export function verifyAndHash(
+  path: string,
+): StateCopy & { readonly stateHash: string; readonly keys: KeyUse; readonly epochs: KnownEpochs } {
   return withConnection(path, (connection) => {
     checkStructure(connection);
-    return { ...describe(connection, path), stateHash: contentHash(connection), keys: readKeyUse(connection) };
+    return {
+      ...describe(connection, path),
+      stateHash: contentHash(connection),
+      keys: readKeyUse(connection),
+      epochs: readKnownEpochs(connection),
+    };
   });
 }
 

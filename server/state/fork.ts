@@ -4,6 +4,9 @@
  */
 import { and, desc, eq, gte, lt } from 'drizzle-orm';
 import type { LogPosition } from '../../lib/contract/model.ts';
+import type { PolicyContent } from '../../lib/contract/policy.ts';
+import type { Restriction } from '../../lib/contract/restricted.ts';
+import { PATTERNS_MAX } from '../../lib/contract/schemas/policies.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { assert, must } from '../../lib/kernel/assert.ts';
 import { formatClock } from '../clock/hlc.ts';
@@ -12,7 +15,7 @@ import { migrate } from './ddl.ts';
 import { withNamedErrors } from './errors.ts';
 import { PEOPLE_LEVEL } from './levels.ts';
 import { readApplied, readCluster } from './genesis.ts';
-import { AUDIT_ORDINALS, audit, cluster, lineages, meta, registry } from './schema.ts';
+import { AUDIT_ORDINALS, audit, cluster, documents, lineages, meta, registry } from './schema.ts';
 import { confOfMembers, type MemberInfo } from './member-info.ts';
 import { prepareEncryptionRow } from './encryption/schema.ts';
 import { REWRITE_START, UNENCRYPTED } from './encryption/types.ts';
@@ -29,6 +32,8 @@ export interface Fork {
   readonly atMs: number;
   /** Encryption keys of all groups, unless `default` is known to record them. */
   readonly keys?: readonly KeyUse[];
+  /** Restrictions that `default` has lifted, and that older states of other groups still need. */
+  readonly restrictions?: readonly Restriction[];
 }
 
 /**
@@ -48,7 +53,7 @@ export function forkState(path: string, fork: Fork): LogPosition {
   });
 }
 
-function writeFork(connection: Connection, { lineageId, member, message, atMs, keys = [] }: Fork): LogPosition {
+function writeFork(connection: Connection, { lineageId, member, message, atMs, keys = [], restrictions = [] }: Fork): LogPosition {
   const { db } = connection;
   const applied = readApplied(connection);
   const { identity } = readCluster(connection);
@@ -67,6 +72,7 @@ function writeFork(connection: Connection, { lineageId, member, message, atMs, k
   forgetWhatIsOver(connection, identity.group, lineageId);
   if (identity.group === DEFAULT_GROUP) adoptKeys(connection, keys, applied.index);
   else forgetPurges(connection);
+  if (identity.group === DEFAULT_GROUP) restrictAgain(connection, restrictions, applied, atMs);
   repeatRewrite(connection, identity.group);
   writeAudit(connection, applied, message, atMs);
   return applied;
@@ -103,6 +109,34 @@ function adoptKeys({ db }: Connection, groups: readonly KeyUse[], epoch: number)
   // An activation begins an epoch of the rules.
   db.update(meta).set({ guard: epoch }).run();
   row.write({ ...state, hasEnvelopes: true, keyId, previousKeyIds, epoch, cursor: REWRITE_START, isScrubDue: true });
+}
+
+/** Adds a revision to each policy, and begins an epoch of the rules. */
+function restrictAgain({ db }: Connection, restrictions: readonly Restriction[], { term, index }: LogPosition, timeMs: number): void {
+  for (const { path: name, patterns } of restrictions) {
+    const ofPath = and(eq(documents.kind, 'policy'), eq(documents.name, name));
+    const last = must(
+      db.select().from(documents).where(ofPath).orderBy(desc(documents.revision)).get(),
+      'a lifted restriction had a policy',
+    );
+    const policy = JSON.parse(last.content ?? '{}') as PolicyContent;
+    const restricted = [...(policy.restricted ?? []), ...patterns];
+    db.insert(documents)
+      .values({
+        kind: 'policy',
+        name,
+        revision: last.revision + 1,
+        positionTerm: term,
+        positionIndex: index,
+        timeMs,
+        actor: 'system',
+        actorId: '',
+        message: 'restricted again: the restored values are from before the restriction was lifted',
+        content: JSON.stringify({ ...policy, restricted: restricted.length > PATTERNS_MAX ? ['**'] : restricted }),
+      })
+      .run();
+  }
+  if (restrictions.length > 0) db.update(meta).set({ guard: index, readGuard: index }).run();
 }
 
 /** The groups of a backup are copied one after another, so `default` cannot vouch for the rewrite of the others. All are checked again. */

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { flagOption, textOption } from '../arguments.ts';
 import { CommandError, UsageError } from '../exit.ts';
 import { confirm } from '../print.ts';
+import { printable } from '../text-table.ts';
 import type { Findings, GroupFindings } from '../../main/offline/recovery.ts';
 import type { Run } from '../program.ts';
 
@@ -25,11 +26,13 @@ export async function recover(run: Run): Promise<undefined> {
     if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Give up the other members and make this the only node?'))) {
       throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'nothing was changed: without a terminal, this needs --yes');
     }
-    const { lineageId, groups, keptIn } = await recovery.run();
+    const { lineageId, groups, keptIn, warnings } = await recovery.run();
+    for (const text of warnings) await run.io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
     const forks = groups.map(({ group, fork }) => `${group} at ${fork.term}:${fork.index}`).join(', ');
     await run.io.stdout.write(
       [
         `${dir} is ${findings.node}, the one node of ${findings.clusterName} (${findings.clusterId}) in its new lineage ${lineageId}: ${forks}.`,
+        'Console sessions have ended. Access that was withdrawn by a lost write is back: see docs/operating/backup.md#after-a-restore.',
         `The files as they were are in ${keptIn}; remove them when all is well.`,
         `Start it as before (${COMMAND} node --id ${findings.node} --data ${dir} …), then add new, empty nodes. Never start the other old members again.`,
         '',

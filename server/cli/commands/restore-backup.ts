@@ -3,9 +3,28 @@ import { resolve } from 'node:path';
 import { loadNodeSettings } from '../../config/load-node-settings.ts';
 import { UsageError } from '../exit.ts';
 import { examplesText } from '../help/add-help.ts';
+import { printable } from '../text-table.ts';
 import { Progress } from '../tree/progress.ts';
+import type { RestoredAccess } from '../../main/offline/restored-access.ts';
 import type { Io } from '../io.ts';
 import { versionsOf } from './backup.ts';
+
+const NAMED_MAX = 20;
+
+function accessLines({ keys, users, rules }: RestoredAccess): readonly string[] {
+  const line = (title: string, names: readonly string[]): string => {
+    const more = names.length > NAMED_MAX ? `, and ${names.length - NAMED_MAX} more` : '';
+    return printable(`  ${title}: ${names.slice(0, NAMED_MAX).join(', ') || 'none'}${more}`);
+  };
+  return [
+    '',
+    'Console sessions have ended. These give access as they did at the time of the backup, even if that was withdrawn since:',
+    line('API keys', keys),
+    line('Local users, with their passwords of that time', users),
+    line('Access rules', rules),
+    'Before clients connect, repeat later revocations, restrictions and purges: see docs/operating/backup.md#after-a-restore.',
+  ];
+}
 
 /** Runs `confman restore-backup FILE --data DIR`. The other flags are settings of the node that will run there. */
 export async function runRestoreBackup([file, ...argv]: readonly string[], io: Io): Promise<number> {
@@ -14,7 +33,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   const { restoreBackup } = await import('../../main/offline/restore-backup.ts');
   let progress: Progress | null = null;
   let before = 0;
-  const { header, lineageId, member } = await restoreBackup({
+  const { header, lineageId, member, access, warnings } = await restoreBackup({
     file: resolve(io.cwd, file),
     settings,
     progress: (done, total) => {
@@ -24,6 +43,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
     },
   });
   await (progress as Progress | null)?.end();
+  for (const text of warnings) await io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
   const versions = versionsOf(header);
   const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${settings.encryptionKeyFile}`;
   if (keyFlag !== '' && header.keyIds === undefined)
@@ -36,6 +56,7 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
         `${settings.data} holds the backup of ${header.createdAt}, up to version ${versions}. It is NOT in the external log yet.`,
         `1. Load it, with the same log settings: ${COMMAND} log create --from ${settings.data} --log URL`,
         `2. Start nodes with that --log${keyFlag === '' ? '' : `,${keyFlag}`} and empty data directories.`,
+        ...accessLines(access),
         '',
       ].join('\n'),
     );
@@ -44,9 +65,10 @@ export async function runRestoreBackup([file, ...argv]: readonly string[], io: I
   await io.stdout.write(
     [
       `${settings.data} is ${member.name}, the one node of ${header.clusterName} (${header.clusterId}) in its new lineage ${lineageId}.`,
-      `It holds what the backup of ${header.createdAt} held, up to version ${versions}. API keys are those of the backup.`,
+      `It holds what the backup of ${header.createdAt} held, up to version ${versions}.`,
       `Versions up to that one stay valid; versions of later writes are refused as lost (409 version-lost-in-restore).`,
       `Start it with: ${COMMAND} node --id ${member.name} --data ${settings.data}${keyFlag} and its addresses (${member.url}, peers ${member.peer})`,
+      ...accessLines(access),
       '',
     ].join('\n'),
   );

@@ -22,6 +22,7 @@ import type { ApplyInput } from '../../state/types.ts';
 import { Identity } from '../data-directory.ts';
 import { drawLineage, drawMember, type GroupStart, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockForWork } from './lock-for-work.ts';
+import { reconcile } from './reconcile.ts';
 import { beginStaging, canGoOn, dropStaging, goOn, isUnfinished, putInPlace } from './staging.ts';
 
 /** The data of one group on the surviving disk. */
@@ -51,6 +52,8 @@ export interface Recovered {
   readonly groups: readonly { readonly group: string; readonly fork: LogPosition }[];
   /** Folder that contains the old files. */
   readonly keptIn: string;
+  /** Where the groups on the disk did not fit together, as sentences. */
+  readonly warnings: readonly string[];
 }
 
 /** This data directory cannot be recovered. */
@@ -145,8 +148,9 @@ export class Recovery {
         return { group, path, oldTerm: replay(opened, path) };
       });
       const keys = replayed.map(({ path }) => keyUseOf(path));
+      const { restrictions, warnings } = reconcile(replayed);
       const starts = replayed.map(({ group, path, oldTerm }): GroupStart => {
-        const fork = forkState(path, { lineageId, member, message, atMs: Date.now(), keys });
+        const fork = forkState(path, { lineageId, member, message, atMs: Date.now(), keys, restrictions });
         makeDurable(path, group);
         writeStatePointer(stateDirOf(staging), group, { format: 1, generation: 1, installedAt: null });
         return { group, fork, term: raisedTerm(Math.max(oldTerm, fork.term)) };
@@ -161,7 +165,7 @@ export class Recovery {
       this.#log?.close();
       const keptIn = `before-recover-${lineageId}`;
       putInPlace(this.#dir, keptIn);
-      return { lineageId, groups: starts.map(({ group, fork }) => ({ group, fork })), keptIn: join(this.#dir, keptIn) };
+      return { lineageId, groups: starts.map(({ group, fork }) => ({ group, fork })), keptIn: join(this.#dir, keptIn), warnings };
     } catch (error) {
       if (!canGoOn(this.#dir)) dropStaging(this.#dir);
       throw error;

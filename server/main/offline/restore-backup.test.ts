@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -9,8 +9,13 @@ import { idOfKey } from '../../encryption/keyring.ts';
 import { EncryptionBed, NEW_KEY, OLD_KEY } from '../../http/testing/encryption-bed.ts';
 import { entry } from '../../http/testing/shards-bed.ts';
 import { Backups } from '../../node/copies/backups.ts';
+import type { BackupCopy } from '../../node/copies/file-state-storage.ts';
+import { statePath, writeStatePointer } from '../../node/copies/state-pointer.ts';
 import { verifyAndHash } from '../../state/copy.ts';
 import { connectWriter } from '../../state/database.ts';
+import { SqliteStateReader } from '../../state/sqlite-state-reader.ts';
+import { drawMember, stateDirOf, writeNewIdentity } from './new-lineage.ts';
+import { Recovery } from './recovery.ts';
 import { type Restored, restoreBackup } from './restore-backup.ts';
 
 const [OLD, NEW] = [idOfKey(OLD_KEY), idOfKey(NEW_KEY)];
@@ -21,20 +26,32 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
+function copyOf({ bed }: EncryptionBed, group: string): BackupCopy {
+  const [path, bytes] = [join(dir, group), bed.apis.cluster.engine('n1').serialize(group)];
+  writeFileSync(path, bytes);
+  return { ...verifyAndHash(path), path, sha256: createHash('sha256').update(bytes).digest('hex') };
+}
+
+function writeBackup(header: BackupHeader): BackupHeader {
+  const head = encodeHead(header);
+  const states = header.groups.map(({ group }) => readFileSync(join(dir, group)));
+  writeFileSync(join(dir, 'backup'), Buffer.concat([head, ...states, encodeTail(head)]));
+  return header;
+}
+
 /** Writes the file `backup`. @param before runs before each group is copied */
-async function backUp({ bed }: EncryptionBed, before?: (group: string) => Promise<void>): Promise<BackupHeader> {
-  const engine = bed.apis.cluster.engine('n1');
+async function backUp(bed: EncryptionBed, before?: (group: string) => Promise<void>): Promise<BackupHeader> {
+  const engine = bed.bed.apis.cluster.engine('n1');
   const begun = await new Backups({
     node: 'n1',
     clusterName: 'confman',
     version: '0',
     groups: () => [...new Set(['default', ...engine.groups()])].map((group) => ({ group, sizeBytes: 0 })),
-    moment: () => ({ epoch: 0, missing: [], moving: false }),
+    moment: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
+    barrier: async () => undefined,
     copy: async (group) => {
       await before?.(group);
-      const [path, bytes] = [join(dir, group), engine.serialize(group)];
-      writeFileSync(path, bytes);
-      return { ...verifyAndHash(path), path, sha256: createHash('sha256').update(bytes).digest('hex') };
+      return copyOf(bed, group);
     },
     freeBytes: () => 0,
     reserveBytes: 0,
@@ -43,9 +60,7 @@ async function backUp({ bed }: EncryptionBed, before?: (group: string) => Promis
     damaged: () => undefined,
   }).begin('a');
   if (begun.kind !== 'ready') throw new Error(JSON.stringify(begun));
-  const head = encodeHead(begun.header);
-  writeFileSync(join(dir, 'backup'), Buffer.concat([head, ...begun.paths.map((path) => readFileSync(path)), encodeTail(head)]));
-  return begun.header;
+  return writeBackup(begun.header);
 }
 
 async function restore(...keys: readonly Buffer[]): Promise<Restored> {
@@ -96,17 +111,99 @@ test('a restore does not begin without all keys, and names the missing ones', as
 test.each([
   ['has only received a write', false],
   ['has been rewritten', true],
-])('a backup is refused if a key is activated after the copy of default, and another group %s', async (_, isRewritten) => {
+])('a backup names a key that is activated while it is made, if another group %s', async (_, isRewritten) => {
   const bed = await EncryptionBed.start();
   await bed.scatter('one', 'two', 'three');
   for (const key of [OLD_KEY, NEW_KEY]) {
-    const overtaken = backUp(bed, async (group) => {
+    const { keyIds } = await backUp(bed, async (group) => {
       if (group !== 'b') return;
       await bed.activate(key);
       await (isRewritten ? bed.settle() : bed.write(idOfKey(key)));
     });
-    await expect(overtaken).rejects.toThrow(/group b: .*encryption/);
-    expect(existsSync(join(dir, 'default'))).toBe(false);
-    expect((await backUp(bed)).keyIds).toContain(idOfKey(key));
+    expect(keyIds).toContain(idOfKey(key));
   }
+});
+
+async function setPolicy({ bed }: EncryptionBed, path: string, policy: object): Promise<void> {
+  const response = await bed.api.put(`/api/v1/namespaces/${encodeURIComponent(path)}/policy`, policy);
+  expect(response.status, response.text).toBeLessThan(300);
+}
+
+function restoredPolicies(): Record<string, unknown> {
+  const reader = SqliteStateReader.open(join(dir, 'data', 'state', 'state-default-1.db'));
+  const { rows } = reader.read({ type: 'documents', kind: 'policy' }).data;
+  reader.close();
+  return Object.fromEntries(rows.map(({ name, content }) => [name, JSON.parse(content ?? 'null') as unknown]));
+}
+
+test('a restriction that is lifted during a backup is put back only where the backup has a key that needs it', async () => {
+  const bed = await EncryptionBed.start();
+  await bed.scatter('one', 'two', 'three');
+  await bed.bed.api.put(entry('shop', 'public'), { value: 'v' });
+  await setPolicy(bed, 'shop', { restricted: ['k', 'public', 'unused'] });
+  await setPolicy(bed, 'shop', { restricted: ['k', 'unused'] });
+  await backUp(bed, async (group) => {
+    if (group !== 'default') return;
+    await bed.bed.api.delete(entry('shop'));
+    await setPolicy(bed, 'shop', { label: 'open' });
+  });
+  expect((await restore()).warnings).toEqual([expect.stringMatching(/in force again.*: shop \(k\)/)]);
+  expect(restoredPolicies()).toEqual({ shop: { label: 'open', restricted: ['k'] } });
+});
+
+test('the recovery of a survivor whose group is behind default puts the restriction back too', async () => {
+  const bed = await EncryptionBed.start();
+  await bed.scatter('one', 'two', 'three');
+  await setPolicy(bed, 'shop', { restricted: ['k'] });
+  const header = await backUp(bed, async (group) => (group === 'default' ? setPolicy(bed, 'shop', {}) : undefined));
+  const [data, groups] = [join(dir, 'data'), header.groups.map(({ group }) => group)];
+  mkdirSync(stateDirOf(data), { recursive: true });
+  for (const group of groups) {
+    copyFileSync(join(dir, group), statePath(stateDirOf(data), group, 1));
+    writeStatePointer(stateDirOf(data), group, { format: 1, generation: 1, installedAt: null });
+  }
+  writeNewIdentity(data, header, drawMember('n1', 'n1.invalid:1', 'http://n1.invalid'), groups);
+  const recovery = Recovery.open(data) as Recovery;
+  const { warnings } = await recovery.run().finally(() => recovery.close());
+  expect([warnings, restoredPolicies()]).toEqual([[expect.stringContaining('shop (k)')], { shop: { restricted: ['k'] } }]);
+});
+
+test('a restriction that another one has replaced during a backup stays lifted', async () => {
+  const bed = await EncryptionBed.start();
+  await bed.scatter('one', 'two', 'three');
+  await setPolicy(bed, 'shop', { restricted: ['k'] });
+  await backUp(bed, async (group) => (group === 'default' ? setPolicy(bed, 'shop', { restricted: ['**'] }) : undefined));
+  expect((await restore()).warnings).toEqual([]);
+  expect(restoredPolicies()).toEqual({ shop: { restricted: ['**'] } });
+});
+
+test('the restore of a backup whose default is older than another group names the namespaces at risk', async () => {
+  const bed = await EncryptionBed.start();
+  await bed.scatter('one', 'two', 'three');
+  const header = await backUp(bed);
+  await setPolicy(bed, 'shop/prod', { restricted: ['k'] });
+  await bed.bed.api.put(entry('shop/prod'), { value: 'secret' });
+  const { applied, sizeBytes: bytes, sha256, stateHash } = copyOf(bed, 'b');
+  writeBackup({
+    ...header,
+    groups: header.groups.map((one) => (one.group === 'b' ? { ...one, ...applied, bytes, sha256, stateHash } : one)),
+  });
+  expect((await restore()).warnings).toEqual([expect.stringMatching(/^group b is newer than group default.*shop\/prod$/)]);
+});
+
+test('a restore names a finished purge that the snapshot of a group has missed', async () => {
+  const bed = await EncryptionBed.start();
+  await bed.scatter('one', 'two', 'three');
+  await bed.purge([1]);
+  await backUp(bed, async (group) => void (group === 'default' && (await bed.purge([2]))));
+  expect((await restore()).warnings).toEqual([expect.stringMatching(/Purge them again: shop k revision 2$/)]);
+});
+
+test('a restore lists the keys that give access, those of administrators first', async () => {
+  const bed = await EncryptionBed.start();
+  const { api } = bed.bed;
+  await api.post('/api/v1/keys', { name: 'deploy', role: 'editor' });
+  await api.delete(`/api/v1/keys/${String((await api.post('/api/v1/keys', { name: 'gone', role: 'admin' })).json['id'])}`);
+  await backUp(bed);
+  expect((await restore()).access).toEqual({ keys: [expect.stringContaining('(admin)'), 'deploy (editor)'], users: [], rules: [] });
 });

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { type BackupGroup, type BackupHeader, BackupError, BackupReader, backupBytes } from '../../backup/format.ts';
 import type { NodeSettings } from '../../config/node-settings.ts';
 import { freeBytes } from '../../disk/durable.ts';
@@ -9,12 +10,14 @@ import { readKeyFile } from '../../encryption/key-file.ts';
 import { idOfKey } from '../../encryption/keyring.ts';
 import { statePath, writeStatePointer } from '../../node/copies/state-pointer.ts';
 import { StateFormatError } from '../../state/errors.ts';
-import { forkState } from '../../state/fork.ts';
+import { type Fork, forkState } from '../../state/fork.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { StateIdentity } from '../../state/types.ts';
 import { drawLineage, drawMember, type GroupStart, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
 import { lockForWork } from './lock-for-work.ts';
+import { reconcile } from './reconcile.ts';
+import { type RestoredAccess, restoredAccess } from './restored-access.ts';
 import { beginStaging, dropStaging, putInPlace } from './staging.ts';
 
 const READ_BYTES = 1024 * 1024;
@@ -33,6 +36,9 @@ export interface Restored {
   readonly header: BackupHeader;
   readonly lineageId: string;
   readonly member: MemberInfo;
+  readonly access: RestoredAccess;
+  /** Where the groups of the backup did not fit together, as sentences. */
+  readonly warnings: readonly string[];
 }
 
 /** The backup cannot be restored into this data directory. */
@@ -65,7 +71,10 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     const lineageId = drawLineage(states.flatMap(({ identity }) => identity.lineages.map(({ id }) => id)));
     const member = drawMember(settings.id, settings.advertisePeer, settings.advertiseUrl);
     const message = `restored at ${new Date().toISOString()} from the backup that ${header.node} made at ${header.createdAt}`;
-    const starts = header.groups.map((group) => startOf(group, stateDirOf(staging), { lineageId, member, message }));
+    const pathOf = (group: string): string => statePath(stateDirOf(staging), group, 1);
+    const { restrictions, warnings } = reconcile(header.groups.map(({ group }) => ({ group, path: pathOf(group) })));
+    const access = restoredAccess(pathOf(DEFAULT_GROUP), Date.now());
+    const starts = header.groups.map((group) => startOf(group, stateDirOf(staging), { lineageId, member, message, restrictions }));
     await writeLog(join(staging, 'log'), starts, member);
     writeNewIdentity(
       staging,
@@ -75,7 +84,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
     );
     putInPlace(data, null);
     done = true;
-    return { header, lineageId, member };
+    return { header, lineageId, member, access, warnings };
   } catch (error) {
     dropStaging(data);
     throw error;
@@ -165,11 +174,7 @@ function checked({ clusterId, lineageId }: BackupHeader, { group, term, index }:
   }
 }
 
-function startOf(
-  { group }: BackupGroup,
-  dir: string,
-  fork: { readonly lineageId: string; readonly member: MemberInfo; readonly message: string },
-): GroupStart {
+function startOf({ group }: BackupGroup, dir: string, fork: Omit<Fork, 'atMs'>): GroupStart {
   const path = statePath(dir, group, 1);
   const position = forkState(path, { ...fork, atMs: Date.now() });
   const machine = SqliteStateMachine.open(path);

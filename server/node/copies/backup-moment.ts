@@ -12,19 +12,23 @@ export interface BackupMoment {
    * every copy.
    */
   readonly moving: boolean;
+  /** Differs between two moments if a group has erased the values of a purge in between. */
+  readonly purges: string;
 }
 
 /**
  * @param registry as applied here; null if it has never changed
  * @param applied returns the applied index of this node's replica of a group; null if nothing can be read
+ * @param purges as in the result
  */
-export function backupMoment(registry: Registry | null, applied: (group: string) => number | null): BackupMoment {
-  if (registry === null) return { epoch: 0, missing: [], moving: false };
+export function backupMoment(registry: Registry | null, applied: (group: string) => number | null, purges: string): BackupMoment {
+  if (registry === null) return { epoch: 0, missing: [], moving: false, purges };
   const groups = registry.groups.filter(({ state }) => state !== 'retired').map(({ id }) => id);
   const behind = registry.ledger.some(({ to, toStartIndex }) => groups.includes(to) && (applied(to) ?? 0) < toStartIndex);
   return {
     epoch: registry.epoch,
     missing: groups.filter((group) => applied(group) === null),
     moving: behind || registry.moves.some(({ phase }) => phase === 'announced'),
+    purges,
   };
 }

@@ -27,6 +27,7 @@ function copyOf(group: string): BackupCopy {
     sha256: '0'.repeat(64),
     stateHash: '1'.repeat(64),
     keys: { epoch: 0, recorded: [], stored: [] },
+    epochs: { rules: 0, registry: 0 },
   };
 }
 
@@ -40,7 +41,8 @@ function backups(options: Partial<BackupsOptions> = {}): { readonly made: Backup
       { group: 'default', sizeBytes: 100 },
       { group: 'payments', sizeBytes: 50 },
     ],
-    moment: () => ({ epoch: 0, missing: [], moving: false }),
+    moment: () => ({ epoch: 0, missing: [], moving: false, purges: '' }),
+    barrier: async () => undefined,
     copy: (group) => Promise.resolve(copyOf(group)),
     freeBytes: () => 1_000,
     reserveBytes: 500,
@@ -53,7 +55,7 @@ function backups(options: Partial<BackupsOptions> = {}): { readonly made: Backup
 }
 
 describe('what a backup of several groups means together', () => {
-  const quiet: BackupMoment = { epoch: 3, missing: [], moving: false };
+  const quiet: BackupMoment = { epoch: 3, missing: [], moving: false, purges: '' };
 
   test('is not made while namespaces are on their way, nor without a group', async () => {
     expect(await backups({ moment: () => ({ ...quiet, moving: true }) }).made.begin('a')).toEqual({ kind: 'moving' });
@@ -94,6 +96,44 @@ describe('what a backup of several groups means together', () => {
     expect((await made.begin('b')).kind).toBe(kind === 'ready' ? 'busy' : kind);
   });
 
+  test('has a copy of default from after all others, and after what they know of it', async () => {
+    const steps: string[] = [];
+    const { made } = backups({
+      barrier: async (group, atLeast) => void steps.push(`reach ${group} ${atLeast}`),
+      copy: async (group) => {
+        steps.push(`copy ${group}`);
+        return { ...copyOf(group), epochs: { rules: 6, registry: 0 } };
+      },
+    });
+    expect((await made.begin('a')).kind).toBe('ready');
+    expect(steps).toEqual(['reach payments 0', 'copy payments', 'reach default 6', 'copy default']);
+  });
+
+  test.each([
+    ['ready', { rules: 7, registry: 0 }],
+    ['failed', { rules: 8, registry: 0 }],
+    ['moving', { rules: 0, registry: 1 }],
+  ])('is %s if default stays at index 7, and another group knows the epochs %j', async (kind, epochs) => {
+    const { made } = backups({ copy: async (group) => ({ ...copyOf(group), ...(group === 'default' ? {} : { epochs }) }) });
+    expect((await made.begin('a')).kind).toBe(kind);
+  });
+
+  test.each([
+    [1, 4],
+    [Infinity, 6],
+  ])('starts again after a purge, and finishes if %d of its copies are overtaken by one', async (purges, expected) => {
+    let copies = 0;
+    const { made } = backups({
+      moment: () => ({ ...quiet, purges: String(Math.min(copies, purges)) }),
+      copy: async (group) => {
+        copies += 1;
+        return copyOf(group);
+      },
+    });
+    expect(await made.begin('a')).toMatchObject({ kind: 'ready', paths: { length: 2 } });
+    expect(copies).toBe(expected);
+  });
+
   test('is judged by the registry that this node has applied', () => {
     const group = { members: null, createdEpoch: 1, createdIndex: 5, first: [], level: 2 } as const;
     const range = [{ prefix: 'a', except: [], partitions: null }];
@@ -104,13 +144,13 @@ describe('what a backup of several groups means together', () => {
       ledger: [{ move: 'm1-1', from: 'default', to: 'g', range, fromFinalIndex: 9, toStartIndex: 4, epoch: 2 }],
     };
     const applied = (g: number | null) => (id: string) => (id === 'g' ? g : id === 'old' ? null : 20);
-    expect(backupMoment(null, () => null)).toEqual({ epoch: 0, missing: [], moving: false });
-    expect(backupMoment(registry, applied(4))).toEqual(quiet);
-    expect(backupMoment(registry, applied(3)).moving).toBe(true);
-    expect(backupMoment(registry, applied(null)).missing).toEqual(['g']);
+    expect(backupMoment(null, () => null, '')).toEqual({ ...quiet, epoch: 0 });
+    expect(backupMoment(registry, applied(4), '')).toEqual(quiet);
+    expect(backupMoment(registry, applied(3), '').moving).toBe(true);
+    expect(backupMoment(registry, applied(null), '').missing).toEqual(['g']);
     const move = { id: 'm3-1', from: 'default', to: 'g', range, epoch: 3, abort: false } as const;
-    expect(backupMoment({ ...registry, moves: [{ ...move, phase: 'announced' }] }, applied(4)).moving).toBe(true);
-    expect(backupMoment({ ...registry, moves: [{ ...move, phase: 'voided' }] }, applied(4)).moving).toBe(false);
+    expect(backupMoment({ ...registry, moves: [{ ...move, phase: 'announced' }] }, applied(4), '').moving).toBe(true);
+    expect(backupMoment({ ...registry, moves: [{ ...move, phase: 'voided' }] }, applied(4), '').moving).toBe(false);
   });
 });
 
@@ -141,14 +181,14 @@ describe('backups', () => {
     });
     const begun = made.begin('a');
     made.end('a');
-    expect(signals[0]?.aborted).toBe(true);
+    await expect.poll(() => signals[0]?.aborted).toBe(true);
     // The first copy is still running, so a second one would need too much disk.
     expect(await made.begin('b')).toEqual({ kind: 'busy' });
     copied();
     expect(await begun).toEqual({ kind: 'aborted' });
-    expect(existsSync(join(dir, 'default'))).toBe(false);
+    expect(existsSync(join(dir, 'payments'))).toBe(false);
     const second = made.begin('b');
-    expect(signals).toHaveLength(2);
+    await expect.poll(() => signals).toHaveLength(2);
     made.end('b');
     copied();
     expect(await second).toEqual({ kind: 'aborted' });
@@ -158,10 +198,10 @@ describe('backups', () => {
     expect(await backups({ freeBytes: () => 649 }).made.begin('a')).toEqual({ kind: 'no-space', neededBytes: 650, freeBytes: 649 });
     expect((await backups({ freeBytes: () => 650 }).made.begin('a')).kind).toBe('ready');
     const full = (group: string): Promise<BackupCopy> =>
-      group === 'default' ? Promise.resolve(copyOf(group)) : Promise.reject(new CopySpaceError('full'));
+      group === 'payments' ? Promise.resolve(copyOf(group)) : Promise.reject(new CopySpaceError('full'));
     const { made } = backups({ copy: full });
     expect(await made.begin('a')).toMatchObject({ kind: 'no-space' });
-    expect(existsSync(join(dir, 'default'))).toBe(false);
+    expect(existsSync(join(dir, 'payments'))).toBe(false);
     expect(await made.begin('b')).toMatchObject({ kind: 'no-space' });
   });
 

@@ -1,15 +1,22 @@
 /**
  * Makes backups of this node, one at a time. Each group's state is copied aside first, so that a slow client never delays a checkpoint. The
  * thread that serves the client opens the copies and unlinks them at once, so that nothing is left behind if the process ends.
+ *
+ * `default` is copied last, so it has the policies of every value. Restrictions that it has lifted meanwhile are put back by the restore
+ * (`server/state/across-groups.ts`), so changes of policies never make a backup start again.
  */
 import { rmSync } from 'node:fs';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { BackupGroup, BackupHeader } from '../../backup/format.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import { CopySpaceError } from './copy-thread-client.ts';
+import type { BackupBarrier } from './backup-barrier.ts';
 import type { BackupMoment } from './backup-moment.ts';
 import type { BackupCopy } from './file-state-storage.ts';
 import type { Logger } from '../runtime.ts';
+
+/** Most times that the states are copied while purges overtake the copies. A restore names the purges that the last attempt has missed. */
+const ATTEMPTS_MAX = 3;
 
 export interface BackupsOptions {
   readonly node: string;
@@ -18,6 +25,7 @@ export interface BackupsOptions {
   /** Groups with a replica in service on this node, and the sizes of their states. */
   readonly groups: () => readonly { readonly group: string; readonly sizeBytes: number }[];
   readonly moment: () => BackupMoment;
+  readonly barrier: BackupBarrier;
   readonly copy: (group: string, signal: AbortSignal) => Promise<BackupCopy>;
   readonly freeBytes: () => number;
   /** Disk space that has to stay free beside a backup. */
@@ -39,25 +47,36 @@ export type BackupBegun =
 interface UnderWay {
   readonly ticket: string;
   readonly stop: AbortController;
+  /** The backup is dated by its start: a purge that finishes later may be missing from it. */
+  readonly startedAt: string;
   /** Whether the copies are still being made. */
   copying: boolean;
 }
 
 /**
- * After a restore, `default` decides which keys are in use, so its copy has to know those of all others. The copies themselves are
- * compared, because this node's replica of `default` may lag throughout the backup.
+ * After a restore, `default` decides on rules, routes and encryption keys, so its copy has to know those of all others. The copies themselves
+ * are compared, because this node's replica of `default` may lag throughout the backup.
  */
-function keyMismatch(copies: readonly BackupCopy[]): BackupBegun | null {
-  const known = copies.find(({ identity }) => identity.group === DEFAULT_GROUP)?.keys;
+function mismatch(copies: readonly BackupCopy[]): BackupBegun | null {
+  const known = copies.find(({ identity }) => identity.group === DEFAULT_GROUP);
   if (known === undefined) return null;
-  for (const { identity, keys } of copies) {
+  for (const { identity, keys, epochs } of copies) {
     if (identity.group === DEFAULT_GROUP) continue;
-    const unknown = keys.stored.find((id) => !known.recorded.includes(id));
-    if (unknown === undefined && keys.epoch <= known.epoch) continue;
-    const what = unknown === undefined ? 'its latest encryption key' : `its encryption key ${unknown}`;
-    return { kind: 'failed', detail: `group ${identity.group}: the snapshot of ${DEFAULT_GROUP} does not record ${what}; try again` };
+    const lacks = (what: string): BackupBegun => ({
+      kind: 'failed',
+      detail: `group ${identity.group}: the snapshot of ${DEFAULT_GROUP} does not record ${what}; try again, or ask another node`,
+    });
+    const unknown = keys.stored.find((id) => !known.keys.recorded.includes(id));
+    if (unknown !== undefined) return lacks(`its encryption key ${unknown}`);
+    if (keys.epoch > known.keys.epoch) return lacks('its latest encryption key');
+    if (epochs.rules > known.applied.index) return lacks('its latest policies and access rules');
+    if (epochs.registry > known.epochs.registry) return { kind: 'moving' };
   }
   return null;
+}
+
+function discard(copies: BackupCopy[]): void {
+  for (const { path } of copies.splice(0)) rmSync(path, { force: true });
 }
 
 export class Backups {
@@ -75,38 +94,45 @@ export class Backups {
     return this.#lastSuccessMs;
   }
 
+  /** Start time of the backup that is being made or sent; undefined if there is none. */
+  get runningSince(): string | undefined {
+    return this.#current?.startedAt;
+  }
+
   /** @param ticket id of this backup for `end`, which has to be called in every case */
   async begin(ticket: string): Promise<BackupBegun> {
     if (this.#current !== null) return { kind: 'busy' };
     const groups = this.#options.groups();
-    if (groups.length === 0) return { kind: 'not-ready' };
+    if (!groups.some(({ group }) => group === DEFAULT_GROUP)) return { kind: 'not-ready' };
     const neededBytes = groups.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#options.reserveBytes);
     const freeBytes = this.#options.freeBytes();
     if (freeBytes < neededBytes) return { kind: 'no-space', neededBytes, freeBytes };
     const before = this.#options.moment();
     if (before.missing.length > 0) return { kind: 'incomplete', missing: before.missing };
     if (before.moving) return { kind: 'moving' };
-    const current: UnderWay = { ticket, stop: new AbortController(), copying: true };
+    const startedAt = new Date(this.#options.wallMs()).toISOString();
+    const current: UnderWay = { ticket, stop: new AbortController(), startedAt, copying: true };
     this.#current = current;
-    // The backup is dated by its start: a purge that finishes later may be missing from the first copies.
-    const createdAt = new Date(this.#options.wallMs()).toISOString();
+    const names = groups.map(({ group }) => group);
     const copies: BackupCopy[] = [];
-    for (const { group } of groups) {
-      const failure = await this.#copyOf(group, current.stop.signal, neededBytes, copies);
-      if (failure === null) continue;
-      for (const { path } of copies) rmSync(path, { force: true });
-      this.#current = null;
-      return failure;
+    let refusal: BackupBegun | null = null;
+    for (let attempt = 1, { purges } = before; ; attempt += 1) {
+      refusal = await this.#copyAll(names, current.stop.signal, neededBytes, copies);
+      const after = this.#options.moment();
+      // The copies were made at different moments. They belong together only if the registry has not changed.
+      refusal ??= after.epoch === before.epoch ? mismatch(copies) : { kind: 'moving' };
+      if (refusal !== null || names.length === 1 || after.purges === purges || attempt === ATTEMPTS_MAX) break;
+      ({ purges } = after);
+      discard(copies);
     }
     current.copying = false;
-    // The copies were made at different moments. They belong together only if the registry has not changed, and their keys agree.
-    const refusal: BackupBegun | null = this.#options.moment().epoch === before.epoch ? keyMismatch(copies) : { kind: 'moving' };
     if (refusal !== null) {
-      for (const { path } of copies) rmSync(path, { force: true });
+      discard(copies);
       this.#current = null;
       return refusal;
     }
-    const header = this.#header(copies, createdAt);
+    copies.sort((a, b) => names.indexOf(a.identity.group) - names.indexOf(b.identity.group));
+    const header = this.#header(copies, startedAt);
     this.#options.logger('info', 'backup-made', {
       groups: header.groups.map(({ group, term, index, bytes }) => ({ group, term, index, bytes })),
     });
@@ -123,6 +149,20 @@ export class Backups {
   }
 
   /** @returns the reason if a group cannot be copied, otherwise null */
+  async #copyAll(groups: readonly string[], signal: AbortSignal, neededBytes: number, copies: BackupCopy[]): Promise<BackupBegun | null> {
+    const { barrier } = this.#options;
+    const others = groups.filter((group) => group !== DEFAULT_GROUP);
+    if (others.length > 0) {
+      await Promise.all(others.map(async (group) => barrier(group, 0, signal)));
+      for (const group of others) {
+        const failure = await this.#copyOf(group, signal, neededBytes, copies);
+        if (failure !== null) return failure;
+      }
+      await barrier(DEFAULT_GROUP, Math.max(...copies.map(({ epochs }) => epochs.rules)), signal);
+    }
+    return this.#copyOf(DEFAULT_GROUP, signal, neededBytes, copies);
+  }
+
   async #copyOf(group: string, signal: AbortSignal, neededBytes: number, copies: BackupCopy[]): Promise<BackupBegun | null> {
     try {
       copies.push(await this.#options.copy(group, signal));

@@ -1,5 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { KnownEpochs } from '../../state/across-groups.ts';
 import type { KeyUse } from '../../state/encryption/key-ids.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { StateIdentity, StateMachine } from '../../state/types.ts';
@@ -17,6 +18,7 @@ export interface BackupCopyFacts extends CopyFacts {
   readonly sha256: string;
   readonly stateHash: string;
   readonly keys: KeyUse;
+  readonly epochs: KnownEpochs;
 }
 
 /** Order for a copy thread. */

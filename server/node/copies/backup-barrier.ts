@@ -1,0 +1,32 @@
+/** Lets a replica reach what its group has acknowledged, before a backup copies it. */
+import type { ReadIndexOutcome } from '../../engine/types.ts';
+import type { NodeServices } from '../node-services.ts';
+import type { Runtime } from '../runtime.ts';
+
+const READ_INDEX_MS = 1_000;
+const APPLY_MS = 3_000;
+const POLL_MS = 10;
+
+/**
+ * Resolves when the replica has applied the group's read index and `atLeast`, or after a few seconds. It never fails, because a backup
+ * without a quorum is allowed: the caller validates the copies.
+ */
+export type BackupBarrier = (group: string, atLeast: number, signal: AbortSignal) => Promise<void>;
+
+export function backupBarrier(
+  node: Pick<NodeServices, 'readIndex'>,
+  applied: (group: string) => number | null,
+  runtime: Pick<Runtime, 'nowMs' | 'after'>,
+): BackupBarrier {
+  return async (group, atLeast, signal) => {
+    const outcome = await new Promise<ReadIndexOutcome>((settle) => {
+      node.readIndex(group, { deadlineMs: runtime.nowMs() + READ_INDEX_MS, settle });
+    });
+    const index = Math.max(atLeast, outcome.kind === 'ok' ? outcome.index : 0);
+    const untilMs = runtime.nowMs() + APPLY_MS;
+    while ((applied(group) ?? index) < index && runtime.nowMs() < untilMs && !signal.aborted)
+      await new Promise<void>((resolve) => {
+        runtime.after(POLL_MS, resolve);
+      });
+  };
+}
