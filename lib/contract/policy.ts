@@ -25,6 +25,8 @@ export interface ReviewRule {
   readonly approvers?: string[] | undefined;
   /** API keys, and access rules of workloads, whose requests need no extra approval. */
   readonly trustedProposers?: string[] | undefined;
+  /** Paths below that need no review. The other rules of the policy still apply there. */
+  readonly except?: string[] | undefined;
 }
 
 /** The default plan of rollouts. With `required`, entries change in no other way. */
@@ -135,10 +137,15 @@ export interface ReviewInForce {
 
 /** Returns what a change of the keys needs. Without keys, what applies to the namespace as a whole. */
 export function reviewInForce(namespace: string, policyOf: PolicyOf, keys?: readonly string[]): ReviewInForce {
-  const policies = policiesOfKeys(namespace, policyOf, keys);
+  const ofReview: PolicyOf = (path) => {
+    const policy = policyOf(path);
+    return policy?.review?.except === undefined ? policy : { ...policy, except: [...(policy.except ?? []), ...policy.review.except] };
+  };
   return {
-    review: policies.flatMap(({ value: { review }, from }) => (review === undefined ? [] : [{ value: review, from }])),
-    emergency: policies.every(({ value }) => value.emergency !== false),
+    review: policiesOfKeys(namespace, ofReview, keys).flatMap(({ value: { review }, from }) =>
+      review === undefined ? [] : [{ value: review, from }],
+    ),
+    emergency: policiesOfKeys(namespace, policyOf, keys).every(({ value }) => value.emergency !== false),
   };
 }
 

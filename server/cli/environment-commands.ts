@@ -44,7 +44,7 @@ export function addEnvironmentCommands(command: Register, program: Command): voi
       ['--file <file>', 'replace the whole policy by this JSON or YAML file; "-" reads standard input'],
       dryRun,
       messageOption,
-      ['-y, --yes', 'save even if the file weakens the policy, or too few users could approve'],
+      ['-y, --yes', 'save even if the change weakens the policy, or too few users could approve'],
     ],
     policy,
   );

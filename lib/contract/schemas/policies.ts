@@ -31,6 +31,11 @@ const ReviewRule = z.strictObject({
   trustedProposers: Names.optional().meta({
     description: 'API keys (id or name) and access rules of workloads whose requests need no extra approval',
   }),
+  except: z
+    .array(NamespaceName)
+    .max(PATHS_MAX)
+    .optional()
+    .meta({ description: 'Paths below that need no review; the other rules still apply' }),
 });
 
 const SchemaRule = z.strictObject({
@@ -47,7 +52,11 @@ const fields = {
     .optional()
     .meta({ description: 'Labels for the namespaces below whose full names match a pattern; the first match counts' }),
   protected: z.boolean().optional().meta({ description: 'Deleting the namespace, or more than 10 entries at once, has to be confirmed' }),
-  except: z.array(NamespaceName).max(PATHS_MAX).optional().meta({ description: 'Paths below that this policy does not protect' }),
+  except: z
+    .array(NamespaceName)
+    .max(PATHS_MAX)
+    .optional()
+    .meta({ description: 'Paths below that are exempt from `protected`, `schemas`, `review`, `emergency` and `rollout`' }),
   own: z.array(Pattern).max(PATTERNS_MAX).optional().meta({ description: 'Keys whose values differ between environments on purpose' }),
   secret: z.array(Pattern).max(PATTERNS_MAX).optional().meta({ description: 'Keys whose values are masked; `!` in front takes keys out' }),
   restricted: z
@@ -141,10 +150,18 @@ export const SchemaImpact = z
   .object({
     ...mismatches,
     count: z.int().meta({ description: 'Entries that do not match; `items` has the first 100' }),
-    complete: z.boolean().meta({ description: 'False if the scan stopped at its time limit' }),
+    complete: z.boolean().meta({ description: 'False if the scan stopped at its time limit, or at a group that did not respond' }),
   })
   .meta({ id: 'SchemaImpact' });
 export type SchemaImpact = z.infer<typeof SchemaImpact>;
+
+const PatternMatch = z.object({
+  field: z.string().meta({ description: 'Field of the policy that has the pattern', examples: ['restricted', 'review.except'] }),
+  pattern: z.string(),
+  count: z.int().meta({ description: 'Entries that it matches, in the namespaces that the caller may read' }),
+  items: z.array(z.object({ namespace: NamespaceName, key: z.string() })).meta({ description: 'The first 10 of them' }),
+});
+export type PatternMatch = z.infer<typeof PatternMatch>;
 
 export const PolicyChange = z
   .object({
@@ -157,9 +174,19 @@ export const PolicyChange = z
     warnings: z
       .array(z.string())
       .optional()
-      .meta({ description: 'Keywords of schemas that have no effect, a shortage of approvers, and who loses access to restricted values' }),
+      .meta({
+        description:
+          'Patterns and schema keywords without effect, a shortage of approvers, who loses or gains access to values, and requests that are no longer published automatically',
+      }),
     approvers: z.int().optional().meta({ description: 'With `review`: how many users could approve' }),
-    mismatches: SchemaImpact.optional().meta({ description: 'With `dryRun`: stored entries that the schemas would not accept' }),
+    matches: z
+      .object({
+        patterns: z.array(PatternMatch),
+        complete: z.boolean().meta({ description: 'False if the scan could not see all entries' }),
+      })
+      .optional()
+      .meta({ description: 'What the patterns of the changed fields match; all patterns if nothing changes' }),
+    mismatches: SchemaImpact.optional().meta({ description: 'With `dryRun` or changed schemas: stored entries that they do not accept' }),
   })
   .meta({ id: 'PolicyChange' });
 export type PolicyChange = z.infer<typeof PolicyChange>;

@@ -1,4 +1,5 @@
 /** Commands for policies. They know no field by name: the server validates the policy. */
+import { matchLines } from '../../../lib/contract/policy-text.ts';
 import { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { yamlData } from '../../../lib/values/yaml-entries.ts';
 import { yamlFault } from '../../../lib/values/yaml.ts';
@@ -58,48 +59,64 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     const condition = own === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(own.revision) };
     const options = { ...write, ...condition, dryRun: flagOption(run, 'dryRun'), confirm: flagOption(run, 'yes') || undefined };
     const body = { message: textOption(run, 'message'), ...policy };
-    if (whole !== undefined && !options.dryRun && options.confirm !== true)
-      await confirmWeaker(run, (await client.policies.put(path, body, { ...options, dryRun: true })).data);
+    if (!options.dryRun && options.confirm !== true)
+      await confirmWeaker(run, (await client.policies.put(path, body, { ...options, dryRun: true })).data, whole !== undefined);
     const { data } = await client.policies.put(path, body, options);
     await print(run.io, output, data, () => changeText(data, 'saved'));
   });
 }
 
-/** A file drops every field that it omits, which is easy to overlook. */
-async function confirmWeaker({ io }: Run, { weaker }: PolicyChange): Promise<void> {
-  const warning = `the file replaces the whole policy, and weakens it:\n${weaker.map((line) => `  ${line}\n`).join('')}`;
-  if (weaker.length === 0 || (await confirm(io, `${warning}Save it?`))) return;
-  throw new CommandError(`${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`);
+const indented = ({ weaker, warnings = [] }: PolicyChange): string => [...weaker, ...warnings].map((line) => `  ${line}\n`).join('');
+
+/** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. */
+async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<void> {
+  if (change.weaker.length === 0) return;
+  const warning = `${isFile ? 'the file replaces the whole policy, and weakens it' : 'this weakens the policy'}:\n${indented(change)}`;
+  const canAsk = io.stdin.isTerminal && io.stderr.isTerminal;
+  if (!canAsk && !isFile) return io.stderr.write(`warning: ${warning}`);
+  if (await confirm(io, `${warning}Save it?`)) return;
+  throw new CommandError(canAsk ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`);
 }
 
 export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
   const [path, dryRun] = [pathArgument(pathText), flagOption(run, 'dryRun')];
-  if (!dryRun && !flagOption(run, 'yes') && !(await confirm(run.io, `Delete the policy of ${pathText}?`)))
-    throw new CommandError(run.io.stdin.isTerminal ? 'nothing was deleted' : 'without a terminal, deleting a policy needs --yes');
+  const asks = !dryRun && !flagOption(run, 'yes');
+  if (asks && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
   await withClient(run, async ({ client, write, output }) => {
+    if (asks) {
+      const effect = indented((await client.policies.delete(path, { ...write, dryRun: true })).data);
+      if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
+    }
     const { data } = await client.policies.delete(path, { ...write, dryRun });
     await print(run.io, output, data, () => changeText(data, 'deleted'));
   });
 }
 
 /** Formats a change, followed by whatever else the server reports, such as what gets weaker. */
-function changeText({ path, revision, dryRun, version, mismatches, ...report }: PolicyChange, verb: string): string {
-  const details = Object.entries<unknown>({ ...report, mismatches: mismatchLines(mismatches) }).filter(
+function changeText({ path, revision, dryRun, version, matches, mismatches, ...report }: PolicyChange, verb: string): string {
+  const details = Object.entries<unknown>({ matches: matchLines(matches), ...report, mismatches: mismatchLines(mismatches) }).filter(
     ([, value]) => value !== null && JSON.stringify(value) !== '[]',
   );
   const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;
-  return `policy of ${path || '/'}: ${result}\n${details.length === 0 ? '' : stringify(Object.fromEntries(details))}`;
+  const sections = details.map(([name, value]) =>
+    Array.isArray(value) ? `${name}:\n${value.map((line) => `  - ${String(line)}\n`).join('')}` : stringify({ [name]: value }),
+  );
+  return `policy of ${path || '/'}: ${result}\n${sections.join('')}`;
 }
 
 function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[] {
   if (mismatches === undefined) return [];
-  const { items, count, complete, checked } = mismatches;
+  const { items, count, complete, checked, skipped = 0 } = mismatches;
   return [
+    ...(count === 0
+      ? []
+      : [`${count} stored ${count === 1 ? 'entry does' : 'entries do'} not match; reads work, but the next write has to match`]),
     ...items.map(
       ({ namespace, key, errors }) =>
         `${namespace} ${key} - ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
     ),
     ...(count > items.length ? [`and ${count - items.length} more`] : []),
+    ...(skipped === 0 ? [] : [`restricted values that were not validated: ${skipped}`]),
     ...(complete ? [] : [`the scan stopped after ${checked} entries`]),
   ];
 }

@@ -96,7 +96,7 @@ interface Scan {
   readonly more: boolean;
 }
 
-async function scan(services: Services, call: Call, query: Query<'changeRequests'>): Promise<Scan> {
+export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>): Promise<Scan> {
   if (mayAskOlderNode(services)) return { parts: [await services.reads.ofCluster({ type: 'guard' }, call)], rows: [], more: false };
   if (query.namespace !== null) {
     const read = await services.reads.scan(query.namespace, query, call);
@@ -126,7 +126,7 @@ export async function listRequests(services: Services, call: Call, input: ListIn
   let before = cursor?.position ?? null;
   for (let scans = 1; ; scans += 1) {
     const query: Query<'changeRequests'> = { type: 'changeRequests', namespace, scope: principal.scope, among, before, rowsMax: SCAN_ROWS };
-    const { parts, rows, more } = await scan(services, reachingCursor(call, cursor), query);
+    const { parts, rows, more } = await scanRequests(services, reachingCursor(call, cursor), query);
     const page = (hasNext: boolean): ReadResult<RequestList> => ({
       ...factsOf(parts),
       data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, question, parts, before) : null },

@@ -27,6 +27,7 @@ export function weakenedReview(
   if (before.approvers !== undefined && after.approvers === undefined) weaker.push('every editor can approve');
   return [
     ...weaker,
+    ...additions([...(before.except ?? []), ...(old.except ?? [])], after.except).map((path) => `changes in ${path} no longer need review`),
     ...additions(before.approvers, after.approvers).map((name) => `users of the access rule ${name} can approve`),
     ...additions(before.trustedProposers, after.trustedProposers).map((name) => `requests by ${name} need no extra approval`),
   ];

@@ -13,26 +13,24 @@ import { ServiceError } from '../errors.ts';
 import { canReveal } from './permission.ts';
 
 const KEYS_MAX = 10_000;
-const NAMED_MAX = 50;
 
 /** Patterns that only the first policy restricts. */
-export function restrictedOnlyBy({ restricted = [] }: PolicyContent, other: PolicyContent | null): readonly string[] {
-  return restricted.filter((pattern) => other?.restricted?.includes(pattern) !== true);
+export function restrictedOnlyBy({ restricted = [] }: PolicyContent, other: PolicyContent): readonly string[] {
+  return restricted.filter((pattern) => other.restricted?.includes(pattern) !== true);
 }
 
-/** @param stored the current policy as JSON. @throws ServiceError `reveal-required` */
+/** @throws ServiceError `reveal-required` */
 export function requireMayChange(
   { rules }: Pick<Services, 'rules'>,
   call: Call,
   path: string,
-  stored: string | null | undefined,
-  after: PolicyContent | null,
+  before: PolicyContent,
+  after: PolicyContent,
 ): void {
   if (canReveal(call, path)) return;
-  const before = JSON.parse(stored ?? '{}') as PolicyContent;
   // Whether a proposed value matches a schema of one's choice would disclose it piece by piece.
   const hasRestrictions = rules.restrictions.some((one) => one.path === '' || path === ROOT_NAMESPACE || overlap(one.path, path) !== null);
-  if (hasRestrictions && !isDeepStrictEqual(before.schemas ?? [], after?.schemas ?? []))
+  if (hasRestrictions && !isDeepStrictEqual(before.schemas ?? [], after.schemas ?? []))
     throw new ServiceError('reveal-required', `${path} has restricted keys: changing its schemas needs the reveal permission`);
   const lifted = restrictedOnlyBy(before, after);
   if (lifted.length === 0) return;
@@ -42,20 +40,13 @@ export function requireMayChange(
   );
 }
 
-/** If a policy adds restrictions, a warning that names the API keys and access rules which read at its path and may not reveal. */
-export async function lostAccessWarnings(
-  { reads, rules, sources }: Services,
-  call: Call,
-  path: string,
-  after: PolicyContent | null,
-): Promise<readonly string[]> {
-  const added = restrictedOnlyBy(after ?? {}, { restricted: rules.inForce(path).restricted?.map(({ value }) => value) });
-  if (added.length === 0) return [];
+/** Names the API keys and access rules that read at a path and may not reveal. */
+export async function readersWithoutReveal({ reads, sources }: Services, call: Call, path: string): Promise<readonly string[]> {
   const loses = (grant: Grant): boolean =>
     !grantsReveal(grant) && (grant.scope?.some((one) => path === '' || overlap(one, path) !== null) ?? true);
   const keys = await reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
   const accessRules = await reads.ofCluster({ type: 'documents', kind: 'access-rule' }, call);
-  const names = [
+  return [
     ...keys.data.rows
       .filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > sources.nowMs()))
       .filter((key) => key.person === null && loses(key))
@@ -65,7 +56,4 @@ export async function lostAccessWarnings(
       return rule !== undefined && loses(grantOf(rule)) ? [`access rule ${name}`] : [];
     }),
   ];
-  if (names.length === 0) return [];
-  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '';
-  return [`these lack the reveal permission and lose access to ${added.join(', ')}: ${names.slice(0, NAMED_MAX).join(', ')}${more}`];
 }

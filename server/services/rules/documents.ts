@@ -47,6 +47,8 @@ export async function readDocument(
   name: string,
 ): Promise<ReadResult<{ readonly epoch: number; readonly document: DocumentRow | null }>> {
   const read = await services.reads.ofCluster({ type: 'documentHistory', kind, name, beforeRevision: null, rowsMax: 1 }, call);
+  // Callers compare the document with the rules, which therefore must not be older.
+  services.rules.hasReached(read.data.epoch);
   return { ...read, data: { epoch: read.data.epoch, document: read.data.rows[0] ?? null } };
 }
 
@@ -88,14 +90,14 @@ export async function changeDocument(
   services: Services,
   call: WriteCall,
   { kind, name }: { readonly kind: DocumentKind; readonly name: string },
-  judge: (current: DocumentRow | null) => DocumentChange,
+  judge: (current: DocumentRow | null) => DocumentChange | Promise<DocumentChange>,
 ): Promise<WriteResult<DocumentChanged>> {
   await requireDocuments(services, call);
   const deadlineMs = writeDeadline(services, call);
   const latest = linearizable(call);
   for (let attempt = 1; ; attempt += 1) {
     const { epoch, document } = (await readDocument(services, latest, kind, name)).data;
-    const change = judge(document?.content === null ? null : document);
+    const change = await judge(document?.content === null ? null : document);
     const body = { type: 'put-document', kind, name, expectedEpoch: epoch, ...change } as const;
     const written = await writeCommand(services, call, { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;

@@ -24,6 +24,7 @@ export async function listPolicies(services: Services, call: Call): Promise<Read
           : {
               ...one.policy,
               except: one.policy.except?.filter(concerns),
+              review: one.policy.review && { ...one.policy.review, except: one.policy.review.except?.filter(concerns) },
               labels: one.policy.labels?.filter(({ namespaces }) => concerns(namespaces)),
             },
     }));

@@ -8,20 +8,21 @@ import type {
   PutPolicyRequest,
 } from '../../../lib/contract/schemas/policies.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import type { DocumentRow } from '../../state/types.ts';
+import type { DocumentRow, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { timeOf } from '../rows.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
-import { approverShortage, checkApprovers, countApprovers, weakenedReview } from '../change-requests/review-policy.ts';
+import { approverShortage, checkApprovers, countApprovers } from '../change-requests/review-policy.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../guards.ts';
 import { PEOPLE_LEVEL, REVIEW_LEVEL } from '../levels.ts';
-import { lintSchemas, weakenedSchemas } from '../schemas/policy-schemas.ts';
-import { impactOf } from '../schemas/stored-entries.ts';
+import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readDocument, requireDocuments } from './documents.ts';
-import { weakenedRollout } from '../rollouts/policy.ts';
-import { lostAccessWarnings, requireMayChange, restrictedOnlyBy } from '../restricted/policy.ts';
+import { PATHS_LEVEL, effectOf } from './effect.ts';
+import { type PolicyEdit, weakened } from './weakened.ts';
+import { cancelAutoPublish, releasedRequests } from '../change-requests/released.ts';
+import { requireMayChange } from '../restricted/policy.ts';
 
 const KIND = 'policy';
 
@@ -82,36 +83,6 @@ export async function policyHistory(
   return { ...read, data: { items: rows.map(revisionOf), nextCursor: more && last !== undefined ? String(last.revision) : null } };
 }
 
-/** Describes in which ways a change protects less than before. */
-export function weakened(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
-  const where = path === '' ? 'the cluster' : path;
-  const weaker = [
-    ...weakenedSchemas(before.schemas, after.schemas),
-    ...weakenedReview(where, before, after),
-    ...weakenedRollout(where, before, after),
-  ];
-  if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
-  weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
-  weaker.push(...unmasked(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
-  const known = before.except ?? [];
-  const excepted = protects(before) && protects(after) ? (after.except ?? []).filter((one) => !known.includes(one)) : [];
-  return [...weaker, ...excepted.map((one) => `${one} is no longer protected by the policy of ${where}`)];
-}
-
-/** Secret patterns that a change removes, or newly exempts. */
-function unmasked({ secret: before = [] }: PolicyContent, { secret: after = [] }: PolicyContent): readonly string[] {
-  const exempted = after.filter((one) => one.startsWith('!') && !before.includes(one)).map((one) => one.slice(1));
-  return [...before.filter((one) => !one.startsWith('!') && !after.includes(one)), ...exempted];
-}
-
-/** Whether a policy has anything that `except` exempts from. */
-const protects = (policy: PolicyContent): boolean =>
-  policy.protected === true ||
-  policy.review !== undefined ||
-  policy.rollout?.required === true ||
-  policy.emergency === false ||
-  (policy.schemas ?? []).length > 0;
-
 const restricts = (policy: PolicyContent | null): boolean => (policy?.restricted ?? []).length > 0;
 
 interface Findings {
@@ -129,10 +100,11 @@ async function validateContent(services: Services, call: Call, { path, body }: P
     call,
     schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
   );
+  if (review?.except !== undefined) await requireDocuments(services, call, PATHS_LEVEL);
   if (restricts(body)) {
     for (const group of services.engine.groups()) await requireDocuments(services, call, REVIEW_LEVEL, group);
   }
-  const warnings = [...(await lintSchemas(services, path, schemas)), ...(await lostAccessWarnings(services, call, path, body))];
+  const warnings = await lintSchemas(services, path, schemas);
   if (review === undefined) return { warnings, shortage: null };
   const approvers = await countApprovers(services, call, path, review);
   const shortage = approverShortage(review, approvers);
@@ -147,11 +119,11 @@ function checkRevision(path: string, current: DocumentRow | null, expected: numb
   throw new ServiceError('version-conflict', `${now}, not ${expected}: read it again, and change what is there now`);
 }
 
-function checkExcept(path: string, except: readonly string[]): void {
+function checkExcept(path: string, pointer: string, except: readonly string[] = []): void {
   const outside = except.find((one) => !policyPaths(one).includes(path) || one === path);
   if (outside === undefined) return;
   const detail = `${outside} is not below ${path}`;
-  throw new ServiceError('invalid-body', detail, { errors: [{ pointer: `/except/${except.indexOf(outside)}`, detail }] });
+  throw new ServiceError('invalid-body', detail, { errors: [{ pointer: `${pointer}/${except.indexOf(outside)}`, detail }] });
 }
 
 export interface PutPolicyInput {
@@ -164,25 +136,24 @@ export interface PutPolicyInput {
   readonly confirmed: boolean;
 }
 
-function judge(
-  services: Services,
-  shortage: string | null,
-  input: PutPolicyInput,
-  current: DocumentRow | null,
-): { readonly content: PolicyContent | null; readonly weaker: readonly string[] } {
+function judge(services: Services, call: Call, shortage: string | null, input: PutPolicyInput, current: DocumentRow | null): PolicyEdit {
   const { path, body, expected } = input;
   checkRevision(path, current, expected);
   const before = current === null ? {} : (JSON.parse(current.content ?? '{}') as PolicyContent);
   if (body === null) {
     if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
-    return { content: null, weaker: weakened(path, before, {}) };
+    requireMayChange(services, call, path, before, {});
+    return { path, before, after: {} };
   }
   const { message: _message, ...content } = body;
-  checkExcept(path, content.except ?? []);
+  checkExcept(path, '/except', content.except);
+  checkExcept(path, '/review/except', content.review?.except);
   if (content.review !== undefined) checkApprovers(services, content.review);
-  if (shortage !== null && !input.confirmed && JSON.stringify(content.review) !== JSON.stringify(before.review))
+  const [was, is] = [before, content].map(({ review }) => JSON.stringify({ ...review, except: undefined }));
+  if (shortage !== null && !input.confirmed && was !== is)
     throw new ServiceError('confirmation-needed', `${shortage}: add users, or save it anyway with ?confirm=true`);
-  return { content, weaker: weakened(path, before, content) };
+  requireMayChange(services, call, path, before, content);
+  return { path, before, after: content };
 }
 
 /** Changes or deletes the policy of a path. */
@@ -190,17 +161,22 @@ export async function putPolicy(services: Services, call: WriteCall, input: PutP
   const { path, body } = input;
   requirePath(call, 'admin', path);
   const { warnings, approvers, shortage } = await validateContent(services, call, input);
-  let weaker: readonly string[] = [];
-  const written = await changeDocument(services, call, { kind: KIND, name: path }, (current) => {
-    const judged = judge(services, shortage, input, current);
-    requireMayChange(services, call, path, current?.content, judged.content);
-    ({ weaker } = judged);
-    const content = judged.content === null ? null : JSON.stringify(judged.content);
-    return { content, message: body?.message ?? '', weakens: weaker.length > 0, restricts: restricts(body) || undefined };
+  let edit: PolicyEdit = { path, before: {}, after: {} };
+  const stopped: RequestRow[] = [];
+  const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
+    edit = judge(services, call, shortage, input, current);
+    const released = await releasedRequests(services, call, edit);
+    await cancelAutoPublish(services, call, path, released);
+    stopped.push(...released);
+    const content = body === null ? null : JSON.stringify(edit.after);
+    const weakens = weakened(path, edit.before, edit.after).length > 0;
+    return { content, message: body?.message ?? '', weakens, restricts: restricts(body) || undefined };
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
-  return { ...written, data: { path, revision, dryRun: false, weaker: [...weaker], pending: [...pending], version, warnings, approvers } };
+  const effect = await effectOf(services, call, edit, stopped, false);
+  const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, ...effect };
+  return { ...written, data: { ...data, warnings: [...warnings, ...effect.warnings] } };
 }
 
 export async function dryRunPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
@@ -209,12 +185,8 @@ export async function dryRunPolicy(services: Services, call: WriteCall, input: P
   const { warnings, approvers } = await validateContent(services, call, input);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
-  const { weaker, content } = judge(services, null, input, document?.content === null ? null : document);
-  requireMayChange(services, call, path, document?.content, content);
-  const mismatches = await impactOf(services, call, path, content ?? {});
-  const revision = (document?.revision ?? 0) + 1;
-  return {
-    ...read,
-    data: { path, revision, dryRun: true, weaker: [...weaker], pending: [], version: null, warnings, approvers, mismatches },
-  };
+  const edit = judge(services, call, null, input, document?.content === null ? null : document);
+  const effect = await effectOf(services, call, edit, await releasedRequests(services, call, edit), true);
+  const data = { path, revision: (document?.revision ?? 0) + 1, dryRun: true, pending: [], version: null, approvers, ...effect };
+  return { ...read, data: { ...data, warnings: [...warnings, ...effect.warnings] } };
 }

@@ -35,7 +35,7 @@ interface Bounds {
 /** For each namespace, the starts of keys at which a policy or one of its exceptions begins. */
 function foldersOf(policies: ReadonlyMap<string, PolicyContent>): ReadonlyMap<string, readonly string[]> {
   const folders = new Map<string, string[]>();
-  const paths = new Set([...policies].flatMap(([path, { except = [] }]) => [path, ...except]));
+  const paths = new Set([...policies].flatMap(([path, { except = [], review }]) => [path, ...except, ...(review?.except ?? [])]));
   for (const path of paths) {
     for (const namespace of new Set([ROOT_NAMESPACE, ...namespacesAbove(path)])) {
       const prefix = keyPrefixBelow(path, namespace);

@@ -1,0 +1,20 @@
+/** Words the effect of a policy in the same way for the API, the command line and the console. */
+import type { PatternMatch, PolicyChange } from './schemas/policies.ts';
+
+type Matched = Pick<PatternMatch, 'count' | 'items'>;
+
+export function countText({ count }: Matched, complete: boolean): string {
+  return `${complete ? '' : 'at least '}${count} ${count === 1 ? 'entry' : 'entries'}`;
+}
+
+export function namesText({ count, items }: Matched): string {
+  const more = count > items.length ? ` and ${count - items.length} more` : '';
+  return items.map(({ namespace, key }) => `${namespace} ${key}`).join(', ') + more;
+}
+
+/** One line for each pattern that matches anything. The others are among the warnings. */
+export function matchLines(matches: PolicyChange['matches']): readonly string[] {
+  return (matches?.patterns ?? [])
+    .filter(({ count }) => count > 0)
+    .map((one) => `${one.field} ${one.pattern} matches ${countText(one, matches?.complete === true)}: ${namesText(one)}`);
+}

@@ -1,0 +1,52 @@
+/** Compares two revisions of a policy. */
+import { isWithin } from '../../../lib/contract/names.ts';
+import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { weakenedReview } from '../change-requests/review-policy.ts';
+import { restrictedOnlyBy } from '../restricted/policy.ts';
+import { weakenedRollout } from '../rollouts/policy.ts';
+import { weakenedSchemas } from '../schemas/policy-schemas.ts';
+
+const LIST = new Intl.ListFormat('en-GB');
+
+/** A change of the policy of a path. No policy is an empty one. */
+export interface PolicyEdit {
+  readonly path: string;
+  readonly before: PolicyContent;
+  readonly after: PolicyContent;
+}
+
+/** Describes in which ways a change protects less than before. */
+export function weakened(path: string, before: PolicyContent, after: PolicyContent): readonly string[] {
+  const where = path === '' ? 'the cluster' : path;
+  const weaker = [
+    ...weakenedSchemas(before.schemas, after.schemas),
+    ...weakenedReview(where, before, after),
+    ...weakenedRollout(where, before, after),
+  ];
+  if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
+  weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
+  weaker.push(...unmasked(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
+  const known = before.except ?? [];
+  const lost = rulesOf(before).filter((rule) => rulesOf(after).includes(rule));
+  const excepted = lost.length === 0 ? [] : (after.except ?? []).filter((one) => !known.some((exempt) => isWithin(one, exempt)));
+  const hint = lost.length > 1 && lost.includes('review') ? '; review.except exempts a path from review alone' : '';
+  return [...weaker, ...excepted.map((one) => `${one} is exempt from ${LIST.format(lost)} in the policy of ${where}${hint}`)];
+}
+
+/** Secret patterns that a change removes, or newly exempts. */
+function unmasked({ secret: before = [] }: PolicyContent, { secret: after = [] }: PolicyContent): readonly string[] {
+  const exempted = after.filter((one) => one.startsWith('!') && !before.includes(one)).map((one) => one.slice(1));
+  return [...before.filter((one) => !one.startsWith('!') && !after.includes(one)), ...exempted];
+}
+
+/** Names the rules of a policy that `except` exempts from. */
+function rulesOf(policy: PolicyContent): readonly string[] {
+  const rules = {
+    review: policy.review !== undefined,
+    schemas: (policy.schemas ?? []).length > 0,
+    'the required rollout': policy.rollout?.required === true,
+    'the ban on emergency publications': policy.emergency === false,
+    'the confirmation of deletions': policy.protected === true,
+  };
+  return Object.entries(rules).flatMap(([name, isSet]) => (isSet ? [name] : []));
+}
