@@ -1,5 +1,6 @@
 /** Defines the commands that manage members, groups and routes. */
 import { type Command, Option } from 'commander';
+import { refuseSubcommand } from './cli-command.ts';
 import type { Register } from './program.ts';
 import { yesOption } from './shared-options.ts';
 
@@ -36,6 +37,10 @@ export function addShardCommands(command: Register, program: Command): void {
   );
   command('rm <prefix>', 'remove a route', async () => (await import('./commands/shards.ts')).removeRoute, [dryRun, yesOption], routes);
   const move = program.command('move').description('move partitions between groups');
+  move.hook('preSubcommand', (_, chosen) => {
+    const [word = ''] = move.args;
+    if (word !== chosen.name() && /^[a-z]/i.test(word)) refuseSubcommand(move);
+  });
   command(
     'partitions <partitions> <group>',
     'move partitions (0-255, as in 0-15,32) to a group',

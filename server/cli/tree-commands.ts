@@ -78,6 +78,13 @@ export function addTreeCommands(command: Register): void {
     'apply <path>',
     'write files or a saved plan, in one atomic batch per namespace',
     async () => (await import('./commands/apply.ts')).apply,
-    [...applyOptions, confirmOption(), messageOption, yesOption, ...proposeOptions()],
+    [
+      ...applyOptions,
+      ['--keep-requests', 'do not supersede the open change requests of your earlier runs'],
+      confirmOption(),
+      messageOption,
+      yesOption,
+      ...proposeOptions(),
+    ],
   );
 }

@@ -17,22 +17,37 @@ import { isProposing, propose } from '../requests/propose.ts';
 /** Opens the value in an editor, and stores the result unless somebody else has changed the entry meanwhile. */
 export async function edit(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
-  const editor = run.io.env['VISUAL'] || run.io.env['EDITOR'];
-  if (editor === undefined || editor === '') throw new UsageError('set EDITOR to the editor to use');
+  editorOf(run);
   await withClient(run, async (connection) => {
     const entry = await readEntry(connection, namespace, key);
-    const directory = mkdtempSync(join(tmpdir(), 'confman-edit-'));
-    const file = join(directory, fileNameFor(key, entry?.type));
-    writeFileSync(file, entry?.value ?? '', { mode: 0o600 });
-    try {
-      await runEditor(editor, file, run.io);
-      await store(run, connection, namespace, key, entry, withoutAddedEnd(entry?.value ?? '', valueOfBytes(readFileSync(file), file)));
-    } catch (error) {
-      // The text that the user typed is kept, whatever the error was.
-      throw new CommandError(`${explain(error)}\nyour text is kept in ${file}`, exitCodeOf(error), { cause: error });
-    }
-    rmSync(directory, { recursive: true, force: true });
+    await inEditor(run, key, entry ?? { value: '' }, async (value) => store(run, connection, namespace, key, entry, value));
   });
+}
+
+function editorOf({ io }: Run): string {
+  const editor = io.env['VISUAL'] || io.env['EDITOR'];
+  if (editor === undefined || editor === '') throw new UsageError('set EDITOR to the editor to use');
+  return editor;
+}
+
+/** Lets the user edit a value, and passes the result to `save`. The text that the user typed is kept if that fails. */
+export async function inEditor(
+  run: Run,
+  key: string,
+  { value, type }: { readonly value: string; readonly type?: EntryType | undefined },
+  save: (value: string) => Promise<void>,
+): Promise<void> {
+  const editor = editorOf(run);
+  const directory = mkdtempSync(join(tmpdir(), 'confman-edit-'));
+  const file = join(directory, fileNameFor(key, type));
+  writeFileSync(file, value, { mode: 0o600 });
+  try {
+    await runEditor(editor, file, run.io);
+    await save(withoutAddedEnd(value, valueOfBytes(readFileSync(file), file)));
+  } catch (error) {
+    throw new CommandError(`${explain(error)}\nyour text is kept in ${file}`, exitCodeOf(error), { cause: error });
+  }
+  rmSync(directory, { recursive: true, force: true });
 }
 
 async function readEntry({ client, read }: Connection, namespace: string, key: string): Promise<FullEntry | null> {

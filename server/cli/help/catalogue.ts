@@ -45,6 +45,8 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
   'Change requests': {
     'requests list': ['read', '--waiting', 'shop/prod --state all'],
     'requests show': ['read', 'shop/prod 1'],
+    'requests edit': ['write', 'shop/prod 1 db/pool 35', 'shop/prod 1 legacy --drop', "shop/prod 1 --title 'Larger pool'"],
+    'requests update': ['write', 'shop/prod 1'],
     'requests approve': ['write', 'shop/prod 1', "shop/prod 1 --iteration 2 -m 'Better now'"],
     'requests request-changes': ['write', "shop/prod 1 -m 'Too large'"],
     'requests withdraw': ['write', 'shop/prod 1'],

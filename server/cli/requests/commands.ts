@@ -10,7 +10,7 @@ import { CommandError, EXIT } from '../exit.ts';
 import { printList } from '../print-list.ts';
 import { print } from '../print.ts';
 import type { Run } from '../program.ts';
-import { preview } from '../text-table.ts';
+import { preview, printable } from '../text-table.ts';
 import { receiptText } from './propose.ts';
 
 type Action = (run: Run, args: readonly string[]) => Promise<undefined>;
@@ -43,6 +43,10 @@ export async function list(run: Run, [namespaceText]: readonly string[]): Promis
   );
 }
 
+export async function readRequest({ client, write }: Connection, name: RequestName): Promise<ChangeRequest> {
+  return (await client.changeRequests.get(name, { ...write, restricted: 'omit', consistency: 'linearizable' })).data;
+}
+
 /** Reads a request, sends a step and prints the result. @param done what happened, in words; null prints the state */
 async function send(
   run: Run,
@@ -52,12 +56,7 @@ async function send(
 ): Promise<undefined> {
   const name = requestArguments(args);
   await withClient(run, async (connection) => {
-    const request = await connection.client.changeRequests.get(name, {
-      ...connection.write,
-      restricted: 'omit',
-      consistency: 'linearizable',
-    });
-    const { data } = await step(connection, request.data);
+    const { data } = await step(connection, await readRequest(connection, name));
     await print(run.io, connection.output, data, () =>
       done === null ? receiptText(run, data) : `${data.namespace} #${data.number}: ${done}\n`,
     );
@@ -65,7 +64,7 @@ async function send(
 }
 
 /** @param vouches whether the caller answers for the content, so that an edit which they may not have read must not pass silently */
-function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, vouches: boolean): number {
+export function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, vouches: boolean): number {
   const given = textOption(run, 'iteration');
   if (given !== undefined) return numberArgument(given, '--iteration', 1);
   if (iteration === 1 || !vouches) return iteration;
@@ -75,11 +74,24 @@ function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, 
   );
 }
 
+/** Says why approvals alone will not get a request published; null if they will. */
+function obstacleOf({ namespace, number, outOfDate, schemaErrors, status, part }: ChangeRequest): string | null {
+  const command = (name: string): string => `confman requests ${name} ${namespace} ${number}`;
+  if (schemaErrors.length > 0)
+    return `cannot be published: a value does not match its schema. It needs "${command('edit')}", and new approvals`;
+  if (outOfDate.length > 0) return `cannot be published. ${status} It needs "${command('update')}", and new approvals`;
+  return typeof part?.waitsFor === 'number' ? `can be published only after #${part.waitsFor}` : null;
+}
+
 export function review(verdict: RequestReview['verdict']): Action {
   return async (run, args) =>
     send(run, args, DONE[verdict], async ({ client, write }, request) => {
       const iteration = iterationOf(run, request, verdict === 'approve');
-      return client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
+      const response = await client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
+      const obstacle = verdict === 'approve' ? obstacleOf(request) : null;
+      if (obstacle !== null)
+        await run.io.stderr.write(`confman: warning: ${request.namespace} #${request.number} ${printable(obstacle)}\n`);
+      return response;
     });
 }
 

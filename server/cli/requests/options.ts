@@ -1,8 +1,9 @@
 /** The options by which a writing command goes through a change request, and the `requests` commands. */
 import { type Command, Option } from 'commander';
 import { REQUEST_STATES } from '../../../lib/contract/change-requests.ts';
+import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
 import type { Register } from '../program.ts';
-import { confirmOption, limitOption } from '../shared-options.ts';
+import { confirmOption, limitOption, yesOption } from '../shared-options.ts';
 import { addRolloutCommands, rolloutOptions } from '../rollouts/options.ts';
 
 function emergencyOption(): Option {
@@ -36,6 +37,31 @@ export function addRequestCommands(command: Register, program: Command): void {
     'show the diff, the discussion and what is still needed',
     async () => (await import('./show.ts')).show,
     [['--reveal', 'do not mask secrets']],
+    requests,
+  );
+  const seen = ['--iteration <n>', 'only if the request is still at this iteration'] as const;
+  command(
+    'edit <namespace> <number> [key] [value]',
+    'change one key of a request, without a value in $EDITOR, or its texts; voids its reviews',
+    async () => (await import('./edit.ts')).edit,
+    [
+      ['--file <file>', 'read the value from a file'],
+      new Option('--type <type>', 'type of the value').choices(ENTRY_TYPES),
+      new Option('--delete', 'propose to delete the entry').conflicts(['file', 'type']),
+      new Option('--drop', 'take the key out of the request').conflicts(['file', 'type', 'delete', 'revision']),
+      ['--revision <n>', 'base the change on this revision of the entry, 0 for none'],
+      ['--title <text>', 'new title of the request'],
+      ['--description <text>', 'new description of the request'],
+      ['--ready', 'open a draft for review'],
+      seen,
+    ],
+    requests,
+  );
+  command(
+    'update <namespace> <number>',
+    'base an out-of-date request on the current entries; voids its reviews',
+    async () => (await import('./edit.ts')).update,
+    [seen, yesOption],
     requests,
   );
   for (const [verdict, description] of [

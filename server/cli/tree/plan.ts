@@ -9,6 +9,7 @@ import { COMMAND } from '../../config/command-name.ts';
 import { flagOption } from '../arguments.ts';
 import { CommandError } from '../exit.ts';
 import { mapConcurrently } from './concurrently.ts';
+import { Coverage } from './coverage.ts';
 import { groupBy } from './group-by.ts';
 import { pruneOptions, Pruner } from './prune.ts';
 import { locationOf, originOf } from './source.ts';
@@ -38,6 +39,10 @@ export interface Plan {
   readonly notes: Note[];
 }
 
+export interface CoveringPlan extends Plan {
+  readonly coverage: Coverage;
+}
+
 export interface PlanOptions extends TypeOptions, PruneOptions {
   /** Where entries that the source lacks are deleted: nowhere, in the namespaces that it has, or everywhere below its prefix. */
   readonly deletes: 'none' | 'namespaces' | 'prefix';
@@ -63,7 +68,7 @@ export function planReads({ read }: Connection): ReadOptions & { readonly limit:
 }
 
 /** Compares a source with the cluster, and reads each existing namespace once. @throws ConfmanError */
-export async function makePlan(connection: Connection, readSource: SourceReader, options: PlanOptions): Promise<Plan> {
+export async function makePlan(connection: Connection, readSource: SourceReader, options: PlanOptions): Promise<CoveringPlan> {
   const listed = await connection.client.namespaces.list(planReads(connection)).all();
   const existing = new Set(listed.map(({ namespace }) => namespace));
   const source = await readSource(existing);
@@ -76,6 +81,7 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   const below = deletes === 'none' || source.prefix === null ? [] : [...existing].filter((name) => name.startsWith(`${source.prefix}/`));
   const plan: Plan = { changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
   const pruner = new Pruner(source, options);
+  const spared: Coverage['saved']['spared'] = [];
   await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
     const current = existing.has(namespace) ? await readNamespace(connection, namespace) : new Map<string, Entry>();
     const wanted = new Map<string, SourceEntry>();
@@ -88,6 +94,8 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
     if (deletes === 'none') return;
     const { deleted, notes, refused } = pruner.prune(namespace, current.values(), (key) => wanted.has(key));
     const surplus = deleted.map(deletionOf);
+    const accounted = new Set([...wanted.keys(), ...deleted.map(({ key }) => key)]);
+    spared.push({ namespace, keys: [...current.keys()].filter((key) => !accounted.has(key)) });
     plan.notes.push(...notes);
     plan.refused.push(...refused);
     if (deletes === 'prefix' || covered.has(namespace)) for (const change of surplus) plan.changes.push(change);
@@ -99,7 +107,9 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   });
   if (deletes !== 'none') for (const note of pruner.unmatched()) plan.notes.push(note);
   plan.changes.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
-  return plan;
+  const files = [...covered].map((namespace) => ({ namespace, keys: members.get(namespace)?.map(({ key }) => key) ?? [] }));
+  const saved = { files, prunes: deletes !== 'none', prefix: deletes === 'prefix' ? source.prefix : null, spared };
+  return { ...plan, coverage: new Coverage(saved, (namespace, key) => pruner.spares(namespace, key)) };
 }
 
 function deletionOf(now: Entry): Change {

@@ -63,6 +63,11 @@ export class Pruner {
     return { deleted: empty.length === 0 ? deleted : [], notes, refused: empty.map((file) => ({ ...originOf(file), reason: EMPTY_FILE })) };
   }
 
+  /** Whether an entry would be kept or ignored, if it existed. To be called after `unmatched`. */
+  spares(namespace: string, key: string): boolean {
+    return this.#matcher(namespace)(key) || this.#source.ignores(namespace, key);
+  }
+
   /** Returns a note for each pattern that has protected nothing. To be called after all namespaces. */
   unmatched(): readonly Note[] {
     return [

@@ -1,24 +1,41 @@
 /** The file of `plan --out`: conditional operations, bound to the cluster that they were planned against. */
 import { readFileSync, statSync } from 'node:fs';
 import * as z from 'zod';
+import { isConfmanError } from '../../../lib/client/errors.ts';
 import { replaceFile } from '../../../lib/client/node/atomic-file.ts';
 import { NamespaceName } from '../../../lib/contract/schemas/common.ts';
 import { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { historyOfToken } from '../state-file.ts';
 import { operationsOf, STALE } from './apply-plan.ts';
-import { keepsValue, planReads, readNamespace } from './plan.ts';
+import { mapConcurrently } from './concurrently.ts';
+import { Coverage, SavedCoverage } from './coverage.ts';
+import { keepsValue, NAMESPACES_AT_ONCE, planReads, readNamespace } from './plan.ts';
+import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { Connection } from '../connect.ts';
-import type { Plan } from './plan.ts';
+import type { OpenRequest } from '../requests/supersede.ts';
+import type { CoveringPlan, Plan } from './plan.ts';
+import type { Refused } from './source.ts';
 
-const FORMAT = 'confman-plan-1';
+const FORMAT = 'confman-plan-2';
+/** The optional fields are those that format 1 lacks. */
 const SavedPlan = z.strictObject({
-  format: z.literal(FORMAT),
+  format: z.enum(['confman-plan-1', FORMAT]),
   /** Cluster id and lineage. Versions of entries mean nothing in another one. */
   cluster: z.string(),
   unchanged: z.int(),
-  namespaces: z.array(z.strictObject({ namespace: NamespaceName, operations: z.array(BatchOperation) })),
+  namespaces: z.array(
+    z.strictObject({
+      namespace: NamespaceName,
+      operations: z.array(BatchOperation),
+      /** Last revisions of the added keys that had been deleted before. Revisions never restart, so a later deletion has another. */
+      deleted: z.array(z.tuple([z.string(), z.int()])).optional(),
+    }),
+  ),
+  coverage: SavedCoverage.optional(),
+  /** The change requests that were open for these keys. */
+  requests: z.array(z.strictObject({ namespace: NamespaceName, number: z.int() })).optional(),
 });
 export type SavedPlan = z.infer<typeof SavedPlan>;
 
@@ -27,13 +44,43 @@ async function clusterOf(connection: Connection): Promise<string> {
   return historyOfToken(meta.token ?? '') ?? '';
 }
 
+/** Returns the last revision of each key that `operations` add and that is deleted now. */
+async function deletedAmong(
+  connection: Connection,
+  namespace: string,
+  operations: readonly BatchOperation[],
+): Promise<Map<string, number>> {
+  const added = new Set(operations.filter(({ ifMatch }) => ifMatch === undefined).map(({ key }) => key));
+  try {
+    const deleted = added.size === 0 ? [] : await connection.client.config.deleted(namespace, planReads(connection)).all();
+    return new Map(deleted.filter(({ key }) => added.has(key)).map(({ key, revision }) => [key, revision]));
+  } catch (error) {
+    if (isConfmanError(error, 'namespace-not-found')) return new Map();
+    throw error;
+  }
+}
+
 /** Saves a plan with mode 0600, since it contains the new values of secrets. */
-export async function savePlan(connection: Connection, plan: Plan, file: string): Promise<void> {
+export async function savePlan(connection: Connection, plan: CoveringPlan, open: readonly RequestName[], file: string): Promise<void> {
   const existing = statSync(file, { throwIfNoEntry: false });
   if (existing !== undefined && !(existing.isFile() && (existing.size === 0 || isPlan(readFileSync(file, 'utf8')))))
     throw new UsageError(`${file} exists and is not a plan: give --out another name`);
-  const namespaces = operationsOf(plan).map(([namespace, operations]) => ({ namespace, operations: [...operations] }));
-  const saved: SavedPlan = { format: FORMAT, cluster: await clusterOf(connection), unchanged: plan.equal, namespaces };
+  const namespaces: SavedPlan['namespaces'] = operationsOf(plan).map(([namespace, operations]) => ({
+    namespace,
+    operations: [...operations],
+  }));
+  await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (one) => {
+    one.deleted = [...(await deletedAmong(connection, one.namespace, one.operations))];
+  });
+  const requests = open.map(({ namespace, number }) => ({ namespace, number }));
+  const saved: SavedPlan = {
+    format: FORMAT,
+    cluster: await clusterOf(connection),
+    unchanged: plan.equal,
+    namespaces,
+    coverage: plan.coverage.saved,
+    requests,
+  };
   replaceFile(file, `${JSON.stringify(saved, null, 2)}\n`);
 }
 
@@ -53,20 +100,31 @@ export function readSavedPlan(file: string): SavedPlan | null {
 }
 
 /** Compares a saved plan with the cluster. Operations that have taken effect are dropped, so that an interrupted `apply` can be retried. */
-export async function resumePlan(connection: Connection, saved: SavedPlan): Promise<Plan> {
+export async function resumePlan(connection: Connection, saved: SavedPlan): Promise<CoveringPlan> {
   if (saved.cluster !== (await clusterOf(connection)))
     throw new CommandError('the plan was made for another cluster, or before a restore: plan again', EXIT.conflict);
   const plan: Plan = { changes: [], equal: saved.unchanged, refused: [], notes: [] };
-  for (const { namespace, operations } of saved.namespaces) {
+  for (const { namespace, operations, deleted } of saved.namespaces) {
     const current = await readNamespace(connection, namespace);
+    const deletedThen = new Map(deleted);
+    const deletedNow = deleted === undefined ? deletedThen : await deletedAmong(connection, namespace, operations);
     for (const operation of operations) {
       const [path, now] = [`${namespace} ${operation.key}`, current.get(operation.key) ?? null];
+      const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
       if (isDone(operation, now)) plan.equal += 1;
-      else if (operation.ifMatch === now?.version) plan.changes.push({ path, namespace, operation, now });
+      else if (operation.ifMatch === now?.version && !wasDeleted) plan.changes.push({ path, namespace, operation, now });
       else plan.refused.push({ path, reason: STALE, exitCode: EXIT.conflict });
     }
   }
-  return plan;
+  const files = saved.namespaces.map(({ namespace, operations }) => ({ namespace, keys: operations.map(({ key }) => key) }));
+  return { ...plan, coverage: new Coverage(saved.coverage ?? { files, prunes: false, prefix: null, spared: [] }) };
+}
+
+/** Returns an error for each entry that the plan found unchanged, and that a request of an earlier run has changed since. */
+export function overtakenIn(saved: SavedPlan, { request: { namespace, number }, covered }: OpenRequest): readonly Refused[] {
+  const planned = new Set(saved.namespaces.find((one) => one.namespace === namespace)?.operations.map(({ key }) => key));
+  const reason = `change request ${number} has changed this entry since the plan was made: plan again`;
+  return covered.filter((key) => !planned.has(key)).map((key) => ({ path: `${namespace} ${key}`, reason, exitCode: EXIT.conflict }));
 }
 
 function isDone(operation: BatchOperation, now: Entry | null): boolean {
