@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterStatus, ReplicaRow } from '../../lib/contract/cluster.ts';
-import { appliedOn, summarize } from './summary.ts';
+import { parseToken } from '../../lib/contract/token.ts';
+import { appliedOn, hasCaughtUp, summarize } from './summary.ts';
+import { statusOf as sketched } from './testing.ts';
 
 function replica(node: string, appliedIndex: number, change: Partial<ReplicaRow> = {}): ReplicaRow {
   return {
@@ -82,4 +84,12 @@ describe('the summary of a cluster', () => {
     const members = [replica('n1', 42, { voter: false }), replica('n2', 41, { voter: false })];
     expect(appliedOn(status(members), 'default', 42)).toEqual({ applied: 1, of: 2 });
   });
+});
+
+test('a node has caught up if it has no lag, in a status that knows of what was seen', () => {
+  const status = sketched({ commit: 9, replicas: [9, 8].map((applied, at) => ({ node: `n${at + 1}`, last: 9, applied })) });
+  expect(hasCaughtUp(status, 'n1', parseToken('3:9'))).toBe(true);
+  expect(hasCaughtUp(status, 'n1', parseToken('3:10'))).toBe(false);
+  expect(hasCaughtUp(status, 'n2', parseToken('3:8'))).toBe(false);
+  expect(hasCaughtUp(status, 'removed', parseToken('3:9'))).toBe(true);
 });

@@ -19,7 +19,10 @@ async function watchFor(page: Page, text: string): Promise<() => Promise<readonl
   const seen = await page.evaluateHandle((wanted) => {
     const found = new Set<string>();
     new MutationObserver(() => {
-      if (document.querySelector('main')?.textContent.includes(wanted) === true) found.add(location.pathname);
+      const main = document.querySelector('main')?.cloneNode(true) as Element | undefined;
+      // An entry's list of revisions rightly has old values below the first one.
+      for (const past of main?.querySelectorAll('li + li a[href*="change="]') ?? []) past.remove();
+      if (main?.textContent.includes(wanted) === true) found.add(location.pathname);
     }).observe(document.body, { subtree: true, childList: true, characterData: true });
     return found;
   }, text);
@@ -158,7 +161,7 @@ test('never shows the value from before its own save, on any page or tab that ha
   }
 });
 
-test('shows a restore, a deletion and a new namespace that its node has not applied', async ({ as, api, namespace }) => {
+test('shows a restore, a deletion, a policy and a new namespace that its node has not applied', async ({ as, api, namespace }) => {
   await api.fill(namespace, { limit: 'first', pool: 'doomed' });
   await api.client.config.put(namespace, 'limit', { value: 'second' });
   const { follower } = await api.roles();
@@ -181,6 +184,13 @@ test('shows a restore, a deletion and a new namespace that its node has not appl
     await config.dialog.getByRole('button', { name: /^Delete/ }).click();
     await expect(config.dialog).toHaveCount(0);
     await expect(config.table).not.toContainText('doomed');
+
+    await follow(page, paths.service(namespace));
+    await page.getByRole('button', { name: 'Settings', exact: true }).click();
+    await config.dialog.getByRole('textbox', { name: /^Label/ }).fill('labelled');
+    await config.dialog.getByRole('button', { name: /^Save/ }).click();
+    await expect(config.dialog).toHaveCount(0);
+    await expect(page.getByRole('main')).toContainText('labelled');
 
     await follow(page, paths.home);
     await expect(entry.waiting).toBeVisible();

@@ -44,11 +44,11 @@ export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): 
   };
 
   function cellOf({ deleted, type, version, value, restricted, time, author }: Revision): ComparedCell {
-    const change = { ...MISSING, revision: revision.revision, changedAt: time, changedBy: author };
+    const change = { ...MISSING, revision: revision.revision, version, changedAt: time, changedBy: author };
     if (deleted) return change;
     const preview = value === null ? undefined : previewOf(value);
     const { description } = known?.cells[column] ?? MISSING;
-    return { ...change, state: 'present', type, version, description, restricted, preview, truncated: preview !== value };
+    return { ...change, state: 'present', type, description, restricted, preview, truncated: preview !== value };
   }
 }
 
