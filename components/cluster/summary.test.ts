@@ -87,9 +87,9 @@ describe('the summary of a cluster', () => {
 });
 
 test('a node has caught up if it has no lag, in a status that knows of what was seen', () => {
-  const status = sketched({ commit: 9, replicas: [9, 8].map((applied, at) => ({ node: `n${at + 1}`, last: 9, applied })) });
-  expect(hasCaughtUp(status, 'n1', parseToken('3:9'))).toBe(true);
-  expect(hasCaughtUp(status, 'n1', parseToken('3:10'))).toBe(false);
-  expect(hasCaughtUp(status, 'n2', parseToken('3:8'))).toBe(false);
-  expect(hasCaughtUp(status, 'removed', parseToken('3:9'))).toBe(true);
+  const known = sketched({ commit: 9, replicas: [9, 8].map((applied, at) => ({ node: `n${at + 1}`, last: 9, applied })) });
+  expect(hasCaughtUp(known, 'n1', parseToken('3:9'))).toBe(true);
+  expect(hasCaughtUp(known, 'n1', parseToken('3:10'))).toBe(false);
+  expect(hasCaughtUp(known, 'n2', parseToken('3:8'))).toBe(false);
+  expect(hasCaughtUp(known, 'removed', parseToken('3:9'))).toBe(true);
 });

@@ -87,7 +87,7 @@ test('neither a read nor a server render from before a save brings the old value
   const options = entryQuery(reader, prod, 'b');
   const old = await render.query(options);
   cache.setQueryData(options.queryKey, old);
-  let respond = (_: typeof old): void => undefined;
+  let respond: (response: typeof old) => void = () => undefined;
   const late = cache.query({ ...options, queryFn: async () => new Promise<typeof old>((resolve) => void (respond = resolve)) });
   await save(cache, prod, 'b', 'second');
   respond(old);
