@@ -10,6 +10,7 @@ import { readKeptSecret } from '../config/kept-secret.ts';
 import { everyName } from '../config/every-name.ts';
 import { resolveSettings } from '../config/sources.ts';
 import { isLoopback } from '../config/units.ts';
+import { CookieJar, savedLogin } from './saved-logins.ts';
 import { historyOfToken, StateFile, stateFilePath } from './state-file.ts';
 import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { Fetch } from '../../lib/client/fetch.ts';
@@ -29,7 +30,10 @@ export interface Connection {
   /** Returns a client with the same credentials and session for another address. */
   readonly clientAt: (endpoint: string) => ConfmanClient;
   readonly endpoints: readonly string[];
+  /** What identifies the credential: the API key, the token's file, or the saved session. */
   readonly key: string | null;
+  /** Holds the session of `login`, if that is the credential. */
+  readonly jar: CookieJar;
   readonly output: OutputFormat | null;
   /** Options for every read, from the flags. */
   readonly read: ReadOptions;
@@ -57,7 +61,9 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
   const { values } = await resolveClientSettings(flags, io);
   const endpoints = values.endpoint.length > 0 ? values.endpoint : localEndpoints(io.cwd);
   const tokenFile = values['token-file'];
-  const key = values.key ?? (tokenFile === null ? localKey(endpoints, io.cwd) : tokenIn(tokenFile));
+  const jar = new CookieJar(values.key === null && tokenFile === null ? savedLogin(io.env, endpoints) : null);
+  // A session that has ended does not give way to the local admin key: the user would not notice who they act as.
+  const key = values.key ?? (tokenFile === null ? (jar.cookie === null ? localKey(endpoints, io.cwd) : null) : tokenIn(tokenFile));
   if (values.key !== null && flags['token-file'] !== undefined)
     await io.stderr.write('confman: --token-file has no effect, because an API key is set (--key, CONFMAN_KEY or a settings file)\n');
   const state = new StateFile(stateFilePath(io.env));
@@ -71,7 +77,7 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
     headers: reader === null ? {} : { 'x-confman-client': reader.name },
     endpoints,
     key: key ?? undefined,
-    fetch: noting(fetch, endpoints, met),
+    fetch: noting(jar.wrap(fetch), endpoints, met),
     session,
     onNotice: (notice) => {
       if (notice.type === 'version-dropped' && notice.history !== null && notice.code !== 'version-of-another-cluster')
@@ -85,7 +91,8 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
     client: createClient(options),
     clientAt: (endpoint) => createClient({ ...options, endpoints: [endpoint] }),
     endpoints,
-    key: typeof key === 'function' ? tokenFile : key,
+    key: typeof key === 'function' ? tokenFile : (key ?? jar.cookie),
+    jar,
     output: values.output,
     read: {
       ...callOptions(values, io),

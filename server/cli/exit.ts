@@ -78,7 +78,9 @@ export function explain(error: unknown): string {
   if (error.code === 'read-index-timeout') lines.push('  --consistency eventual takes what one node has, which may lack the newest writes');
   if (error.code === 'unreachable') lines.push(...tlsHints(error.message));
   if (error.code === 'unauthenticated')
-    lines.push('  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a valid token with --token-file');
+    lines.push(
+      '  give an API key with --key, CONFMAN_KEY or CONFMAN_KEY_FILE, or a valid token with --token-file; local users run confman login USERNAME',
+    );
   return lines.join('\n');
 }
 

@@ -15,8 +15,12 @@ export interface Input {
   readonly isTerminal: boolean;
   /** Reads everything up to the end of input. */
   readAll(): Promise<Uint8Array>;
-  /** Reads the next line without its line end; null at the end of input. */
-  readLine(): Promise<string | null>;
+  /**
+   * Reads the next line without its line end; null at the end of input.
+   *
+   * @param hidden turns the terminal's echo off, and then calls `prompt`
+   */
+  readLine(hidden?: { prompt(): Promise<void> }): Promise<string | null>;
 }
 
 export interface Output {
@@ -55,12 +59,14 @@ export function processIo(programs: string): Io {
   };
 }
 
-async function readTerminalLine(): Promise<string | null> {
+async function readTerminalLine(hidden?: { prompt(): Promise<void> }): Promise<string | null> {
   const { createInterface } = await import('node:readline');
-  const lines = createInterface({ input: process.stdin });
+  const lines = createInterface({ input: process.stdin, terminal: hidden !== undefined });
   try {
-    for await (const line of lines) return line;
-    return null;
+    const next = lines[Symbol.asyncIterator]().next();
+    await hidden?.prompt();
+    const line = await next;
+    return line.done === true ? null : line.value;
   } finally {
     lines.close();
   }

@@ -265,23 +265,6 @@ function addOperationCommands(command: Register, program: Command): void {
 
   const access = program.command('access').description('manage access rules (RBAC) for SSO users and workloads');
   command('list', 'list the access rules', async () => (await import('./commands/access.ts')).listRules, [], access);
-  command(
-    'put <name>',
-    'create or change an access rule',
-    async () => (await import('./commands/access.ts')).putRule,
-    [
-      new Option('--issuer <url>', 'issuer of the tokens, as in their iss claim').makeOptionMandatory(),
-      new Option(
-        '--when <conditions>',
-        'such as "groups = platform-team" or "sub starts with repo:acme/"; several are separated by ";" and all must match',
-      ).makeOptionMandatory(),
-      new Option('--role <role>', 'role that the rule grants').choices(ROLES).makeOptionMandatory(),
-      ['--reveal', 'allow reading restricted values'],
-      ['--scope <namespaces>', 'only in these namespaces and those below them, separated by commas'],
-      yesOption,
-    ],
-    access,
-  );
   command('rm <name>', 'remove an access rule', async () => (await import('./commands/access.ts')).deleteRule, [yesOption], access);
   command('people', 'list the users who have signed in', async () => (await import('./commands/access.ts')).listPeople, [], access);
   command('end-sessions <id>', 'end all sessions of a user', async () => (await import('./commands/access.ts')).endSessions, [], access);

@@ -12,7 +12,7 @@ test('users add, list, reset and rm, access remove-user, and a backup-only key',
   expect((await confman('users list')).stdout).toMatch(/ana\s+a,b\s+invited\s+editor in shop,\*\/prod/);
   const { session, status } = await api.accept((await confman('users reset ana')).stdout.trim(), PASSWORD);
   expect(status).toBe(200);
-  expect((await confman('users rm ana')).stdout).toBe('ana: access removed\n');
+  expect((await confman('users rm ana')).stdout).toBe('ana: removed, with their sessions and personal access tokens\n');
   expect((await api.send(session, 'GET /session')).status).toBe(401);
   const { id } = await api.ok('POST /users', { username: 'bo' });
   await confman(`access remove-user ${String(id)}`);

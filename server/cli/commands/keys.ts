@@ -11,7 +11,7 @@ export async function listKeys(run: Run): Promise<undefined> {
   await withClient(run, async ({ client, read, output }) => {
     const keys = await client.keys.list({ ...read, limit: 1000 }).all();
     await print(run.io, output, keys, () => ({
-      header: ['ID', 'NAME', 'ROLE', 'SCOPE', 'CREATED', 'EXPIRES', 'LAST USED', 'REVOKED'],
+      header: ['ID', 'NAME', 'ROLE', 'SCOPE', 'CREATED', 'EXPIRES', 'LAST USED', 'REVOKED', 'CREATED BY'],
       rows: keys.map((key) => [
         key.id,
         key.owner === undefined ? key.name : `${key.name} (personal token of ${key.owner.name})`,
@@ -21,6 +21,7 @@ export async function listKeys(run: Run): Promise<undefined> {
         key.expiresAt ?? 'never',
         key.lastUsedAt ?? 'never',
         key.revokedAt ?? '-',
+        key.createdBy,
       ]),
     }));
   });

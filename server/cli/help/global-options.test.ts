@@ -83,7 +83,11 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
       const wait = option === 'timeout' && ['run', 'render'].includes(name) ? ' --wait 200ms' : '';
       const line = `${name}${wait} --${option} ${value.replace('FILE', cli.path('credential'))}${(INVOCATIONS[name] ?? examples[0])?.slice(name.length)}`;
       const env = { CONFMAN_ENDPOINT: proxy.url, EDITOR: 'echo 50 >', ...(option === 'token-file' ? { CONFMAN_KEY: '' } : {}) };
-      const ended = await cli.confman(line, { env, interrupted: stop.signal });
+      const ended = await cli.confman(line, {
+        env,
+        interrupted: stop.signal,
+        ...(/login|password/.test(name) ? { stdin: 'current\nnew' } : {}),
+      });
       const reported = new RegExp(`--${option} has no effect on ${name}`).test(ended.stderr);
       if (!reported && !hasEffect(proxy.asked, ended)) silent.push(`--${option}: ${ended.stderr}`);
     }

@@ -5,7 +5,7 @@ import { ruleEffect } from '../../../lib/contract/rule-changes.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { namedUsers } from '../../auth/access-rules.ts';
 import { keyLabel } from '../../state/apply/keys.ts';
-import type { RequestRow } from '../../state/types.ts';
+import type { DocumentRow, RequestRow } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Call, ReadResult } from '../call.ts';
@@ -13,13 +13,14 @@ import type { Services } from '../context.ts';
 import { ServiceError, asServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 import { gather } from '../lists/gather.ts';
+import { storedOf } from '../webhooks/model.ts';
 import { localUserId, stateOf } from './local-users.ts';
 
 /** Most unfinished change requests that are searched in each group. */
 const REQUESTS_MAX = 10_000;
 
 /** Returns the usable API keys that `issuers` have created, and adds the ids of all their keys to it, since keys create keys. */
-function keysOf({ engine, sources }: Services, issuers: Set<string>, name: string | undefined): Leftover[] {
+function keysOf({ engine, sources }: Services, issuers: Set<string>, name: string | undefined, caller: string): Leftover[] {
   const creators = new Map(engine.read(CLUSTER_GROUP, { type: 'keyCreators' }).data.map(({ keyId, creatorId }) => [keyId, creatorId]));
   const created = new Map<string | null, string[]>();
   for (const [keyId, creatorId] of creators)
@@ -36,9 +37,9 @@ function keysOf({ engine, sources }: Services, issuers: Set<string>, name: strin
     .filter(({ id, createdBy }) => issuers.has(id) || (creators.get(id) === null && createdBy === name))
     .toSorted((a, b) => a.createdAt.localeCompare(b.createdAt))
     .map((key) => {
-      const revocable = issuers.has(key.id);
-      const text = `API key ${keyLabel(key)}, ${key.id}, created by ${revocable ? '' : 'somebody named '}${key.createdBy}`;
-      return { kind: 'key', id: key.id, text, revocable };
+      const isCertain = issuers.has(key.id);
+      const origin = `created by ${isCertain ? '' : 'somebody named '}${key.createdBy}${key.id === caller ? ', which you are using' : ''}`;
+      return { kind: 'key', id: key.id, text: `API key ${keyLabel(key)}, ${key.id}, ${origin}`, revocable: isCertain && key.id !== caller };
     });
 }
 
@@ -66,12 +67,15 @@ function documentsOf({ engine }: Services, issuers: ReadonlySet<string>, person:
     const deletion = rows.findIndex(({ content }) => content === null);
     return rows.slice(0, deletion === -1 ? undefined : deletion).some(({ actorId }) => issuers.has(actorId));
   });
-  const hook = ({ name }: { readonly name: string }): Leftover => ({
-    kind: 'webhook',
-    id: name,
-    text: `webhook ${name}, created or changed by the user`,
-    revocable: true,
-  });
+  const hook = (row: DocumentRow): Leftover => {
+    const revocable = storedOf(row)?.state !== 'paused';
+    return {
+      kind: 'webhook',
+      id: row.name,
+      text: `${revocable ? '' : 'paused '}webhook ${row.name}, created or changed by the user`,
+      revocable,
+    };
+  };
   return [...rules, ...webhooks.map(hook)];
 }
 
@@ -100,7 +104,7 @@ export async function listLeftovers(services: Services, call: Call, id: string):
   requireCluster(call.principal);
   const read = await services.reads.ofCluster({ type: 'person', id }, linearizable(call));
   const issuers = new Set([id]);
-  const keys = keysOf(services, issuers, read.data?.name);
+  const keys = keysOf(services, issuers, read.data?.name, call.principal.keyId);
   const items = [...keys, ...(read.data === null ? [] : invitationsOf(services, issuers)), ...documentsOf(services, issuers, id)];
   const requests = await requestsOf(services, linearizable(call), id);
   return { ...read, rendered: undefined, data: { ...requests, items: [...items, ...requests.items] } };
