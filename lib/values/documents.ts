@@ -4,7 +4,7 @@ import type { EntryType } from '../contract/model.ts';
 import { checkValue } from './check-value.ts';
 import type { DocumentNote, OnNote, ParsedEntry } from './entry.ts';
 import { writeEnv, readEnv } from './env.ts';
-import { isFault } from './fault.ts';
+import { faultAt, isFault } from './fault.ts';
 import type { ValueFault } from './fault.ts';
 import { typeOfFile } from './file-type.ts';
 import { jsonEntries } from './json-entries.ts';
@@ -20,7 +20,7 @@ import { yamlString } from './yaml-text.ts';
 
 export const TRANSFER_FORMATS = ['json', 'yaml', 'env', 'properties'] as const;
 export type TransferFormat = (typeof TRANSFER_FORMATS)[number];
-/** Formats that can be read. Exports write only `TRANSFER_FORMATS`. */
+/** Formats that can be read. Only `TRANSFER_FORMATS` can hold every entry with its type. */
 export const IMPORT_FORMATS = [...TRANSFER_FORMATS, 'toml', 'ini'] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];
 
@@ -40,12 +40,13 @@ const DOCUMENT_MARK = 'confman';
 /** Version of the format, written for later readers. */
 const FORM = 1;
 
+const OLD_LINE_BREAK = 'parsers of YAML 1.1 read U+0085, U+2028 and U+2029 as line breaks: write them as escapes in double quotes';
 const NO_MAP: Parsed = { kind: 'fault', message: 'it must be a map of keys to values, or what an export has written' };
 
 /** Returns the format that a file name suggests; null if it suggests none. */
 export function formatOfName(name: string): ImportFormat | null {
   if (/\.toml$/i.test(name)) return 'toml';
-  if (/\.ini$/i.test(name)) return 'ini';
+  if (/\.(?:ini|cnf)$/i.test(name)) return 'ini';
   if (/\.json$/i.test(name)) return 'json';
   if (/\.ya?ml$/i.test(name)) return 'yaml';
   if (/\.properties$/i.test(name)) return 'properties';
@@ -122,6 +123,8 @@ async function parseText(format: ImportFormat, text: string, shape: Shape, onNot
     case 'json':
       return parseJson(text, shape);
     case 'yaml': {
+      const offset = text.search(/[\u0085\u2028\u2029]/);
+      if (offset >= 0) onNote({ line: faultAt(text, offset, '').line, text: OLD_LINE_BREAK });
       if (profiles === undefined) return parseYaml(text, shape);
       const documents = (await import('./yaml-entries.ts')).yamlDocuments(text, SPRING_SHAPE);
       if (documents === null) return NO_MAP;

@@ -15,8 +15,8 @@ const LINE_END = /[^\S\n]*;?[^\S\n]*(?:\n|$)|[^\S\n]+#/y;
 const EXPORT = /^\s*export(?:[^\S\n]+[A-Za-z_]\w*)+[^\S\n]*;?[^\S\n]*(?:#.*)?$/;
 const UNRESOLVED = 'it refers to a variable that no line above sets, or to a shell feature: the reference is stored as written';
 const SHELL_DIFFERS = 'a shell reads this value differently: put it in single quotes if it is meant as written';
-/** Matches what a shell acts on outside quotes, and we do not: escapes, quotes, operators, `~`, and a second assignment. */
-const BARE_SYNTAX = /\\(?!\$)|\\\\|['"`;&|<>()]|(?:^|:)~|\s\w+=/;
+/** Matches what a shell acts on outside quotes, and we do not: escapes, quotes, operators, `~`, and white space. */
+const BARE_SYNTAX = /\\(?!\$)|\\\\|['"`;&|<>()]|(?:^|:)~|\s/;
 /** Matches a default or an alternative whose quotes we read as a shell does. */
 const QUOTED_WORD = /\$\{\w+:?[-+=](?:"[^"'\\`]*"|'[^"'\\]*')\}/g;
 
@@ -43,7 +43,8 @@ export function readEnv(source: string, onNote?: OnNote): readonly ParsedEntry[]
       const key = /\w[\w.\-/]*(?=[^\S\n]*=$)/.exec(text.slice(at, at + name))?.[0] ?? '';
       const pieces = found.pieces.map((piece) => expand(piece, variables));
       const value = pieces.map((piece) => piece.text).join('');
-      const differs = found.isLoose === true || found.pieces.some(shellDiffers);
+      const isDetached = value !== '' && /\S=\s$/.test(text.slice(at, at + name + 1));
+      const differs = isDetached || found.isLoose === true || found.pieces.some(shellDiffers);
       const note = pieces.some(({ unresolved }) => unresolved) ? UNRESOLVED : differs ? SHELL_DIFFERS : undefined;
       const mark = readComments(comments, { line, onNote, sets: (marked, each) => exportsAs(marked, each, key, variables) });
       variables.set(key, value);
@@ -75,7 +76,8 @@ function exportsAs(key: string, mark: Mark, name: string, above: ReadonlyMap<str
 function shellDiffers({ quote, text }: Piece): boolean {
   if (quote === '') return BARE_SYNTAX.test(text.replaceAll(QUOTED_WORD, ''));
   if (quote !== '"') return quote === '`' || text.includes("\\'");
-  return /\\[nr\n]|`/.test(text.replaceAll(/\\[\\`]/g, ''));
+  const hidesBrace = /\$\{\w+:?[-+=]/.test(text) && /'[^'}]*\}[^']*'/.test(text);
+  return hidesBrace || /\\[nr\n]|`/.test(text.replaceAll(/\\[\\`]/g, ''));
 }
 
 function endOfLine(text: string, from: number): number {

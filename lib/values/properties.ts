@@ -26,7 +26,8 @@ export function propertiesDocuments(source: string, onNote?: OnNote): readonly (
     const first = at + 1;
     if (SEPARATOR.test(lines[at] ?? '')) documents.push([]);
     let text = (lines[at] ?? '').replace(BLANK, '');
-    if (text === '' || text.startsWith('#') || text.startsWith('!')) {
+    // A backslash alone continues nothing, so the next line may still be a comment.
+    if (text === '' || text === '\\' || text.startsWith('#') || text.startsWith('!')) {
       comments.push(text);
       continue;
     }

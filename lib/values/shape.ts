@@ -19,6 +19,11 @@ export interface Shape {
   readonly springProfiles?: readonly string[] | undefined;
 }
 
+/** Returns the dialect that the name of an INI file shows. */
+export function dialectOfName(name: string): IniDialect | undefined {
+  return /\.cnf$/i.test(name) ? 'mysql' : undefined;
+}
+
 /** Returns the key of a map's member (by name) or of a list's item (by index). */
 export function childKey(key: string, name: string | number, { separator, lists }: Shape): string {
   return typeof name === 'number' && lists === 'brackets' ? `${key}[${name}]` : `${key}${separator ?? '/'}${name}`;

@@ -68,8 +68,10 @@ function withDifferences(settings: readonly Setting[], text: string, onNote?: On
   });
   const namesOf = (some: typeof readings): string => `--dialect ${some.map(({ name }) => name).join(' or ')}`;
   for (const group of grouped(settings, ({ path }) => JSON.stringify(path)).values()) {
-    const keeping = group.length < 2 ? [] : readings.filter(({ dialect }) => isList(dialect, group[0]?.path ?? [], group.length));
-    if (keeping.length > 0) onNote?.({ line: group[0]?.line, text: `${namesOf(keeping)} keeps all values of this repeated name` });
+    const { path = [], line } = group[0] ?? {};
+    const isRepeated = group.length > 1 || path.at(-1)?.endsWith('[]') === true;
+    const keeping = readings.filter(({ dialect }) => isRepeated && isList(dialect, path, group.length));
+    if (keeping.length > 0) onNote?.({ line, text: `${namesOf(keeping)} keeps all values of this name, as a list` });
   }
   return settings.map((setting) => {
     const { path, value, line, note } = setting;

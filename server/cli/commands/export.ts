@@ -9,7 +9,7 @@ import { TreeWriter } from '../tree/write-tree.ts';
 import { withClient } from './with-client.ts';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
-import type { TransferFormat } from '../../../lib/values/documents.ts';
+import type { ImportFormat } from '../../../lib/values/documents.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
 import { skippedLines, skipRestricted } from '../restricted.ts';
@@ -17,11 +17,11 @@ import { skippedLines, skipRestricted } from '../restricted.ts';
 /** Writes entries as files, all from one state of the cluster. The exit code is 1 if any entry was refused. */
 export async function exportTree(run: Run, [directory]: readonly string[]): Promise<number | undefined> {
   // The parser has checked that the option is a format.
-  const format = textOption(run, 'format') as TransferFormat | undefined;
+  const format = textOption(run, 'format') as ImportFormat | undefined;
   if (format !== undefined) return (await import('./export-document.ts')).exportDocument(run, format, directory ?? '-');
   if (directory === undefined || directory === '-')
     throw new UsageError('name a folder, or print a document with --namespace and --format');
-  refuseOptions(run, ['plain'], 'works only with --format');
+  refuseOptions(run, ['plain', 'structured', 'unflatten', 'separator', 'lists', 'dialect'], 'works only with --format');
   const root = resolve(run.io.cwd, directory);
   const force = flagOption(run, 'force');
   if (!force && existsSync(root) && readdirSync(root).length > 0)

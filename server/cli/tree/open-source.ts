@@ -3,10 +3,12 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { formatOfName } from '../../../lib/values/documents.ts';
 import { isFormat, SOURCES } from '../../../lib/values/moving/moving.ts';
+import { dialectOfName } from '../../../lib/values/shape.ts';
 import { flagOption, namespaceOption, numberArgument, refuseOptions, textOption } from '../arguments.ts';
 import { UsageError } from '../exit.ts';
 import { readFrom } from './read-from.ts';
 import { scanDocuments, scanTree } from './scan.ts';
+import { importShape } from './shape-options.ts';
 import type { Run } from '../program.ts';
 import type { Source } from './source.ts';
 
@@ -22,9 +24,9 @@ export function openSource(run: Run, path: string): SourceReader {
   refuseOptions(run, ['split'], 'works only with --from');
   const topNamespace = namespaceOption(run, 'namespace');
   const options = { topNamespace, prefix: namespaceOption(run, 'prefix') ?? topNamespace, shownAs: path };
-  const separator = separatorOption(run);
-  if (flagOption(run, 'documents')) return () => scanDocuments(root, options, separator);
-  refuseOptions(run, ['flatten', 'skipRefused'], 'works only with --from or --documents');
+  const shape = importShape(run, null);
+  if (flagOption(run, 'documents')) return () => scanDocuments(root, options, shape);
+  refuseOptions(run, ['flatten', 'dialect', 'springProfile', 'skipRefused'], 'works only with --from or --documents');
   return () => scanTree(root, options);
 }
 
@@ -33,23 +35,17 @@ function openFile(run: Run, path: string): SourceReader {
   if (system === undefined) throw new UsageError(`name the format of ${path}: --from takes one of ${SOURCES.join(', ')}`);
   refuseOptions(run, ['documents'], 'works only with a folder, and without --from');
   if (isFormat(system) || system === 'apollo') refuseOptions(run, ['split'], `does not work with ${system}, which has no paths to split`);
-  if (!isFormat(system)) refuseOptions(run, ['flatten'], `does not work with --from ${system}`);
+  if (!isFormat(system)) refuseOptions(run, ['flatten', 'dialect', 'springProfile'], `does not work with --from ${system}`);
   const [namespace, prefix, split] = [namespaceOption(run, 'namespace'), namespaceOption(run, 'prefix'), textOption(run, 'split')];
   if (namespace !== null)
     refuseOptions(run, ['prefix'], `cannot be combined with --namespace here: use --namespace ${prefix}/${namespace}`);
+  const shape = importShape(run, isFormat(system) ? system : null);
   const options = {
+    ...shape,
+    dialect: shape.dialect ?? (run.explicit('from') ? undefined : dialectOfName(path)),
     namespace,
     prefix,
-    separator: separatorOption(run),
     split: split === undefined ? null : numberArgument(split, '--split', 1, 8),
   };
   return (existing) => readFrom(run.io, system, path, { ...options, existing });
-}
-
-function separatorOption(run: Run): string | null {
-  const separator = textOption(run, 'separator') ?? '/';
-  if (separator === '') throw new UsageError('--separator may not be empty');
-  if (flagOption(run, 'flatten')) return separator;
-  refuseOptions(run, ['separator'], 'works only with --flatten');
-  return null;
 }

@@ -7,9 +7,11 @@ import { VALUE_BYTES_HARD_MAX } from '../../../lib/contract/schemas/common.ts';
 import { decodeText } from '../../../lib/values/decode-text.ts';
 import { formatOfName, IMPORT_FORMATS } from '../../../lib/values/documents.ts';
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../../lib/values/manifest.ts';
+import { dialectOfName } from '../../../lib/values/shape.ts';
 import { fileNameOf } from './file-name.ts';
 import { parseSource } from './read-from.ts';
 import { walkFolder } from './walk.ts';
+import type { Shape } from '../../../lib/values/shape.ts';
 import type { Origin, Source, SourceEntry } from './source.ts';
 
 export interface ScanOptions {
@@ -26,7 +28,7 @@ export interface ScanOptions {
 
 const AT_TOP = 'it is at the top of the tree, in no folder that could name its namespace: give --namespace, or list it in .confmanignore';
 const NO_MANIFEST = `it looks like a file of confman export, whose ${MANIFEST_NAME} is missing here: the key is taken as it is, though it may mean another one`;
-const EXTENSIONS = [...IMPORT_FORMATS, 'yml'].map((name) => `.${name}`);
+const EXTENSIONS = [...IMPORT_FORMATS, 'yml', 'cnf'].map((name) => `.${name}`);
 
 /** Reads folders as namespaces and files as keys. @throws Error if the folder itself cannot be read */
 export function scanTree(root: string, given: ScanOptions): Source {
@@ -69,7 +71,7 @@ export function scanTree(root: string, given: ScanOptions): Source {
 }
 
 /** Reads each file as one namespace: `shop/prod.yaml`, `shop/.env.prod` and `shop/prod/.env` all describe `shop/prod`. */
-export async function scanDocuments(root: string, options: ScanOptions, separator: string | null): Promise<Source> {
+export async function scanDocuments(root: string, options: ScanOptions, shape: Shape): Promise<Source> {
   const walked = walkFolder(root);
   const refused = [...walked.refused];
   const parts: Source[] = [];
@@ -84,8 +86,15 @@ export async function scanDocuments(root: string, options: ScanOptions, separato
     else if (fault !== null) refused.push({ path, reason: fault });
     else {
       const files = [{ path, bytes: readFileSync(join(root, path)) }];
+      const dialect = dialectOfName(path) ?? shape.dialect;
       parts.push(
-        await parseSource(format, files, posix.join(options.shownAs, path), { namespace, separator, split: null, existing: new Set() }),
+        await parseSource(format, files, posix.join(options.shownAs, path), {
+          ...shape,
+          dialect,
+          namespace,
+          split: null,
+          existing: new Set(),
+        }),
       );
     }
   }

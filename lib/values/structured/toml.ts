@@ -1,0 +1,78 @@
+/** Writes entries as TOML 1.0, with the content of JSON and YAML entries as tables and arrays. */
+import { jsonChildren } from '../format-json.ts';
+import { jsonOf } from './json.ts';
+import type { Members, Tree } from './tree.ts';
+
+const LEVELS_MAX = 100;
+
+/** A scalar as TOML text, an array or a table. */
+type Data = string | { readonly items: readonly Data[] } | Table;
+
+interface Table {
+  readonly members: readonly (readonly [string, Data])[];
+}
+
+/** @throws Error naming an entry that TOML cannot express */
+export function writeToml(members: Members): string {
+  return body(tableOf(members), []).replace(/^\n/, '');
+}
+
+/** Puts the members that become sections last. The order of entries has no meaning, unlike the order within a value. */
+function tableOf(members: Members): Table {
+  const converted = members.map(([name, tree]) => [name, dataOf(tree)] as const);
+  return { members: converted.toSorted(([, a], [, b]) => Number(isSection(a)) - Number(isSection(b))) };
+}
+
+function dataOf(tree: Tree): Data {
+  if (tree.kind === 'entry') return fromJson(jsonOf(tree), tree.entry.key, 0);
+  return tree.kind === 'map' ? tableOf(tree.members) : { items: tree.items.map(dataOf) };
+}
+
+function fromJson(json: string, key: string, level: number): Data {
+  if (json === 'null') throw new Error(`${key}: TOML cannot hold null`);
+  if (level > LEVELS_MAX) throw new Error(`${key}: it is nested too deeply: at most ${LEVELS_MAX} levels`);
+  if (json.startsWith('"')) return quoted(JSON.parse(json) as string);
+  if (!/^[{[]/.test(json)) return json;
+  const children = (jsonChildren(json) ?? []).map(({ name, value }) => [String(name), fromJson(value, key, level + 1)] as const);
+  // Of equal names the last one counts.
+  return json.startsWith('[') ? { items: children.map(([, item]) => item) } : { members: [...new Map(children)] };
+}
+
+function isTable(data: Data): data is Table {
+  return typeof data !== 'string' && 'members' in data;
+}
+
+function isSection(data: Data): boolean {
+  return typeof data !== 'string' && (isTable(data) || (data.items.length > 0 && data.items.every(isTable)));
+}
+
+/** Writes the members of a table in their order. A table before the last plain value must therefore be inline. */
+function body({ members }: Table, path: readonly string[]): string {
+  const plain = members.findLastIndex(([, data]) => !isSection(data)) + 1;
+  const lines = members.slice(0, plain).map(([name, data]) => `${nameOf(name)} = ${inline(data)}\n`);
+  const sections = members.slice(plain).map(([name, data]) => {
+    const inner = [...path, nameOf(name)];
+    if (!isTable(data))
+      return (typeof data === 'string' ? [] : data.items.filter(isTable))
+        .map((item) => `\n[[${inner.join('.')}]]\n${body(item, inner)}`)
+        .join('');
+    const text = body(data, inner);
+    // The header of a subtable implies this table.
+    return text.startsWith('\n') ? text : `\n[${inner.join('.')}]\n${text}`;
+  });
+  return [...lines, ...sections].join('');
+}
+
+function inline(data: Data): string {
+  if (typeof data === 'string') return data;
+  if (!isTable(data)) return `[${data.items.map(inline).join(', ')}]`;
+  return data.members.length === 0 ? '{}' : `{ ${data.members.map(([name, member]) => `${nameOf(name)} = ${inline(member)}`).join(', ')} }`;
+}
+
+function nameOf(name: string): string {
+  return /^[\w-]+$/.test(name) ? name : quoted(name);
+}
+
+function quoted(text: string): string {
+  return JSON.stringify(text).replaceAll('\u007f', '\\u007f');
+}

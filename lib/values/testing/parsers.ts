@@ -1,0 +1,145 @@
+/** Runs the formats' own parsers on many texts. Each result is null where the parser refuses the text. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PARSERS } from '../../../scripts/parsers.mjs';
+import { ensureTool } from '../../../scripts/tools.mjs';
+
+/** The data of a text, with `/` between a section and a name. */
+export type Reading = Readonly<Record<string, unknown>> | null;
+export type Parser = (texts: readonly string[]) => Promise<readonly Reading[]>;
+
+/** Writes the texts to the files `0`, `1`, … of a temporary folder, and calls `read` with the path of the program. */
+function parser(name: keyof typeof PARSERS, read: (program: string, files: readonly string[], cwd: string) => readonly Reading[]): Parser {
+  return async (texts) => {
+    const programs = await ensureTool(PARSERS[name]);
+    if (programs === null) throw new Error(`${PARSERS[name].title} is missing: ${PARSERS[name].advice}`);
+    const cwd = mkdtempSync(join(tmpdir(), 'confman-parser-'));
+    try {
+      for (const [at, text] of texts.entries()) writeFileSync(join(cwd, String(at)), text);
+      return read(join(programs, PARSERS[name].program), Object.keys(texts), cwd);
+    } finally {
+      rmSync(cwd, { recursive: true });
+    }
+  };
+}
+
+/** Runs a program that prints one line of JSON for each file. */
+function jsonLines(program: string, args: readonly string[], cwd: string): readonly Reading[] {
+  const lines = execFileSync(program, args, { cwd, encoding: 'utf8', maxBuffer: 1 << 26 }).trimEnd();
+  return lines.split('\n').map((line) => JSON.parse(line) as Reading);
+}
+
+function python(imports: string, expression: string): Parser {
+  const script = `
+import json, math, sys, ${imports}
+def plain(data):
+    if isinstance(data, dict): return {str(name): plain(member) for name, member in data.items()}
+    if isinstance(data, list): return [plain(item) for item in data]
+    if isinstance(data, float) and not math.isfinite(data): return {'float': str(data)}
+    return data if data is None or isinstance(data, (str, int, float)) else str(data)
+def ini(text):
+    config = configparser.ConfigParser(interpolation=None)
+    config.optionxform = str
+    config.read_string(text)
+    return {f'{section}/{name}': value for section in config.sections() for name, value in config[section].items()}
+for file in sys.argv[1:]:
+    text = open(file, encoding='utf-8').read()
+    try: data = ${expression}
+    except Exception: data = None
+    print(json.dumps(plain(data) if isinstance(data, dict) else None))
+`;
+  return parser('python', (program, files, cwd) => jsonLines(program, ['-c', script, ...files], cwd));
+}
+
+export const configparser = python('configparser', 'ini(text)');
+export const tomllib = python('tomllib', 'tomllib.loads(text)');
+export const pyYaml = python('yaml', 'yaml.safe_load(text)');
+
+const JAVA = String.raw`
+import java.nio.file.*;
+import java.util.*;
+import java.util.stream.*;
+public class Read {
+  static String quoted(Object text) {
+    return text.toString().chars().mapToObj(code -> "\\" + String.format("u%04x", code)).collect(Collectors.joining("", "\"", "\""));
+  }
+  public static void main(String[] files) throws Exception {
+    for (String file : files) {
+      Properties properties = new Properties();
+      try (java.io.Reader reader = Files.newBufferedReader(Path.of(file))) {
+        properties.load(reader);
+        System.out.println(properties.entrySet().stream().map(each -> quoted(each.getKey()) + ":" + quoted(each.getValue())).collect(Collectors.joining(",", "{", "}")));
+      } catch (IllegalArgumentException refused) {
+        System.out.println("null");
+      }
+    }
+  }
+}
+`;
+
+export const javaProperties = parser('java', (program, files, cwd) => {
+  writeFileSync(join(cwd, 'Read.java'), JAVA);
+  return jsonLines(program, ['-XX:TieredStopAtLevel=1', 'Read.java', ...files], cwd);
+});
+
+/** Reads the variables `A`, `B` and `C`. No command can be found, and any error message counts as a refusal. */
+export const bash = parser('bash', (program, files, cwd) => {
+  const script = String.raw`for file; do
+    ( . "./$file" >/dev/null; wait; for name in A B C; do [[ -v $name ]] && printf '%s\0%s\0' $name "${'$'}{!name}"; done ) 2>errors
+    [[ -s errors ]] && printf '\2'; printf '\1'
+  done`;
+  const options = { cwd, env: { NODE_ENV: 'test', PATH: join(cwd, 'none'), HOME: cwd }, encoding: 'utf8', stdio: 'pipe' } as const;
+  const outputs = execFileSync(program, ['--norc', '-c', script, 'bash', ...files], options).split('\u0001');
+  return outputs.slice(0, -1).map((output) => {
+    const parts = output.split('\0');
+    return output.endsWith('\u0002')
+      ? null
+      : Object.fromEntries(parts.flatMap((value, at) => (at % 2 === 1 ? [[parts[at - 1] ?? '', value]] : [])));
+  });
+});
+
+/** Collects the values of repeated names in lists. */
+function withLists(pairs: readonly (readonly [string, unknown])[]): Reading {
+  const valuesOf = (key: string): readonly unknown[] => pairs.filter(([other]) => other === key).map(([, value]) => value);
+  return Object.fromEntries(pairs.map(([key, value]) => [key, valuesOf(key).length > 1 ? valuesOf(key) : value]));
+}
+
+export const gitConfig = parser('git', (program, files, cwd) =>
+  files.map((file) => {
+    const { status, stdout } = spawnSync(program, ['config', '--file', file, '--null', '--list'], { cwd, encoding: 'utf8' });
+    const pairs = Array.from(
+      stdout.matchAll(/([^\0\n]+)(?:\n([^\0]*))?\0/g),
+      ([, key = '', value]) => [key.replaceAll('.', '/'), value ?? true] as const,
+    );
+    return status === 0 ? withLists(pairs) : null;
+  }),
+);
+
+/** Reads the section `s`. No value may contain a line that begins with `--`. */
+export const mysqlOptions = parser('mysql', (program, files, cwd) =>
+  files.map((file) => {
+    const { status, stdout } = spawnSync(program, [`--defaults-file=${join(cwd, file)}`, 's'], { cwd, encoding: 'utf8' });
+    const options = `\n${stdout}`.slice(0, -1).split('\n--').slice(1);
+    const pairs = options
+      .map((option) => /^([^=]*)(?:=(.*))?$/s.exec(option) ?? [])
+      .map(([, name, value]) => [`s/${name}`, value ?? true] as const);
+    // This program prints any text as a name, but a server refuses what no option can be called.
+    return status === 0 && pairs.every(([key]) => /^s\/[\w.-]+$/.test(key)) ? withLists(pairs) : null;
+  }),
+);
+
+/** Booleans are typed; numbers are text, and null is the empty text. */
+export const phpIni = parser('php', (program, files, cwd) => {
+  const script = `foreach (array_slice($argv, 1) as $file) {
+    $sections = @parse_ini_file("./$file", true);
+    $typed = @parse_ini_file("./$file", true, INI_SCANNER_TYPED);
+    $data = [];
+    foreach ($sections ?: [] as $section => $members)
+      foreach (is_array($members) ? $members : [] as $name => $value)
+        $data["$section/$name" . (is_array($value) ? '[]' : '')] = is_bool($typed[$section][$name] ?? null) ? $typed[$section][$name] : $value;
+    echo json_encode($sections === false ? null : (object) $data, JSON_INVALID_UTF8_SUBSTITUTE), "\\n";
+  }`;
+  return jsonLines(program, ['-n', '-r', script, '--', ...files], cwd);
+});
