@@ -74,6 +74,8 @@ export interface LogStore {
   readonly name: string;
   /** Whether an acknowledged write is on two machines, according to the store itself. */
   readonly replicated: boolean;
+  /** Set if the store does not show its members to Confman's user. `replicated` is false then, whatever the truth is. */
+  readonly membersHidden?: boolean | undefined;
   /** First index that is still in the log. `snapshotIndex` is the index of the newest snapshot in the store; null if there is none. */
   readonly from: number;
   readonly snapshotIndex: number | null;

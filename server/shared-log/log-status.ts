@@ -121,7 +121,8 @@ export function storeWarnings(store: Pick<LogStore, 'name'> | null): readonly Re
     {
       code: 'store-outdated',
       text: `With ${name}, a linearizable read can miss the newest writes.`,
-      help: `Upgrade etcd to ${line}.${fixed} or later. Reads with a version token are not affected.`,
+      // The release with the fix shows its members only to root.
+      help: `Upgrade etcd to ${line}.${fixed + 1} or later. Reads with a version token are not affected.`,
     },
   ];
 }

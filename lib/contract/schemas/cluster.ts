@@ -63,7 +63,13 @@ export const GroupStatus = z
 export type GroupStatus = cluster.GroupStatus;
 
 export const LogStore = z
-  .object({ name: z.string(), replicated: z.boolean(), from: count, snapshotIndex: count.nullable() })
+  .object({
+    name: z.string(),
+    replicated: z.boolean(),
+    membersHidden: z.boolean().optional(),
+    from: count,
+    snapshotIndex: count.nullable(),
+  })
   .meta({ id: 'LogStore' }) satisfies z.ZodType<cluster.LogStore>;
 
 export const ClusterStatus = z

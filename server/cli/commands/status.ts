@@ -60,12 +60,14 @@ function describe(data: ClusterStatus): string {
 
 function storeLine(store: LogStore | null): string {
   if (store === null) return 'The store that keeps the log has not responded yet.';
-  const { name, replicated, from, snapshotIndex } = store;
+  const { name, replicated, membersHidden, from, snapshotIndex } = store;
   const safety = replicated
     ? 'acknowledged writes are on two machines'
-    : name.startsWith('etcd')
-      ? 'it has a single member, so acknowledged writes are on one machine'
-      : 'it has no synchronous standby of its own, so a failover may lose the newest writes';
+    : membersHidden === true
+      ? 'it shows its members only to root, so it is unknown how many machines have a write'
+      : name.startsWith('etcd')
+        ? 'it has a single member, so acknowledged writes are on one machine'
+        : 'it has no synchronous standby of its own, so a failover may lose the newest writes';
   const copy = snapshotIndex === null ? '' : `, with a snapshot at ${snapshotIndex}`;
   return `${name} keeps the log, from ${from} on${copy}; ${safety}.`;
 }

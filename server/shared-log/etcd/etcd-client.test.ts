@@ -29,3 +29,18 @@ test('abandons a transaction that an election has lost, although a read has alre
   await client.get('k');
   expect(await lost).toContain('the connection was closed');
 });
+
+test('has no facts, and no error, from a version that shows its status and members only to root', async () => {
+  const server = createServer().on('stream', (stream) => {
+    stream.on('error', () => undefined).resume();
+    stream.respond({ 'grpc-status': 7, 'grpc-message': 'etcdserver: permission denied' }, { endStream: true });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const client = new EtcdClient({ urls: [`etcd://127.0.0.1:${(server.address() as AddressInfo).port}`], password: null }, 'k');
+  onTestFinished(() => {
+    client.close();
+    server.close();
+  });
+  expect(await client.facts()).toEqual({ version: '(version unknown)', members: null });
+  await expect(client.get('k')).rejects.toThrow('permission denied');
+});

@@ -77,13 +77,15 @@ export class EtcdClient {
     return answer.number(2) === 1;
   }
 
-  async facts(): Promise<{ readonly version: string; readonly members: number }> {
-    const status = await this.#call('Maintenance/Status', {}).catch((error: unknown) => {
-      // Some versions show their status only to root.
-      if (error instanceof RefusedCallError && error.message.includes('permission denied')) return null;
-      throw error;
-    });
-    return { version: status?.text(2) ?? '(version unknown)', members: (await this.#call('Cluster/MemberList', {})).messages(2).length };
+  /** Some versions show their status, or their members too, only to root. `members` is null then. */
+  async facts(): Promise<{ readonly version: string; readonly members: number | null }> {
+    const ifPermitted = async (method: string): Promise<Message | null> =>
+      this.#call(method, {}).catch((error: unknown) => {
+        if (error instanceof RefusedCallError && error.message.includes('permission denied')) return null;
+        throw error;
+      });
+    const [status, list] = [await ifPermitted('Maintenance/Status'), await ifPermitted('Cluster/MemberList')];
+    return { version: status?.text(2) ?? '(version unknown)', members: list?.messages(2).length ?? null };
   }
 
   /** Calls the member that responded last. A read then tries the others; a transaction may have taken effect, so its caller decides. */

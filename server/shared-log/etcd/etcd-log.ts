@@ -254,7 +254,8 @@ export class EtcdLog implements SharedLog {
     const [[first], snapshots] = [await this.#records(0, 1), await this.snapshots()];
     return {
       name: `etcd ${version}`,
-      replicated: members > 1,
+      replicated: (members ?? 0) > 1,
+      ...(members === null ? { membersHidden: true } : {}),
       from: first?.head.first ?? 0,
       snapshotIndex: snapshots.at(-1)?.position.index ?? null,
     };

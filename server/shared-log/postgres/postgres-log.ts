@@ -40,6 +40,8 @@ export class PostgresLog implements SharedLog {
   #log: string | null = null;
   /** Why nothing may be written, according to the last `head`. */
   #refusal: string | undefined;
+  /** The session and server of the last `head`, and the number of their changes. */
+  #answering = { source: '', epoch: 0 };
 
   constructor(options: PostgresLogOptions) {
     this.#name = options.name;
@@ -86,7 +88,7 @@ export class PostgresLog implements SharedLog {
   }
 
   async head(): Promise<LogHead> {
-    const { rows, warnings, epoch } = await this.#query(SQL.HEAD, [this.#rowsOf()]);
+    const { rows, warnings, epoch: session } = await this.#query(SQL.HEAD, [this.#rowsOf()]);
     // The wait for the standby was cancelled, so this end of the log may not be replicated.
     if (warnings.length > 0) throw new StandbyMissingError(warnings.join('; '));
     const [row] = rows;
@@ -97,6 +99,10 @@ export class PostgresLog implements SharedLog {
     }
     this.#refusal = refusalOf(row);
     if (this.#refusal !== undefined) this.#connection.renew();
+    // A pooler can change the server under an open session.
+    const source = `${session} ${String(row['instance'])}`;
+    if (source !== this.#answering.source) this.#answering = { source, epoch: this.#answering.epoch + 1 };
+    const { epoch } = this.#answering;
     return { index: numberOf(row['last']), term: numberOf(row['term']), writer: String(row['writer']), epoch, refusal: this.#refusal };
   }
 

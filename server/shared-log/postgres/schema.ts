@@ -79,7 +79,7 @@ const DURABLY = `set_config('client_min_messages', 'warning', true) AS messages,
 export const HEAD = `
 SELECT last, term, writer, pg_is_in_recovery() AS standby, current_setting('synchronous_commit') AS durability,
        current_setting('transaction_read_only') = 'on' AS read_only, has_any_column_privilege('confman_record', 'INSERT') AS may_insert,
-       ${DURABLY},
+       extract(epoch FROM pg_postmaster_start_time())::text AS instance, ${DURABLY},
        CASE WHEN NOT pg_is_in_recovery() AND current_setting('synchronous_standby_names') <> ''
             THEN pg_logical_emit_message(true, 'confman', '') END
   FROM confman_record WHERE log = $1 ORDER BY first DESC LIMIT 1`;
