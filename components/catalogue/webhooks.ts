@@ -37,6 +37,7 @@ export const webhookText = {
     rollouts: 'Rollouts',
     policies: 'Policies',
     rules: 'Access rules',
+    secrets: 'Reveals and refusals',
   } as Readonly<Record<string, string>>,
   states: {
     active: 'Active',

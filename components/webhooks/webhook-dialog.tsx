@@ -3,7 +3,7 @@
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
-import { WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
+import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
 import { text } from '../catalogue.ts';
 import { webhookText } from '../catalogue/webhooks.ts';
 import { Button } from '../ui/button.tsx';
@@ -25,7 +25,7 @@ export interface WebhookDialogProps {
 
 export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: WebhookDialogProps): ReactElement {
   const form = useRef<HTMLFormElement>(null);
-  const [events, setEvents] = useState<string[]>(hook?.events ?? [...WEBHOOK_TOPICS]);
+  const [events, setEvents] = useState<string[]>(hook?.events ?? [...DEFAULT_TOPICS]);
   const [batch, setBatch] = useState(hook?.batch ?? false);
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();

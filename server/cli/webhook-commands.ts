@@ -15,7 +15,7 @@ export function addWebhookCommands(command: Register, program: Command): void {
       ['--url <url>', 'where events are sent'],
       new Option('--url-file <file>', 'read a secret URL from a file; - for standard input').conflicts('url'),
       ['--namespaces <list>', "only these namespaces and those below them, separated by commas; '' for all"],
-      ['--events <list>', `${WEBHOOK_TOPICS.join(', ')}, or event types, separated by commas; all by default`],
+      ['--events <list>', `${WEBHOOK_TOPICS.join(', ')}, or event types, separated by commas; by default all but secrets`],
       new Option('--format <format>', 'format of the messages').choices(WEBHOOK_FORMATS),
       new Option('--per <unit>', 'send one event per changed key, which is the default, or one per batch').choices(['key', 'batch']),
     ],

@@ -1,10 +1,11 @@
 'use client';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { Download, Radio } from 'lucide-react';
+import { Download, Eraser, Radio } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { useMemo, useRef, useState } from 'react';
+import { Suspense, useMemo, useRef, useState } from 'react';
 import { useAddress } from '@/app/_client/address.ts';
+import { administers } from '@/components/access/administers.ts';
 import { AuditFilters } from '@/components/audit/audit-filters.tsx';
 import { AuditTable } from '@/components/audit/audit-table.tsx';
 import type { NamedField } from '@/components/audit/describe.ts';
@@ -18,6 +19,7 @@ import { paths } from '@/components/paths.ts';
 import { Moment, useZoneChoice } from '@/components/time.tsx';
 import { Button } from '@/components/ui/button.tsx';
 import { cx } from '@/components/ui/cx.ts';
+import { lazyPart } from '@/components/ui/lazy-part.ts';
 import { Page } from '@/components/ui/page.tsx';
 import { isForPage, usePageKeys } from '@/components/ui/page-keys.ts';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
@@ -36,6 +38,8 @@ import { useAuditTail } from './use-audit-tail.ts';
 import { useExport } from './use-export.tsx';
 import { useDocumentChange } from './use-document-change.ts';
 import { isConfmanError } from '@/lib/client/errors.ts';
+
+const RedactDialog = lazyPart(async () => (await import('./redact-dialog.tsx')).RedactDialog);
 
 /** Page with all changes to the cluster. They can be filtered, followed live, opened and exported. */
 export function AuditPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
@@ -76,6 +80,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
       actions={
         <>
           <LiveSwitch on={following} onChange={(on) => go((now) => now, on)} />
+          <Redact />
           <Button onClick={exporting.start} disabled={exporting.running} title={auditText.exportTitle}>
             <Download aria-hidden />
             {auditText.export}
@@ -118,6 +123,20 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
         )}
       </div>
     </Page>
+  );
+}
+
+function Redact(): ReactElement | null {
+  const [isOpen, setOpen] = useState(false);
+  if (!administers(useConsole().session)) return null;
+  return (
+    <>
+      <Button look="quiet" onClick={() => setOpen(true)}>
+        <Eraser aria-hidden />
+        {auditText.redact}
+      </Button>
+      <Suspense>{isOpen ? <RedactDialog onClose={() => setOpen(false)} /> : null}</Suspense>
+    </>
   );
 }
 

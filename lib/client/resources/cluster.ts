@@ -25,6 +25,10 @@ import type { Exchange } from '../exchange.ts';
 import type { PageOptions } from '../listing.ts';
 import type { Answer, CallOptions, ReadOptions, WriteOptions } from '../types.ts';
 import type { ActivateKeyRequest, EncryptionStatus, KeyActivated } from '../../contract/schemas/encryption.ts';
+import type { Redaction, RedactionRequest } from '../../contract/schemas/redaction.ts';
+
+/** A redaction reads every message of the cluster, so it gets the longest wait that a node allows. */
+const REDACTION_WAIT_MS = 30_000;
 
 /** Methods of `/cluster`. */
 export class Cluster {
@@ -47,6 +51,21 @@ export class Cluster {
   /** Enables encryption, or rotates the key. Every member needs the key in its key file. */
   async activateKey(body: ActivateKeyRequest, options: WriteOptions = {}): Promise<Answer<KeyActivated>> {
     return this.#exchange.call({ kind: 'write', method: 'PUT', path: '/api/v1/cluster/encryption', body, options, repeatable: 'key' });
+  }
+
+  /** Erases a text from all messages, change requests, descriptions and audit events. This cannot be undone. */
+  async redact(body: RedactionRequest, options: WriteOptions = {}): Promise<Answer<Redaction>> {
+    return this.#redact('confirm', body, options);
+  }
+
+  /** Returns what `redact` would erase. */
+  async dryRunRedact(body: RedactionRequest, options: WriteOptions = {}): Promise<Answer<Redaction>> {
+    return this.#redact('dryRun', body, options);
+  }
+
+  async #redact(flag: string, body: RedactionRequest, given: WriteOptions): Promise<Answer<Redaction>> {
+    const [path, options] = [`/api/v1/redactions?${flag}=true`, { ...given, maxWaitMs: given.maxWaitMs ?? REDACTION_WAIT_MS }];
+    return this.#exchange.call({ kind: 'write', method: 'POST', path, body, options, repeatable: 'always' });
   }
 
   /**

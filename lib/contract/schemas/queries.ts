@@ -122,6 +122,9 @@ export type ConfirmQuery = z.infer<typeof ConfirmQuery>;
 export const PolicyQuery = DryRunQuery.extend({ confirm: flag(false, 'Saves a review rule although too few users could approve') });
 export type PolicyQuery = z.infer<typeof PolicyQuery>;
 
+export const RedactionQuery = DryRunQuery.extend({ confirm: flag(false, '`true`: required, because a redaction cannot be undone') });
+export type RedactionQuery = z.infer<typeof RedactionQuery>;
+
 export const RequestsQuery = z.strictObject({
   state: orNull(z.enum(REQUEST_STATES)),
   waitingFor: orNull(z.literal('me').meta({ description: 'Only requests on which the caller has to act' })),

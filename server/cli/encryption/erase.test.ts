@@ -1,5 +1,7 @@
 /** An administrator erases a leaked password wherever it lies. */
 import { hash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { EncryptionBed } from '../../http/testing/encryption-bed.ts';
 import { put } from '../../http/testing/review-bed.ts';
@@ -40,4 +42,17 @@ test("a purge discards other users' drafts on request, also of a user without ac
   expect(await n.show(ann, 1)).toMatchObject({ state: 'closed', changes: [{ purged: true }, { value: 'work' }] });
   expect([(await n.show(ann, 3)).state, (await n.show(ann, 4)).state]).toEqual(['draft', 'open']);
   expect((await api.get('/api/v1/audit?action=config.purged')).text).toContain('2 drafts discarded');
+});
+
+test('redact previews, needs a confirmation, says what it has erased, and never prints the text', async () => {
+  const n = await EncryptionBed.start();
+  await cli(n, 'put shop k v -m was:hunter2');
+  writeFileSync(join(bed.cwd, 'leaked'), 'hunter2\r\n');
+  expect((await cli(n, 'redact')).code).toBe(2);
+  expect((await cli(n, 'redact --text-file leaked')).stderr).toContain('needs --yes');
+  const places = '2 texts\n  1 in history of shop\n  1 in audit of shop\n';
+  expect((await cli(n, 'redact --text-file leaked --dry-run --yes')).stdout).toBe(`Would redact ${places}`);
+  expect((await cli(n, 'redact --text-file leaked --yes')).stdout).toBe(`Redacted ${places}`);
+  expect((await cli(n, 'history shop k')).stdout).toContain('was:███████');
+  expect((await cli(n, 'redact --text-file leaked --yes')).stdout).toMatch(/^No message/);
 });

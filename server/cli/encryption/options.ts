@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import type { Register } from '../program.ts';
 import { yesOption } from '../shared-options.ts';
 
-/** Adds `encryption` and `purge`. */
+/** Adds `encryption`, `purge` and `redact`. */
 export function addEncryptionCommands(command: Register, program: Command): void {
   const encryption = program.command('encryption').description('manage encryption at rest');
   const wait = ['--wait', 'wait until no rewrite, purge or scrub is left; reads linearizably, and has no time limit'] as const;
@@ -36,6 +36,17 @@ export function addEncryptionCommands(command: Register, program: Command): void
       ['--discard-drafts', "also close every user's drafts with a value of the key, and erase those values"],
       ['-m, --message <text>', 'the reason, for the audit log'],
       ['--dry-run', 'only show what would be erased, and which copies would remain'],
+      yesOption,
+    ],
+  );
+  command(
+    'redact',
+    'permanently erase a text, such as a pasted password, from messages, change requests and the audit log',
+    async () => (await import('./redact.ts')).redact,
+    [
+      ['--text-file <file>', 'the text, without a final line break; - for standard input'],
+      ['-m, --message <text>', 'the reason, for the audit log'],
+      ['--dry-run', 'only show where the text is'],
       yesOption,
     ],
   );

@@ -47,6 +47,7 @@ export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]
     await print(io, output, data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
     return io.stderr.write(
       'confman: if the value is a credential, change it: clients and older backups still have it\n' +
+        `confman: messages and comments stay; if one has the value, see ${COMMAND} redact\n` +
         `confman: the nodes scrub their files in the background; see ${COMMAND} encryption status --wait\n`,
     );
   });

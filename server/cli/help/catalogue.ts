@@ -106,6 +106,7 @@ const CATALOGUE: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     'encryption activate': ['write', '3f9a1c0e5b7d2468 --yes --wait'],
     'encryption status': ['read', '', '--wait'],
     purge: ['write', 'shop/prod db/pool 1 --dry-run', "shop/prod db/password 3 4 -m 'Stored by mistake'"],
+    redact: ['write', '--text-file leaked.txt --dry-run'],
   },
   Webhooks: {
     'webhooks list': ['read', ''],

@@ -97,6 +97,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   const tried = (await api.tryAccess({ issuer: rule.issuer, claims: { groups: [namespace] } })).data;
   if (tried.rules.join() !== namespace) throw new Error('the rule does not fit');
   await api.deleteAccessRule(namespace);
+  await api.redactText({ text: 'not in any message' }, { dryRun: 'true' });
   await api.putWebhook(namespace, { url: 'https://hooks.invalid/a', paused: true });
   await api.getWebhook(namespace);
   await api.listWebhooks();

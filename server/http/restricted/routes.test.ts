@@ -68,7 +68,7 @@ const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader
   whoAmI signIn createSignInLink signOut startSignIn finishSignIn signInWithPassword
   listPeople endSessions listUsers inviteUser resetUser removeUser removeAccess updateUser revokeInvitation listLeftovers changePassword
   clusterStatus transferLeader replicaJournal openapi labState setLab health readiness readability metrics addMember removeMember join
-  encryptionStatus activateEncryptionKey
+  encryptionStatus activateEncryptionKey redactText
   readRegistry placement createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove`.split(/\s+/);
 
 const routes = routeTable(true);

@@ -1,10 +1,12 @@
-/** Routes of encryption at rest and of purges. */
+/** Routes of encryption at rest, purges and redactions. */
 import * as z from 'zod';
 import * as schemas from '../../../lib/contract/schemas/encryption.ts';
-import { BatchQuery } from '../../../lib/contract/schemas/queries.ts';
+import { BatchQuery, RedactionQuery } from '../../../lib/contract/schemas/queries.ts';
+import { Redaction, RedactionRequest } from '../../../lib/contract/schemas/redaction.ts';
 import { activateKey } from '../../services/encryption/activate.ts';
 import { encryptionStatus } from '../../services/encryption/status.ts';
 import { dryRunPurge, purge } from '../../services/purge/purge.ts';
+import { dryRunRedaction, redact } from '../../services/purge/redact.ts';
 import { readAnswer, wroteAnswer } from '../answer.ts';
 import { route } from '../route.ts';
 
@@ -49,5 +51,22 @@ export const encryptionRoutes = [
       query.dryRun
         ? readAnswer(await dryRunPurge(api.services, call, { namespace, key, revisions, discardDrafts }))
         : wroteAnswer(await purge(api.services, write(), { namespace, key, revisions, discardDrafts }, message)),
+  }),
+  route<RedactionQuery, RedactionRequest>({
+    id: 'redactText',
+    method: 'POST',
+    path: '/api/v1/redactions',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Erase a text from messages',
+    description:
+      'Masks a text in all messages, change requests, descriptions and audit events of the cluster, but not in values. Needs `confirm=true` or `dryRun=true`. After a failure, repeat it.',
+    query: RedactionQuery,
+    body: RedactionRequest,
+    answers: { 200: { description: 'What was redacted; with `dryRun`, what would be', schema: Redaction } },
+    handle: async ({ api, call, query, body }) =>
+      query.dryRun
+        ? readAnswer(await dryRunRedaction(api.services, call, body.text))
+        : wroteAnswer(await redact(api.services, call, body, query.confirm)),
   }),
 ];

@@ -40,7 +40,7 @@ export const webhookRoutes = [
     kind: 'write',
     summary: 'Create or change a webhook',
     description:
-      'Omitted fields keep their values. By default a new webhook gets all events from now on, as JSON. Its signing secret is returned once.',
+      'Omitted fields keep their values. By default a new webhook gets all topics except `secrets` from now on, as JSON. Its signing secret is returned once.',
     body: schemas.PutWebhookRequest,
     headers: HEADERS,
     answers: {

@@ -10,14 +10,14 @@ import { connectMemory } from '../../state/database.ts';
 import { Reviewed } from './review-bed.ts';
 import { ShardsBed, entry } from './shards-bed.ts';
 import type { SuiteAnswer, SuiteRequest } from './suite-api.ts';
-import { TEST_SETTINGS } from './test-api.ts';
+import { TEST_SETTINGS, type TestApiOptions } from './test-api.ts';
 
 export const OLD_KEY = Buffer.alloc(32, 1);
 export const NEW_KEY = Buffer.alloc(32, 2);
 
 export class EncryptionBed extends Reviewed {
-  static async start(): Promise<EncryptionBed> {
-    const bed = await ShardsBed.start();
+  static async start(options: TestApiOptions = {}): Promise<EncryptionBed> {
+    const bed = await ShardsBed.start(options);
     onTestFinished(async () => bed.apis.close());
     bed.apis.cluster.raiseLevel();
     const started = new EncryptionBed(bed, new Map([['root', bed.apis.adminKey]]), 'shop');

@@ -17,7 +17,7 @@ import { type RequestName, outOfDate } from './errors.ts';
 import { PIPELINE_LEVEL, hasPipelineLevel } from './level.ts';
 import { findRequest } from './read.ts';
 import { type Submitted, stepBody, submit } from './submit.ts';
-import { revealRequired, withRestricted } from '../restricted/permission.ts';
+import { withRestricted } from '../restricted/permission.ts';
 
 type LiveEntry = AnswerOf<'entryHeads'>[number];
 
@@ -146,7 +146,7 @@ export async function revertRequest(services: Services, call: WriteCall, name: R
     const revision = published.revisions[at] ?? 0;
     if (revision === replaced) return [];
     if (replaced === 0) return [{ ...NO_VALUE, op: 'delete', key, revision }];
-    if (restricted === true) throw revealRequired('reverting', namespace, key);
+    if (restricted === true) throw services.readAudit.refuse(call, 'reverting', namespace, key);
     if (base === null)
       throw new ServiceError(
         'revision-not-found',

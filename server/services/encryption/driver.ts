@@ -10,6 +10,7 @@ import type { AnswerOf, EncryptionState } from '../../state/types.ts';
 import type { MovePorts } from '../moves/ports.ts';
 import { drivePurge } from '../purge/drive.ts';
 import { hasScrubbed, isReachable } from './status.ts';
+import { WebhookRewriter } from './webhooks.ts';
 import { fullNodes } from '../../../lib/contract/cluster-health.ts';
 import { missingKeyIds } from '../../encryption/keyring.ts';
 
@@ -23,6 +24,7 @@ const HANDOVER_MS = 2_000;
 export class EncryptionDriver {
   readonly #engine: Engine;
   readonly #ports: MovePorts;
+  readonly #webhooks: WebhookRewriter;
   /** Groups in which each unfinished purge is done. */
   #purged = new Map<number, Set<string>>();
   #nextHandoverMs = 0;
@@ -30,6 +32,7 @@ export class EncryptionDriver {
   constructor(engine: Engine, ports: MovePorts) {
     this.#engine = engine;
     this.#ports = ports;
+    this.#webhooks = new WebhookRewriter(engine, ports);
   }
 
   leads(): boolean {
@@ -41,13 +44,15 @@ export class EncryptionDriver {
     if (!this.leads()) return false;
     const state = this.#engine.read(DEFAULT_GROUP, { type: 'encryption' }).data;
     if (missingKeyIds(state, this.#engine.keyring.ids()).length > 0) await this.#handOver(state);
-    if (!state.isScrubDue) return false;
+    if (!state.isScrubDue) return this.#webhooks.step(state);
     // The registry is read last, so it has every group that existed when the work began.
     const purges = this.#engine.read(DEFAULT_GROUP, { type: 'purges' }).data;
     const registry = this.#engine.read(DEFAULT_GROUP, { type: 'registry' }).data;
     const others = registry.groups.flatMap((group) => (group.id === DEFAULT_GROUP || group.state === 'retired' ? [] : group.id));
     const groups = [...others, DEFAULT_GROUP];
     await this.#purge(purges, groups);
+    // Previous keys are required only until the rewrite of values has finished, so webhooks come before it.
+    if (await this.#webhooks.step(state)) return true;
     if (state.cursor === null && purges.length === 0) await this.#finish(state, groups);
     // Only a recovery can start a rewrite while a move is in progress.
     if (state.cursor !== null && !isMoving(registry)) for (const group of groups) if (!(await this.#rewrite(group, state))) break;

@@ -17,6 +17,7 @@ const FREEING: ReadonlySet<CommandBody['type']> = new Set([
   'void-range',
   'purge-values',
   'finish-purge',
+  'redact',
   'finish-scrub',
 ]);
 

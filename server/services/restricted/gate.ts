@@ -10,7 +10,7 @@ import type { Waits } from '../access/waits.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { ServiceError } from '../errors.ts';
 import type { Rules } from '../rules/rules.ts';
-import { canReveal, revealRequired } from './permission.ts';
+import { canReveal } from './permission.ts';
 import type { ReadAudit } from './read-audit.ts';
 import { type Redaction, type ValueName, redactorOf } from './redact.ts';
 
@@ -91,7 +91,7 @@ export class ValueGate {
         if (!by.isRestricted(name.namespace, name.key)) return false;
         if (call.restricted === 'omit') return true;
         if (call.restricted === 'compare') return !by.mayReveal(name.namespace);
-        if (!by.mayReveal(name.namespace)) throw revealRequired('reading', name.namespace, name.key);
+        if (!by.mayReveal(name.namespace)) throw this.#audit.refuse(call, 'reading', name.namespace, name.key);
         revealed.push(name);
         return false;
       },

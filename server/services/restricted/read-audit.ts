@@ -9,7 +9,9 @@ import { CLUSTER_GROUP } from '../access/place.ts';
 import { maxWaitOf } from '../access/replica-reads.ts';
 import type { Call } from '../call.ts';
 import { ServiceError } from '../errors.ts';
+import { revealRequired } from './permission.ts';
 import type { ValueName } from './redact.ts';
+import { RefusalAudit, REFUSALS_LEVEL } from './refusal-audit.ts';
 
 /** Most events that the command `audit-reads` accepts. */
 const AUDITED_READS_MAX = 200;
@@ -28,12 +30,13 @@ function eventOf({ principal: { keyId, name } }: Call, value: ValueName): Audite
 }
 
 export class ReadAudit {
-  readonly #engine: Pick<Engine, 'propose' | 'nodeId'>;
+  readonly #engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>;
   readonly #tickMs: () => number;
   readonly #auditedAtMs = new LRUCache<string, number>({ maxSize: EVENTS_MAX, sizeCalculation: () => 1 });
   readonly #buffer: AuditedRead[] = [];
+  readonly #refusals = new RefusalAudit();
 
-  constructor(engine: Pick<Engine, 'propose' | 'nodeId'>, tickMs: () => number) {
+  constructor(engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>, tickMs: () => number) {
     this.#engine = engine;
     this.#tickMs = tickMs;
   }
@@ -67,6 +70,16 @@ export class ReadAudit {
     );
   }
 
+  /**
+   * Audits a refusal without waiting, and returns the error for the caller.
+   *
+   * @param action such as `reading`
+   */
+  refuse(call: Call, action: string, namespace: string, key: string): ServiceError {
+    if (this.#refusals.note(call, action, namespace, key, this.#tickMs())) void this.#flushRefusals();
+    return revealRequired(action, namespace, key);
+  }
+
   /** Audits a backup without waiting, because backups have to work without a quorum. */
   backup({ principal: { keyId, name } }: Call): void {
     const message = `From node ${this.#engine.nodeId}`;
@@ -76,7 +89,13 @@ export class ReadAudit {
 
   /** Commits the buffer. What is not confirmed stays for the next flush, and may then be recorded twice. */
   async flush(): Promise<void> {
-    await this.#drain(this.#buffer, '', COMMIT_MS);
+    await Promise.all([this.#drain(this.#buffer, '', COMMIT_MS), this.#flushRefusals()]);
+  }
+
+  /** Refusals have a buffer of their own, in which they wait for the end of an upgrade without holding up reads. */
+  async #flushRefusals(): Promise<void> {
+    const { buffer } = this.#refusals;
+    if (buffer.length > 0 && this.#engine.view(CLUSTER_GROUP).level >= REFUSALS_LEVEL) await this.#drain(buffer, '', COMMIT_MS);
   }
 
   /** Commits events and removes them from the list. @returns whether none are left */

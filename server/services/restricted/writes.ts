@@ -3,7 +3,7 @@ import { isRestricted } from '../../../lib/contract/restricted.ts';
 import type { CommandBody } from '../../state/types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
-import { canReveal, revealRequired } from './permission.ts';
+import { canReveal } from './permission.ts';
 
 interface Put {
   readonly op: string;
@@ -29,9 +29,15 @@ export function blindPuts(
 }
 
 /** Returns the command to propose in place of a direct write. @throws ServiceError `reveal-required` */
-export function checkRestrictedWrite(services: Pick<Services, 'rules'>, call: Call, namespace: string, body: CommandBody): CommandBody {
+export function checkRestrictedWrite(
+  services: Pick<Services, 'rules' | 'readAudit'>,
+  call: Call,
+  namespace: string,
+  body: CommandBody,
+): CommandBody {
   const { restrictions } = services.rules;
   if (restrictions.length === 0 || canReveal(call, namespace)) return body;
-  if (body.type === 'restore' && isRestricted(restrictions, namespace, body.key)) throw revealRequired('restoring', namespace, body.key);
+  if (body.type === 'restore' && isRestricted(restrictions, namespace, body.key))
+    throw services.readAudit.refuse(call, 'restoring', namespace, body.key);
   return body.type === 'write' ? { ...body, ...blindPuts(services, namespace, body.operations) } : body;
 }

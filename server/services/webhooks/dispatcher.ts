@@ -1,7 +1,8 @@
 /** Keeps one sender per webhook while this node leads `default`. It never waits for a sender, so a slow receiver delays no other. */
 import { CLUSTER_GROUP } from '../access/place.ts';
-import { storedOf, WEBHOOK_DOCUMENTS } from './model.ts';
+import { WEBHOOK_DOCUMENTS } from './model.ts';
 import { type Revision, Sender, type SenderOptions } from './sender.ts';
+import { readableOf } from './storage.ts';
 
 export class WebhookDispatcher {
   readonly #options: SenderOptions;
@@ -39,7 +40,8 @@ export class WebhookDispatcher {
     if (this.#read?.commonIndex === commonIndex) return this.#read.all;
     map.refresh();
     const all = engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.flatMap((row) => {
-      const hook = storedOf(row);
+      const hook = readableOf(engine, row);
+      if (hook === null) this.#options.warn({ webhook: row.name, error: 'its stored data was altered' }, 'webhook-failed');
       return hook === null ? [] : [{ name: row.name, revision: row.revision, hook }];
     });
     this.#read = { commonIndex, all };

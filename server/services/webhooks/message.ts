@@ -35,7 +35,7 @@ function requestNumberOf({ action, message }: CursorEvent): number | undefined {
 function pageOf(event: CursorEvent): string {
   const { action, namespace, key } = event;
   if (action.startsWith('access-rule.')) return '/access/rules';
-  if (namespace === null || action === 'namespace.deleted' || action.startsWith('policy.')) return '/audit';
+  if (namespace === null || action === 'namespace.deleted' || /^(?:policy|secret)\./.test(action)) return '/audit';
   const number = requestNumberOf(event);
   if (number !== undefined) return `/requests/${namespace}?number=${number}`;
   return key === null ? `/namespace/${namespace}` : `/history/${namespace}?key=${encodeURIComponent(key)}`;

@@ -2,11 +2,7 @@
 import type { Webhook, WebhookDelivery } from '../../../lib/contract/schemas/webhooks.ts';
 import { covers, overlap } from '../../../lib/contract/scope.ts';
 import { topicOf } from '../../../lib/contract/webhooks.ts';
-import type { DocumentRow } from '../../state/types.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
-
-/** Lowest level at which webhooks have batches and the topic `secrets`, and are encrypted. */
-export const WEBHOOKS_LEVEL = 6;
 
 export const DAY_MS = 86_400_000;
 const BACKOFF_MS = { first: 5_000, max: 3_600_000 } as const;
@@ -44,10 +40,6 @@ export interface Attempt {
   readonly delivery: WebhookDelivery;
   /** The header of the response. */
   readonly retryAfter?: string | undefined;
-}
-
-export function storedOf(row: Pick<DocumentRow, 'content'> | null | undefined): StoredWebhook | null {
-  return JSON.parse(row?.content ?? 'null') as StoredWebhook | null;
 }
 
 export function progressOf({ start }: StoredWebhook, recorded: string | null): Progress {

@@ -1,9 +1,10 @@
 /** Manages webhooks, for cluster administrators. The URL is never returned, and a secret only by the change that creates it. */
 import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../../lib/contract/schemas/webhooks.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
-import { WEBHOOK_TOPICS } from '../../../lib/contract/webhooks.ts';
+import { DEFAULT_TOPICS, topicOf } from '../../../lib/contract/webhooks.ts';
 import { historyOf } from '../../consistency/judge.ts';
 import type { DocumentRow } from '../../state/types.ts';
+import { WEBHOOKS_LEVEL } from '../../state/webhooks/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
@@ -16,18 +17,9 @@ import { urlFault } from '../outbound/rules.ts';
 import { timeOf } from '../rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../rules/documents.ts';
 import { deliver, SECRET_PREFIX } from './message.ts';
-import {
-  type Cursors,
-  DAY_MS,
-  failureAt,
-  progressOf,
-  stateOf,
-  storedOf,
-  type StoredWebhook,
-  WEBHOOK_DOCUMENTS,
-  WEBHOOKS_LEVEL,
-} from './model.ts';
+import { type Cursors, DAY_MS, failureAt, progressOf, stateOf, type StoredWebhook, WEBHOOK_DOCUMENTS } from './model.ts';
 import { slackLine } from './slack.ts';
+import { contentOf, readableOf, storedOf } from './storage.ts';
 
 const WEBHOOKS_MAX = 50;
 
@@ -50,7 +42,7 @@ const invalidUrl = (detail: string): ServiceError => new ServiceError('invalid-b
 
 function viewOf({ engine }: Services, row: DocumentRow): Webhook {
   const { name, revision } = row;
-  const hook = existing(name, storedOf(row));
+  const hook = existing(name, storedOf(engine, row));
   const progress = progressOf(hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name }).data);
   const state = stateOf(hook, historyOf(engine, CLUSTER_GROUP));
   const failure = state === 'active' ? failureAt(progress, revision) : null;
@@ -88,13 +80,16 @@ export async function getWebhook(services: Services, call: Call, name: string): 
   };
 }
 
-/** @param note text for the audit event, after the host */
+/**
+ * @param note text for the audit event, after the host
+ * @param next null deletes the webhook, even if it cannot be decrypted
+ */
 async function change(
   services: Services,
   call: WriteCall,
   { name, expected }: WebhookTarget,
   note: string,
-  next: (current: StoredWebhook | null) => StoredWebhook | null,
+  next: ((current: StoredWebhook | null) => StoredWebhook) | null,
 ): Changed {
   requireCluster(call.principal);
   const written = await changeDocument(services, call, { kind: 'webhook', name }, (row) => {
@@ -103,14 +98,22 @@ async function change(
         'version-conflict',
         row === null ? `there is no webhook ${name}` : `the webhook ${name} exists at revision ${row.revision}`,
       );
-    const hook = next(storedOf(row));
-    const { host } = new URL(existing(name, hook ?? storedOf(row)).url);
-    return { content: hook === null ? null : JSON.stringify(hook), message: note === '' ? host : `${host}, ${note}`, weakens: false };
+    const { engine } = services;
+    const hook = next?.(storedOf(engine, row)) ?? null;
+    const url = (hook ?? readableOf(engine, existing(name, row)))?.url;
+    const host = url === undefined ? '' : new URL(url).host;
+    return {
+      content: hook === null ? null : contentOf(engine, name, hook),
+      message: note === '' ? host : `${host}, ${note}`,
+      weakens: false,
+    };
   });
   // The secret is read back, so that a retry with an idempotency key gets the one that was stored.
   const { revision } = written.data;
   const query = { type: 'documentHistory', kind: 'webhook', name, beforeRevision: revision + 1, rowsMax: 2 } as const;
-  const [secret = null, before] = (await services.reads.ofCluster(query, linearizable(call))).data.rows.map((row) => storedOf(row)?.secret);
+  const [secret = null, before] = (await services.reads.ofCluster(query, linearizable(call))).data.rows.map(
+    (row) => readableOf(services.engine, row)?.secret,
+  );
   return {
     ...written,
     data: { name, revision, version: formatVersion(CLUSTER_GROUP, written.position), secret: secret === before ? null : secret },
@@ -137,8 +140,9 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   const fault = body.url === undefined ? null : urlFault(body.url, settings.webhookAllow);
   if (fault !== null) throw invalidUrl(fault);
   // An older leader would ignore these settings.
-  await requireDocuments(services, call, body.batch === true ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
-  const known = storedOf((await readDocument(services, linearizable(call), 'webhook', target.name)).data.document);
+  const isNew = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
+  await requireDocuments(services, call, isNew ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
+  const known = storedOf(services.engine, (await readDocument(services, linearizable(call), 'webhook', target.name)).data.document);
   const start = known === null ? await ends(services, call) : null;
   const history = historyOf(engine, CLUSTER_GROUP);
   const create = (): StoredWebhook => {
@@ -146,7 +150,7 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
     if (engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.length >= WEBHOOKS_MAX)
       throw new ServiceError('invalid-body', `a cluster has at most ${WEBHOOKS_MAX} webhooks`);
     const identity = { id: drawId(services), secret: drawSecret(services), previous: null, start: existing(target.name, start) };
-    return { ...identity, url: body.url, namespaces: [], events: [...WEBHOOK_TOPICS], format: 'json', state: 'active', history };
+    return { ...identity, url: body.url, namespaces: [], events: [...DEFAULT_TOPICS], format: 'json', state: 'active', history };
   };
   const state = body.paused === undefined ? null : body.paused ? 'paused' : 'active';
   return change(services, call, target, state ?? '', (current) => {
@@ -157,7 +161,7 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
 }
 
 export function deleteWebhook(services: Services, call: WriteCall, target: WebhookTarget): Changed {
-  return change(services, call, target, '', () => null);
+  return change(services, call, target, '', null);
 }
 
 export function rotateWebhookSecret(services: Services, call: WriteCall, name: string): Changed {
@@ -178,7 +182,7 @@ export function pauseAfterFailures(services: Services, call: WriteCall, target: 
 /** Sends a test message from this node, even if the webhook is paused. */
 export async function testWebhook(services: Services, call: Call, name: string, origin: string): Promise<WebhookDelivery> {
   requireCluster(call.principal);
-  const hook = existing(name, storedOf((await readDocument(services, linearizable(call), 'webhook', name)).data.document));
+  const hook = existing(name, storedOf(services.engine, (await readDocument(services, linearizable(call), 'webhook', name)).data.document));
   const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
   const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.nowMs()), data };
   const body = hook.format === 'slack' ? { text: slackLine(message, null) } : message;

@@ -4,6 +4,7 @@
  */
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { CommandResult, DocumentKind, PeopleCommandBody } from '../types.ts';
+import { WEBHOOKS_LEVEL } from '../webhooks/types.ts';
 import type { ApplyContext } from './context.ts';
 
 type PutDocument = Extract<PeopleCommandBody, { type: 'put-document' }>;
@@ -42,6 +43,11 @@ function actionOf({ kind, content, weakens }: PutDocument): AuditAction {
 export function applyPutDocument(context: ApplyContext, body: PutDocument): CommandResult {
   const { statements, position, timeMs, actor, progress } = context;
   const { kind, name, content, message } = body;
+  // A webhook that was prepared before the activation of a key is refused, but its secrets are in the log.
+  if (kind === 'webhook' && progress.level >= WEBHOOKS_LEVEL && body.expectedEpoch < context.encryption.epoch) {
+    context.changeEncryption({ isScrubDue: true });
+    context.scrubUnlessRewriting();
+  }
   if (body.expectedEpoch !== progress.guard) return { kind: 'refused', code: 'rules-changed', epoch: progress.guard };
   const revision = (statements.lastDocument.get({ kind, name })?.revision ?? 0) + 1;
   statements.insertDocument.run({

@@ -21,6 +21,7 @@ import { userStatements } from '../users/statements.ts';
 import { prepareRolloutStore } from '../rollouts/store.ts';
 import { prepareEncryptionRow } from '../encryption/schema.ts';
 import { prepareValueTables } from '../encryption/value-tables.ts';
+import { prepareRedact } from '../redaction/texts.ts';
 import { preparePurgeStore } from '../purge/schema.ts';
 
 function entryStatements({ sqlite, db }: Connection) {
@@ -324,6 +325,7 @@ export function prepareStatements(connection: Connection) {
     requests: () => prepareRequestStore(db),
     encryption: () => prepareEncryptionRow(db),
     valueTables: () => prepareValueTables(connection.sqlite),
+    redact: () => prepareRedact(connection.sqlite),
     purges: () => preparePurgeStore(db),
     rollouts: () => prepareRolloutStore(db),
     namespaceTables: () => prepareNamespaceTables(connection),

@@ -1,6 +1,8 @@
 /** Finds the keys that a state needs, without having any of them. */
 import { KEY_ID_END, keyIdOf } from '../../encryption/envelope.ts';
+import { webhookKeyId } from '../../encryption/webhook-content.ts';
 import type { Connection } from '../database.ts';
+import { prepareWebhookRevisions } from '../webhooks/read.ts';
 import { prepareEncryptionRow } from './schema.ts';
 import { VALUE_TABLES } from './types.ts';
 import { prepareValueTables } from './value-tables.ts';
@@ -24,5 +26,6 @@ export function readKeyUse({ sqlite, db }: Connection): KeyUse {
   }
   // These envelopes are stored as text.
   for (const { stored } of prepareValueTables(sqlite).idempotency.rowsAfter(0)) ids.add(keyIdOf(stored ?? ''));
+  for (const { content } of prepareWebhookRevisions(sqlite)()) ids.add(webhookKeyId(content));
   return { epoch, recorded: keyId === null ? [] : [keyId, ...previousKeyIds], stored: [...ids].filter((id) => id !== null) };
 }

@@ -4,6 +4,8 @@ import { findHead } from '../apply/entries.ts';
 import { parseRegistry } from '../registry-content.ts';
 import { refuseWhileMoving } from '../apply/registry.ts';
 import type { Commands } from '../commands/declaration.ts';
+import { applyRedact } from '../redaction/apply.ts';
+import { REDACT_FIELDS } from '../redaction/types.ts';
 import type { CommandResult } from '../types.ts';
 import { PURGE_FIELDS, type PurgeCommandBody, type PurgeRow, type PurgeTarget } from './types.ts';
 
@@ -60,4 +62,5 @@ export const PURGE_COMMANDS: Commands<PurgeCommandBody['type']> = {
   'begin-purge': { ...ofGroup, fields: PURGE_FIELDS['begin-purge'], apply: begin },
   'purge-values': { ...ofGroup, fields: PURGE_FIELDS['purge-values'], apply: purgeValues },
   'finish-purge': { ...ofGroup, fields: PURGE_FIELDS['finish-purge'], apply: finish },
+  redact: { level: 6, scope: 'group', fields: REDACT_FIELDS, apply: applyRedact },
 };

@@ -11,7 +11,7 @@ import type { PurgeQueries, PurgeTarget } from './types.ts';
 /** Most rows that one page examines. */
 const SCAN_ROWS = 2000;
 
-type Readers = { readonly [N in keyof PurgeQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+type Readers = { readonly [N in Exclude<keyof PurgeQueries, 'textRows'>]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
 
 /** Whether the body of a request may have had a purged value. A refusal does not say what was sent. */
 function mayHaveCarried(result: CommandResult, { key, revisions }: PurgeTarget, requests: ReadonlySet<number>): boolean {

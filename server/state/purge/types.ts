@@ -1,5 +1,6 @@
 /** Commands and queries of purges, from level 5 on. They are part of the contract in `../types.ts`. */
 import { type Infer, type InferShape, checked, count, flag, list, object, oneOf, text } from '../commands/fields.ts';
+import type { RedactBody, RedactionQueries } from '../redaction/types.ts';
 
 /** Most revisions in one command. Each takes an ordinal of the audit. */
 const REVISIONS_MAX = 200;
@@ -29,9 +30,11 @@ export const PURGE_FIELDS = {
   'finish-purge': { id: count },
 };
 
-export type PurgeCommandBody = {
-  [T in keyof typeof PURGE_FIELDS]: { readonly type: T } & InferShape<(typeof PURGE_FIELDS)[T]>;
-}[keyof typeof PURGE_FIELDS];
+export type PurgeCommandBody =
+  | {
+      [T in keyof typeof PURGE_FIELDS]: { readonly type: T } & InferShape<(typeof PURGE_FIELDS)[T]>;
+    }[keyof typeof PURGE_FIELDS]
+  | RedactBody;
 
 export interface UnfinishedPurge {
   readonly id: number;
@@ -42,7 +45,7 @@ export interface UnfinishedPurge {
   readonly groups: readonly string[];
 }
 
-export interface PurgeQueries {
+export interface PurgeQueries extends RedactionQueries {
   /** Unfinished purges, oldest first. For `default` only. */
   purges: { readonly q: object; readonly a: readonly UnfinishedPurge[] };
   /** Rows to erase. A page may be empty and still have more: continue with `after` = `next`. */

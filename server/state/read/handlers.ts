@@ -32,11 +32,12 @@ import { type ValueReader, prepareStoredReader } from './revision-rows.ts';
 import { type SearchTools, prepareNextNamespace, searchEntries } from './search.ts';
 import type { TermTable } from './terms.ts';
 import { prepareTouched } from './touched.ts';
-import { prepareEventPages, prepareWebhookProgress } from '../webhooks/read.ts';
+import { prepareEventPages, prepareWebhookProgress, prepareWebhooksToEncrypt } from '../webhooks/read.ts';
 import { userStatements } from '../users/statements.ts';
 import { prepareRolloutReads } from '../rollouts/read.ts';
 import type { Keyring } from '../../encryption/keyring.ts';
 import { prepareEncryptionReads } from '../encryption/read.ts';
+import { readTextRows } from '../redaction/read.ts';
 import { preparePurgeReads } from '../purge/read.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The moment was read first. */
@@ -145,6 +146,7 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     keyCreators: (): Handlers['keyCreators'] => () => tools.users.keyOrigins.all(),
     localUsers: (): Handlers['localUsers'] => () => tools.users.localUsers.all(),
     webhookProgress: () => prepareWebhookProgress(db),
+    webhooksToEncrypt: () => prepareWebhooksToEncrypt(connection.sqlite),
     eventsAfter: () => prepareEventPages(db),
     paths: () => preparePaths(connection, tools.valueOf, tools.nextNamespace),
     move: (): Handlers['move'] => (query) => kept.records().find((record) => record.move === query.move) ?? null,
@@ -156,6 +158,7 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     purges: () => tools.purges.purges,
     purgeRows: () => tools.purges.purgeRows,
     purgeFacts: () => tools.purges.purgeFacts,
+    textRows: (): Handlers['textRows'] => (query, moment) => readTextRows(connection.sqlite, query, moment),
     hash: (): Handlers['hash'] => () => contentHash(connection),
   });
   return { handlers, singles };

@@ -7,7 +7,9 @@ import type { CommandResult } from '../types.ts';
 const AUDITED_READS_MAX = 200;
 
 const read = object({
-  action: oneOf(['secret.revealed', 'backup.created']),
+  action: checked(oneOf(['secret.revealed', 'backup.created', 'secret.refused']), (action, coding) => {
+    if (action === 'secret.refused') coding.needs(6);
+  }),
   actor: object({ keyId: text, name: text }),
   namespace: nullable(text),
   key: nullable(text),

@@ -22,4 +22,16 @@ export const LEVEL_6_SAMPLES: readonly CommandBody[] = [
     },
   },
   { ...REQUEST, number: 2, iteration: 1, step: { kind: 'supersede', text: 'A later commit', keeps: false } },
+  {
+    type: 'redact',
+    by: { keyId: 'key_1', name: 'ann' },
+    message: 'Why',
+    length: 8,
+    rows: [{ table: 'audit', id: 7, size: 20, spans: [{ field: 0, at: 3 }] }],
+  },
+  { type: 'encrypt-webhooks', epoch: 9, rows: [{ name: 'deploy', revision: 2, content: 'envelope:AQ==' }] },
+  {
+    type: 'audit-reads',
+    reads: [{ action: 'secret.refused', actor: { keyId: 'key_1', name: 'ann' }, namespace: 'shop', key: 'k', revision: null, message: '' }],
+  },
 ];

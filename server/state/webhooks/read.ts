@@ -1,5 +1,7 @@
+import type { Database } from 'better-sqlite3';
 import { and, asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { webhookKeyId } from '../../encryption/webhook-content.ts';
 import { archiveRecordOf } from '../move-rows.ts';
 import { EVENT_FIELDS } from '../read/archive.ts';
 import { auditPlace } from '../read/audit.ts';
@@ -11,6 +13,7 @@ import { webhookProgress } from './schema.ts';
 
 const p = sql.placeholder;
 const PAGE_ROWS = 200;
+const ENCRYPTED_ROWS = 100;
 
 const lastIdAt = (index: number): number => (index + 1) * AUDIT_ORDINALS - 1;
 
@@ -21,6 +24,25 @@ export function prepareWebhookProgress(db: BetterSQLite3Database): (query: Query
     .where(eq(webhookProgress.name, p('name')))
     .prepare();
   return ({ name }) => select.get({ name })?.progress ?? null;
+}
+
+type StoredRevision = AnswerOf<'webhooksToEncrypt'>[number];
+
+/** Returns a function that lists all revisions of webhooks, as they are stored. */
+export function prepareWebhookRevisions(sqlite: Database): () => Iterable<StoredRevision> {
+  const select = sqlite.prepare<[], StoredRevision>(
+    "SELECT name, revision, content FROM documents WHERE kind = 'webhook' AND content IS NOT NULL",
+  );
+  return () => select.iterate();
+}
+
+export function prepareWebhooksToEncrypt(sqlite: Database): (query: Query<'webhooksToEncrypt'>) => AnswerOf<'webhooksToEncrypt'> {
+  const revisions = prepareWebhookRevisions(sqlite);
+  return ({ keyId }) => {
+    const rows: StoredRevision[] = [];
+    for (const row of revisions()) if (webhookKeyId(row.content) !== keyId && rows.push(row) === ENCRYPTED_ROWS) break;
+    return rows;
+  };
 }
 
 export function prepareEventPages(db: BetterSQLite3Database): (query: Query<'eventsAfter'>, moment: Moment) => AnswerOf<'eventsAfter'> {

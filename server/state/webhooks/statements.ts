@@ -1,6 +1,7 @@
-import { eq } from 'drizzle-orm';
+import { and, eq } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { p, value } from '../apply/placeholders.ts';
+import { documents } from '../schema.ts';
 import { webhookProgress } from './schema.ts';
 
 export function webhookStatements(db: BetterSQLite3Database) {
@@ -11,6 +12,12 @@ export function webhookStatements(db: BetterSQLite3Database) {
         .insert(webhookProgress)
         .values({ name: p('name'), ...set })
         .onConflictDoUpdate({ target: webhookProgress.name, set })
+        .prepare(),
+    replaceWebhook: () =>
+      db
+        .update(documents)
+        .set({ content: value<string>('content') })
+        .where(and(eq(documents.kind, 'webhook'), eq(documents.name, p('name')), eq(documents.revision, p('revision'))))
         .prepare(),
     dropWebhookProgress: () =>
       db

@@ -1,0 +1,42 @@
+/** Brings all revisions of all webhooks to the active key: after an activation, and after an upgrade or restore of an encrypted cluster. */
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
+import type { Engine } from '../../engine/types.ts';
+import type { EncryptionState } from '../../state/types.ts';
+import { WEBHOOKS_LEVEL } from '../../state/webhooks/types.ts';
+import type { MovePorts } from '../moves/ports.ts';
+
+/** Whether some webhook is not encrypted with the active key, and whether that has to wait for an upgrade. */
+export function webhookRewrite(engine: Engine, keyId: string | null): 'done' | 'due' | 'level-too-low' {
+  if (keyId === null || engine.read(DEFAULT_GROUP, { type: 'webhooksToEncrypt', keyId }).data.length === 0) return 'done';
+  return engine.view(DEFAULT_GROUP).level < WEBHOOKS_LEVEL ? 'level-too-low' : 'due';
+}
+
+export class WebhookRewriter {
+  readonly #engine: Engine;
+  readonly #ports: MovePorts;
+  /** Epoch of the rules at which nothing was left. Each change of a webhook or of the key begins a new one. */
+  #doneAt: number | null = null;
+
+  constructor(engine: Engine, ports: MovePorts) {
+    this.#engine = engine;
+    this.#ports = ports;
+  }
+
+  /** Rewrites one page. @returns whether there was one */
+  async step({ keyId, epoch }: EncryptionState): Promise<boolean> {
+    const engine = this.#engine;
+    if (keyId === null || engine.view(DEFAULT_GROUP).level < WEBHOOKS_LEVEL) return false;
+    const guard = engine.read(DEFAULT_GROUP, { type: 'guard' }).data;
+    if (guard === this.#doneAt) return false;
+    if (engine.read(DEFAULT_GROUP, { type: 'encryption' }).data.epoch !== epoch) return true;
+    const rows = engine.read(DEFAULT_GROUP, { type: 'webhooksToEncrypt', keyId }).data.map(({ name, revision, content }) => ({
+      name,
+      revision,
+      content: encryptWebhook(engine.keyring, keyId, name, decryptWebhook(engine.keyring, name, content)),
+    }));
+    if (rows.length === 0) this.#doneAt = guard;
+    else await this.#ports.propose(DEFAULT_GROUP, { type: 'encrypt-webhooks', epoch, rows });
+    return rows.length > 0;
+  }
+}

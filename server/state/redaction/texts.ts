@@ -1,0 +1,66 @@
+/** Where rows have texts that users wrote, and how a part of one is masked. */
+import type { Database } from 'better-sqlite3';
+import { REDACTION_MASK } from '../../../lib/contract/redaction.ts';
+import type { TextRow, TextSpan, TextTable } from './types.ts';
+
+interface TextColumn {
+  readonly name: string;
+  readonly isJson?: true;
+}
+
+export const TEXT_COLUMNS: Readonly<Record<TextTable, TextColumn>> = {
+  idempotency: { name: 'result', isJson: true },
+  change_requests: { name: 'head', isJson: true },
+  request_steps: { name: 'text' },
+  request_changes: { name: 'description' },
+  descriptions: { name: 'description' },
+  namespaces: { name: 'description' },
+  documents: { name: 'message' },
+  revisions: { name: 'message' },
+  audit: { name: 'message' },
+  archived_events: { name: 'message' },
+};
+
+/** Properties of stored JSON that hold users' texts. Like the mask, they are part of level 6. */
+const JSON_TEXTS: ReadonlySet<string> = new Set(['message', 'title', 'description', 'emergency', 'text']);
+
+function mapTexts(table: TextTable, content: string, change: (text: string, field: number) => string): string {
+  if (TEXT_COLUMNS[table].isJson !== true) return change(content, 0);
+  let field = 0;
+  return JSON.stringify(JSON.parse(content), (name, one: unknown) =>
+    typeof one === 'string' && JSON_TEXTS.has(name) ? change(one, field++) : one,
+  );
+}
+
+/** The occurrences of a text in the column of a row, from an offset on. */
+export function spansOf(table: TextTable, content: string, needle: string, from = 0): readonly TextSpan[] {
+  const spans: TextSpan[] = [];
+  mapTexts(table, content, (text, field) => {
+    for (let at = text.indexOf(needle, from); at !== -1; at = text.indexOf(needle, at + needle.length)) spans.push({ field, at });
+    return text;
+  });
+  return spans;
+}
+
+/** The mask is as long as the text, so offsets stay valid if a command is repeated or two redactions overlap. */
+export function masked(table: TextTable, content: string, spans: readonly TextSpan[], length: number): string {
+  const byField = new Map<number, number[]>();
+  for (const { field, at } of spans) byField.set(field, [...(byField.get(field) ?? []), at]);
+  return mapTexts(table, content, (text, field) => {
+    const units = text.split('');
+    for (const at of byField.get(field) ?? []) units.fill(REDACTION_MASK, at, at + length);
+    return units.join('').toWellFormed();
+  });
+}
+
+/** Rows are changed in place, so that no version changes. */
+export function prepareRedact(sqlite: Database): (row: TextRow, length: number) => void {
+  return ({ table, id, size, spans }, length) => {
+    const { name } = TEXT_COLUMNS[table];
+    const content = sqlite.prepare<[number], string | null>(`SELECT "${name}" FROM ${table} WHERE rowid = ?`).pluck().get(id);
+    if (content?.length !== size) return;
+    // The hash of a request would confirm a guess of the text.
+    const also = table === 'idempotency' ? ", request = ''" : '';
+    sqlite.prepare(`UPDATE ${table} SET "${name}" = ?${also} WHERE rowid = ?`).run(masked(table, content, spans, length), id);
+  };
+}
