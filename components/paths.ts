@@ -21,6 +21,8 @@ export const paths = {
   namespace: (namespace: string) => about('namespace', namespace),
   /** The environments below a path, side by side. */
   service: (path: string) => about('service', path),
+  /** The page of a path, with its Settings open. */
+  settings: (path: string) => about('service', path, { settings: 1 }),
   text: (namespace: string) => about('text', namespace),
   clients: (namespace: string, key?: string) => about('clients', namespace, { key }),
   /** One change, with its diff. */

@@ -1,7 +1,6 @@
 'use client';
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { useEnvironment } from '@/components/config/environment.tsx';
 import type { TransferFormat } from '@/components/config/transfer/parse-import.ts';
 import { exportName, writeExport } from '@/components/config/transfer/write-export.ts';
 import { keys } from '@/lib/queries/keys.ts';
@@ -37,10 +36,9 @@ export function useDeleteNamespace(namespace: string, onDone: () => void): Worki
   const { reader } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
-  const guarded = useEnvironment(namespace).protectedBy.length > 0;
   const mutation = useMutation({
     // The dialog has already asked the reader to type the name.
-    mutationFn: () => reader.client.namespaces.delete(namespace, guarded ? { confirm: namespace } : {}),
+    mutationFn: () => reader.client.namespaces.delete(namespace, { confirm: namespace }),
     onSuccess: ({ meta }) => {
       onDone();
       wrote(meta, { namespace, revisions: null, record: null });

@@ -6,14 +6,15 @@ import { settingsText } from '@/components/catalogue/settings.ts';
 import type { PolicyWork } from '@/components/config/dialogs/policy-dialog.tsx';
 import { byStage } from '@/components/config/stages.ts';
 import { isWithin } from '@/lib/contract/names.ts';
+import { matchLines } from '@/lib/contract/policy-text.ts';
 import type { Policy, PolicyChange, PolicyRevision } from '@/lib/contract/schemas/policies.ts';
 import { currentEntries } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { useConsole } from './console.tsx';
 import { useNamespaceNames } from './use-namespace-names.ts';
 
-function findingsOf({ weaker, warnings = [], approvers, mismatches }: PolicyChange, reviewChanged: boolean): readonly string[] {
-  const findings = [...weaker.map(settingsText.weaker), ...warnings];
+function findingsOf({ weaker, warnings = [], approvers, matches, mismatches }: PolicyChange, reviewChanged: boolean): readonly string[] {
+  const findings = [...weaker.map(settingsText.weaker), ...warnings, ...matchLines(matches)];
   if (reviewChanged && approvers !== undefined) findings.push(settingsText.couldApprove(approvers));
   if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
   return [

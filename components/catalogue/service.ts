@@ -51,7 +51,13 @@ export const serviceText = {
     paste: 'Paste an API key',
     createKey: 'Create read-only key',
     personal: 'Get a personal access token',
-    once: 'This key is shown only once. It can read this environment, and can be revoked under Access.',
+    once: (reveals: boolean | null) =>
+      `This key is shown only once. It can read this environment${
+        reveals === null ? '' : `, ${reveals ? 'including' : 'except'} its restricted values`
+      }, and can be revoked under Access.`,
+    restricted: (patterns: readonly string[]) => `Restricted here: ${patterns.join(', ')}`,
+    needsReveal: 'An application that reads these keys needs the reveal permission. Without it, reading the environment is refused.',
+    skipsRestricted: 'An application that needs these keys has to have the reveal permission. Without it, the code below leaves them out.',
     copy: (what: string) => `Copy ${what}`,
     tabs: { run: 'confman run', curl: 'curl', client: 'Node.js client' },
     hints: {

@@ -5,7 +5,7 @@ import { useMemo, useRef, useState } from 'react';
 import { text } from '../catalogue.ts';
 import { changeText } from '../catalogue/change.ts';
 import { entryText } from '../catalogue/entry.ts';
-import { useNeedsApproval, usePolicyOf } from '../config/environment.tsx';
+import { useIsProtected, useNeedsApproval } from '../config/environment.tsx';
 import { MessageField } from '../entry/message-field.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
@@ -61,14 +61,13 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const { edits, children, split = false, saving, locked, onStop, onClose } = props;
   const form = useRef<HTMLFormElement>(null);
   const message = useRef<HTMLInputElement>(null);
-  const policyOf = usePolicyOf();
+  const [isProtected, needsApproval] = [useIsProtected(), useNeedsApproval()];
   const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
   const groups = useMemo(() => byNamespace(edits, props.deletes), [edits, props.deletes]);
   const batches = useMemo(() => batchesOf(edits).length, [edits]);
-  const deleting = new Set([props.deletes ?? [], edits.filter(({ after }) => after === null).map(({ namespace }) => namespace)].flat());
-  const guarded = [...deleting].filter((namespace) => policyOf(namespace).protectedBy.length > 0);
+  const guarded = guardedOf(props, isProtected);
   const [draft, setDraft] = useState(false);
-  const proposed = groups.map(({ namespace }) => namespace).filter(useNeedsApproval());
+  const proposed = groups.filter((group) => needsApproval(group.namespace, group.edits)).map(({ namespace }) => namespace);
   const { audience, isOptional, isRequired } = rolloutOffer(props, batches);
   const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? changeText.propose : changeText.saveAndPropose;
   const label = isRequired ? rolloutsText.start : direct;
@@ -205,4 +204,12 @@ function ReviewBody({
       </div>
     </div>
   );
+}
+
+/** Returns the namespaces in which the deletions have to be confirmed. */
+function guardedOf({ edits, deletes }: ReviewDialogProps, isProtected: ReturnType<typeof useIsProtected>): readonly string[] {
+  const deletions = edits.filter(({ after }) => after === null);
+  const deleting = new Set([deletes ?? [], deletions.map(({ namespace }) => namespace)].flat());
+  const deletionsIn = (namespace: string): typeof edits => deletions.filter((edit) => edit.namespace === namespace);
+  return [...deleting].filter((namespace) => isProtected(namespace, deletionsIn(namespace)));
 }

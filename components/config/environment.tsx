@@ -3,9 +3,8 @@
 import { ShieldCheck } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useCallback, useContext, useMemo } from 'react';
-import { matchesPattern } from '../../lib/contract/patterns.ts';
 import type { PolicyContent, PolicyInForce, SchemaRule } from '../../lib/contract/policy.ts';
-import { policyInForce, reviewInForce, schemasInForce } from '../../lib/contract/policy.ts';
+import { policiesOfKeys, policyInForce, reviewInForce, schemasOfKey } from '../../lib/contract/policy.ts';
 import { rolloutInForce } from '../../lib/contract/rollouts.ts';
 import { text } from '../catalogue.ts';
 import { cx } from '../ui/cx.ts';
@@ -36,26 +35,40 @@ export function usePolicyOf(): (namespace: string) => PolicyInForce {
   return useCallback((namespace) => policyInForce(namespace, (path) => policies.get(path)), [policies]);
 }
 
-/** Returns a function that tells whether a namespace changes only through change requests. */
-export function useNeedsApproval(): (namespace: string) => boolean {
-  const policies = useContext(Context);
-  return (namespace) => reviewInForce(namespace, (path) => policies.get(path)).review.length > 0;
+/** Returns the policies of all paths. */
+export function usePolicies(): Policies {
+  return useContext(Context);
 }
 
-/** Returns a function that tells whether a namespace changes only through rollouts. */
-export function useNeedsRollout(): (namespace: string) => boolean {
+/** Asks about some keys of a namespace. Without them, it asks about the namespace as a whole. */
+type KeysTest = (namespace: string, changes?: readonly { readonly key: string }[]) => boolean;
+
+const keysOf = (changes: Parameters<KeysTest>[1] = []): readonly string[] => changes.map(({ key }) => key);
+
+/** Returns a function that tells whether deletions have to be confirmed. */
+export function useIsProtected(): KeysTest {
   const policies = useContext(Context);
-  return (namespace) => rolloutInForce(namespace, (path) => policies.get(path)).requiredBy !== null;
+  return (namespace, changes) =>
+    policiesOfKeys(namespace, (path) => policies.get(path), keysOf(changes)).some(({ value }) => value.protected === true);
+}
+
+/** Returns a function that tells whether entries change only through change requests. */
+export function useNeedsApproval(): KeysTest {
+  const policies = useContext(Context);
+  return (namespace, changes) => reviewInForce(namespace, (path) => policies.get(path), keysOf(changes)).review.length > 0;
+}
+
+/** Returns a function that tells whether entries change only through rollouts. */
+export function useNeedsRollout(): KeysTest {
+  const policies = useContext(Context);
+  return (namespace, changes) => rolloutInForce(namespace, (path) => policies.get(path), keysOf(changes)).requiredBy !== null;
 }
 
 /** Returns the schemas that the values of a key must match. */
 export function useSchemas(namespace: string, key: string): readonly SchemaRule['schema'][] {
   const policies = useContext(Context);
   return useMemo(
-    () =>
-      schemasInForce(namespace, (path) => policies.get(path))
-        .filter(({ value }) => matchesPattern(value.keys, key))
-        .map(({ value }) => value.schema),
+    () => schemasOfKey(namespace, (path) => policies.get(path), key).map(({ value }) => value.schema),
     [policies, namespace, key],
   );
 }

@@ -7,6 +7,8 @@ export interface Connection {
   readonly namespace: string;
   /** API key; empty if the shell already has one. */
   readonly key: string;
+  /** Whether to leave out restricted entries, which the API key may not reveal. */
+  readonly skipsRestricted: boolean;
 }
 
 const shellQuoted = (value: string): string => `'${value.replaceAll("'", "'\\''")}'`;
@@ -17,18 +19,19 @@ export function snippetsOf({
   command,
   namespace,
   key,
+  skipsRestricted,
 }: Connection): Readonly<Record<'credentials' | 'run' | 'curl' | 'client', string>> {
   return {
     credentials: `export CONFMAN_ENDPOINT=${shellQuoted(endpoint)}${key === '' ? '' : `\nexport CONFMAN_KEY=${shellQuoted(key)}`}`,
-    run: `${command} run -n ${namespace} -- env`,
-    curl: `curl -H "Authorization: Bearer $CONFMAN_KEY" \\\n  "$CONFMAN_ENDPOINT${withNamesInQuery(`${namespacePath(namespace)}/config`)}"`,
+    run: `${command} run -n ${namespace}${skipsRestricted ? ' --skip-restricted' : ''} -- env`,
+    curl: `curl -H "Authorization: Bearer $CONFMAN_KEY"${skipsRestricted ? ' -H "X-Confman-Restricted: omit"' : ''} \\\n  "$CONFMAN_ENDPOINT${withNamesInQuery(`${namespacePath(namespace)}/config`)}"`,
     client: `import { createNodeClient } from '@confman/client';
 
 const { client, close } = createNodeClient({
   endpoints: [process.env.CONFMAN_ENDPOINT],
   key: process.env.CONFMAN_KEY,
 });
-for await (const { key, value } of client.config.list('${namespace}')) console.log(key, value);
+for await (const { key, value } of client.config.list('${namespace}'${skipsRestricted ? ", { restricted: 'omit' }" : ''})) console.log(key, value);
 await close();`,
   };
 }

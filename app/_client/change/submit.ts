@@ -48,10 +48,10 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
   return async (submission) => {
     const { namespace, edits, message } = submission;
-    const body = JSON.stringify([namespace, edits.map(operationOf), message, needsApproval(namespace), submission.draft]);
+    const body = JSON.stringify([namespace, edits.map(operationOf), message, needsApproval(namespace, edits), submission.draft]);
     if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
     const options = { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS };
-    if (needsApproval(namespace) || submission.rollout === true) {
+    if (needsApproval(namespace, edits) || submission.rollout === true) {
       const { data: request, meta } = await client.changeRequests.create(namespace, requestOf(submission), options);
       if (submission.rollout === true && !submission.draft) await startRollout(client, request, submission);
       sent.current = null;

@@ -19,18 +19,31 @@ export function approvalOf(form: FormData, before: Policy, path: string): Policy
       .filter(Boolean);
     return names.length === 0 ? undefined : names;
   };
-  const except = list('except')?.map((name) => (isWithin(name, path) ? name : `${path}/${name}`));
+  const paths = (field: string): string[] | undefined => list(field)?.map((name) => (isWithin(name, path) ? name : `${path}/${name}`));
+  const except = paths('except');
   if (!form.has('approvals')) return { review: undefined, except };
   return {
-    review: { ...before.review, approvals: Number(form.get('approvals')), approvers: list('approvers'), trustedProposers: list('trusted') },
+    review: {
+      ...before.review,
+      approvals: Number(form.get('approvals')),
+      approvers: list('approvers'),
+      trustedProposers: list('trusted'),
+      except: paths('unreviewed'),
+    },
     emergency: form.has('emergency') ? undefined : false,
     except,
   };
 }
 
-export function ApprovalFields({ policy: { review, emergency, except } }: { readonly policy: Policy }): ReactElement {
+interface ApprovalFieldsProps {
+  readonly policy: Policy;
+  /** Paths above whose policies require approval here. */
+  readonly requiredBy: readonly string[];
+}
+
+export function ApprovalFields({ policy: { review, emergency, except }, requiredBy }: ApprovalFieldsProps): ReactElement {
   const [required, setRequired] = useState(review !== undefined);
-  const listField = (name: 'approvers' | 'trusted' | 'except', values: readonly string[] = []): ReactElement => (
+  const listField = (name: 'approvers' | 'trusted' | 'unreviewed' | 'except', values: readonly string[] = []): ReactElement => (
     <Field label={words[name]} hint={words[`${name}Hint`]}>
       {(control) => <TextInput {...control} name={name} defaultValue={values.join(', ')} className="font-mono" />}
     </Field>
@@ -41,7 +54,7 @@ export function ApprovalFields({ policy: { review, emergency, except } }: { read
         <CheckField checked={required} onChange={setRequired}>
           <span className="font-medium">{words.review}</span>
         </CheckField>
-        <p className="text-xs text-ink-faint">{words.reviewHint}</p>
+        <p className="text-xs text-ink-faint">{requiredBy.length === 0 ? words.reviewHint : words.requiredBy(requiredBy)}</p>
       </div>
       {required ? (
         <>
@@ -61,6 +74,7 @@ export function ApprovalFields({ policy: { review, emergency, except } }: { read
           </Field>
           {listField('approvers', review?.approvers)}
           {listField('trusted', review?.trustedProposers)}
+          {listField('unreviewed', review?.except)}
           <label className="flex cursor-pointer items-center gap-2 text-sm">
             <input type="checkbox" name="emergency" className="accent-accent" defaultChecked={emergency !== false} />
             {words.emergency}

@@ -2,7 +2,7 @@
 
 import type { ReactElement, RefObject, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
-import { POLICY_COLOURS } from '../../../lib/contract/policy.ts';
+import { type InForce, POLICY_COLOURS, type PatternField, type PolicyContent } from '../../../lib/contract/policy.ts';
 import type { Policy } from '../../../lib/contract/schemas/policies.ts';
 import { text } from '../../catalogue.ts';
 import { workText } from '../../catalogue/config-work.ts';
@@ -17,6 +17,7 @@ import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { ChangesIn } from '../environment.tsx';
 import { ApprovalFields, approvalOf } from './approval-fields.tsx';
+import { InheritedRules } from './inherited-rules.tsx';
 import { restrictedText } from '../../catalogue/restricted.ts';
 
 const words = workText.policy;
@@ -25,6 +26,7 @@ export interface PolicyDialogProps extends PolicyWork {
   readonly path: string;
   /** Current policy of exactly this path, without inherited settings. */
   readonly policy: Policy;
+  readonly inherited: readonly InForce<PolicyContent>[];
   readonly onClose: () => void;
 }
 
@@ -43,6 +45,7 @@ export interface PolicyWork {
 export function PolicyDialog({
   path,
   policy,
+  inherited,
   pending,
   error,
   findings,
@@ -62,8 +65,15 @@ export function PolicyDialog({
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     try {
-      const schemas = rules.length === 0 ? undefined : rules.map((rule) => ({ keys: rule.keys.trim(), schema: schemaOf(rule) }));
-      onSubmit({ ...policy, ...generalOf(form), ...approvalOf(form, policy, path), schemas });
+      const stored = policy.schemas?.map(({ keys }) => keys);
+      // A rule without a pattern is passed on, so that it is refused and not dropped.
+      const schemas = rules.flatMap((rule) => (patternsOf(rule.keys, stored) ?? ['']).map((keys) => ({ keys, schema: schemaOf(rule) })));
+      onSubmit({
+        ...policy,
+        ...generalOf(form, policy),
+        ...approvalOf(form, policy, path),
+        schemas: schemas.length === 0 ? undefined : schemas,
+      });
     } catch (cause) {
       setFault(settingsText.notJson((cause as Error).message));
     }
@@ -89,8 +99,12 @@ export function PolicyDialog({
     >
       <form onSubmit={submit} onChange={edited} className="flex min-h-0 flex-col">
         <DialogBody className="grid grid-cols-1 gap-x-8 gap-y-4 sm:grid-cols-2">
+          <InheritedRules rules={inherited} />
           <GeneralFields policy={policy} first={first} />
-          <ApprovalFields policy={policy} />
+          <ApprovalFields
+            policy={policy}
+            requiredBy={inherited.filter(({ value }) => value.review !== undefined).map(({ from }) => from)}
+          />
           <PatternFields policy={policy} />
           <SchemaFields
             rules={rules}
@@ -123,14 +137,18 @@ export function PolicyDialog({
   );
 }
 
-function generalOf(form: FormData): Policy {
-  const lines = (name: string): string[] | undefined => {
-    const all = fieldText(form, name)
-      .split('\n')
-      .map((line) => line.trim())
-      .filter(Boolean);
-    return all.length === 0 ? undefined : all;
-  };
+/** Splits at line breaks and commas. A key may contain a comma, so a line that is a stored pattern stays whole. */
+function patternsOf(typed: string, stored: readonly string[] = []): string[] | undefined {
+  const all = typed
+    .split('\n')
+    .flatMap((line) => (stored.includes(line.trim()) ? [line] : line.split(',')))
+    .map((pattern) => pattern.trim())
+    .filter(Boolean);
+  return all.length === 0 ? undefined : [...new Set(all)];
+}
+
+function generalOf(form: FormData, before: Policy): Policy {
+  const lines = (name: PatternField): string[] | undefined => patternsOf(fieldText(form, name), before[name]);
   return {
     label: fieldText(form, 'label') || undefined,
     colour: POLICY_COLOURS.find((each) => each === form.get('colour')),

@@ -7,17 +7,21 @@ import { useRef, useState } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
 import { useMayAct } from '@/app/_client/use-may-act.ts';
 import { text } from '@/components/catalogue.ts';
+import { restrictedText } from '@/components/catalogue/restricted.ts';
 import { serviceText } from '@/components/catalogue/service.ts';
+import { usePolicies } from '@/components/config/environment.tsx';
 import { paths } from '@/components/paths.ts';
 import { snippetsOf } from '@/components/service/snippets.ts';
 import { Button, buttonStyle } from '@/components/ui/button.tsx';
 import { copyText } from '@/components/ui/copy-text.ts';
 import { Dialog, DialogBody } from '@/components/ui/dialog.tsx';
 import { NativeSelect, TextInput } from '@/components/ui/field.tsx';
+import { CheckField } from '@/components/ui/form-fields.tsx';
 import { Link } from '@/components/ui/link.tsx';
 import { Notice } from '@/components/ui/notice.tsx';
 import { Tabs } from '@/components/ui/tabs.tsx';
 import { useHydrated } from '@/components/ui/use-hydrated.ts';
+import { keyPrefixBelow } from '@/lib/contract/coverage.ts';
 
 const words = serviceText.connect;
 
@@ -41,18 +45,26 @@ export function ConnectDialog({
   const [tab, setTab] = useState<keyof typeof words.tabs>('run');
   const key = apiKeys.get(namespace) ?? '';
   const setKey = (next: string): void => setApiKeys((before) => new Map(before).set(namespace, next));
+  const { restricted, reveals, setReveals } = useReveal(namespace);
   const create = useMutation({
     mutationFn: async () => {
       const { data } = await client.keys.create({
         name: `${namespace.replaceAll('/', '-').slice(-40)}-${Date.now().toString(36)}`,
         role: 'viewer',
         scope: [namespace],
+        ...(reveals === true ? { reveal: true } : {}),
       });
       setKey(data.secret ?? '');
       return data.secret;
     },
   });
-  const snippets = snippetsOf({ endpoint: useHydrated() ? location.origin : '', command, namespace, key });
+  const snippets = snippetsOf({
+    endpoint: useHydrated() ? location.origin : '',
+    command,
+    namespace,
+    key,
+    skipsRestricted: administers && reveals === false,
+  });
   return (
     <Dialog open onOpenChange={onClose} initialFocus={field} size="medium" title={words.title}>
       <DialogBody className="flex flex-col gap-3">
@@ -87,8 +99,16 @@ export function ConnectDialog({
             </Link>
           ) : null}
         </div>
+        {reveals === null ? null : (
+          <RevealOffer
+            patterns={restricted}
+            reveals={reveals}
+            locked={create.isPending || create.data === key}
+            onChange={administers ? setReveals : null}
+          />
+        )}
         {create.error === null ? null : <Notice look="bad" live="assertive" title={create.error.message} />}
-        {create.data === key ? <Notice look="info" live="polite" title={words.once} /> : null}
+        {create.data === key ? <Notice look="info" live="polite" title={words.once(reveals)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} />
         <h3 className="mt-2 -mb-2 font-semibold">{words.read}</h3>
         <Tabs
@@ -108,6 +128,51 @@ export function ConnectDialog({
         />
       </DialogBody>
     </Dialog>
+  );
+}
+
+interface Reveal {
+  /** Patterns that restrict keys of the namespace. */
+  readonly restricted: readonly string[];
+  /** Whether its API key is to have the reveal permission; null if nothing is restricted. */
+  readonly reveals: boolean | null;
+  readonly setReveals: (reveals: boolean) => void;
+}
+
+function useReveal(namespace: string): Reveal {
+  const patterns = [...usePolicies()].flatMap(([path, policy]) => {
+    const prefix = keyPrefixBelow(path, namespace);
+    return prefix === null ? [] : (policy.restricted ?? []).map((pattern) => prefix + pattern);
+  });
+  const [chosen, setChosen] = useState<ReadonlyMap<string, boolean>>(new Map());
+  return {
+    restricted: [...new Set(patterns)],
+    reveals: patterns.length === 0 ? null : chosen.get(namespace) === true,
+    setReveals: (reveals) => setChosen((before) => new Map(before).set(namespace, reveals)),
+  };
+}
+
+interface RevealOfferProps {
+  readonly patterns: readonly string[];
+  readonly reveals: boolean;
+  /** Whether the API key exists, and can no longer be changed. */
+  readonly locked: boolean;
+  /** Null for a user who cannot create API keys. */
+  readonly onChange: ((reveals: boolean) => void) | null;
+}
+
+function RevealOffer({ patterns, reveals, locked, onChange }: RevealOfferProps): ReactElement {
+  return (
+    <Notice look="warn" title={words.restricted(patterns)}>
+      {onChange === null ? words.needsReveal : words.skipsRestricted}
+      {onChange === null ? null : (
+        <fieldset disabled={locked}>
+          <CheckField checked={reveals} onChange={onChange}>
+            {restrictedText.permission}
+          </CheckField>
+        </fieldset>
+      )}
+    </Notice>
   );
 }
 

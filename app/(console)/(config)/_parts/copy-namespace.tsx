@@ -50,7 +50,9 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     entries: await client.config.list(namespace, { limit: 1000, restricted: 'omit' }).all(),
   }));
   // The source must not be deleted while its copy is only proposed.
-  const underReview = [useNeedsApproval(), useNeedsRollout()].some((needs) => needs(namespace) || needs(target)) && rename;
+  const underReview =
+    [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
+    rename;
   const fault =
     (underReview ? words.underReview : namespaceFault(target)) ??
     (data?.taken.includes(target) === true
@@ -64,7 +66,9 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     return data.entries.flatMap((entry) => {
       const { key, value } = entry;
       const secret = isSecretKey(source, key, value);
-      const isExposed = entry.restricted === true && !administers && !isRestrictedKey(destination, key);
+      // An administrator's copy gets the patterns of the source, but not the path that some of them match.
+      const isCarried = administers && isRestrictedKey({ restricted: source.restricted }, key);
+      const isExposed = entry.restricted === true && !isCarried && !isRestrictedKey(destination, key);
       const warning = isExposed
         ? restrictedText.exposed
         : secret && !administers && !isSecretKey(destination, key, value)
@@ -91,6 +95,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       ...policy,
       ...(policy.schemas && carried?.schemas ? { schemas: [...policy.schemas, ...carried.schemas] } : {}),
       except: policy.except,
+      review: policy.review ?? (carried?.review && { ...carried.review, except: undefined }),
       own: [...new Set([...(policy.own ?? []), ...lost('own')])],
       secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
       restricted: lost('restricted').length === 0 ? policy.restricted : [...new Set([...(policy.restricted ?? []), ...lost('restricted')])],

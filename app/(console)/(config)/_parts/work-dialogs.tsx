@@ -16,6 +16,7 @@ import { EditNamespaceDialog } from '@/components/config/dialogs/edit-namespace-
 import { ExportDialog } from '@/components/config/dialogs/export-dialog.tsx';
 import { ImportPreview } from '@/components/config/dialogs/import-preview.tsx';
 import { ImportSourceFields } from '@/components/config/dialogs/import-source.tsx';
+import { inheritedRules } from '@/components/config/dialogs/inherited-rules.tsx';
 import { PolicyDialog } from '@/components/config/dialogs/policy-dialog.tsx';
 import { paths } from '@/components/paths.ts';
 import { CheckField } from '@/components/ui/form-fields.tsx';
@@ -147,12 +148,19 @@ function EditNamespace({ namespace, onClose, about }: Props & { readonly about: 
 }
 
 function Policy({ namespace, onClose }: Props): ReactElement | null {
-  const { data, notice } = useSnapshot(async ({ client }) => (await client.policies.get(namespace, LATEST)).data, null);
-  const work = usePolicy(namespace, data?.own ?? null, () => {
+  const { data, notice } = useSnapshot(async ({ client }) => {
+    // The list omits what a policy says about namespaces that the user may not read, so it must not be the source of an edit.
+    const [one, all] = await Promise.all([client.policies.get(namespace, LATEST), client.policies.list(LATEST)]);
+    return { own: one.data.own, all: all.data.items };
+  }, null);
+  const own = data?.own ?? null;
+  const work = usePolicy(namespace, own, () => {
     onClose();
     toast({ title: workText.policy.saved });
   });
-  return data === undefined ? notice : <PolicyDialog {...work} path={namespace} policy={data.own?.policy ?? {}} onClose={onClose} />;
+  if (data === undefined) return notice;
+  const inherited = inheritedRules(namespace, (from) => data.all.find(({ path }) => path === from)?.policy ?? undefined);
+  return <PolicyDialog {...work} path={namespace} policy={own?.policy ?? {}} inherited={inherited} onClose={onClose} />;
 }
 
 function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {

@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { changeText } from '@/components/catalogue/change.ts';
 import { requestsText } from '@/components/catalogue/requests.ts';
-import { useEnvironment } from '@/components/config/environment.tsx';
+import { useIsProtected } from '@/components/config/environment.tsx';
 import { paths } from '@/components/paths.ts';
 import type { ButtonProps } from '@/components/ui/button.tsx';
 import { Button, buttonStyle } from '@/components/ui/button.tsx';
@@ -32,7 +32,8 @@ export function RequestActions(props: RequestProps): ReactElement {
   const { namespace, state, allowed, whenApproved, publishedVersion } = request;
   const { pending, error, run } = useRequestStep(props);
   const [asking, setAsking] = useState<Publication | null>(null);
-  const guarded = useEnvironment(namespace).protectedBy.length > 0 && request.changes.some(({ op }) => op === 'delete');
+  const deletions = request.changes.filter(({ op }) => op === 'delete');
+  const guarded = useIsProtected()(namespace, deletions) && deletions.length > 0;
   const blocked = state === 'open' && request.outOfDate.length + request.schemaErrors.length > 0;
   const preview = useRolloutPreviews([namespace]).get(namespace);
   const [starting, setStarting] = useState<RolloutPreview | undefined>();

@@ -67,7 +67,7 @@ function ViewAll({ href, of }: { readonly href: string; readonly of: string }): 
 
 function DescriptionPanel({ entry }: Props): ReactElement {
   const { namespace, key, description = '' } = entry;
-  const needsApproval = useNeedsApproval()(namespace);
+  const needsApproval = useNeedsApproval()(namespace, [entry]);
   const propose = (next: string): void =>
     openReview({ edits: [{ namespace, key, before: storedOf(entry), after: storedOf(entry), description: next.trim() }] });
   const { reader } = useConsole();

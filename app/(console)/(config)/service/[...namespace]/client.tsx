@@ -24,6 +24,7 @@ import { useWork } from '../../_parts/use-work.tsx';
 import { ServiceMatrix } from './service-matrix.tsx';
 
 const ConnectDialog = lazyPart(async () => (await import('../../_parts/connect-dialog.tsx')).ConnectDialog);
+const WorkDialog = lazyPart(async () => (await import('../../_parts/work-dialogs.tsx')).WorkDialog);
 
 /** Page of a path: its environments side by side or, if it has none, the services below it. */
 export function ServicePage({ service }: { readonly service: string }): ReactElement {
@@ -79,6 +80,14 @@ export function ServicePage({ service }: { readonly service: string }): ReactEle
       <Suspense>
         {query.get('connect') === null || environments.length === 0 ? null : (
           <ConnectDialog environments={environments} onClose={() => write(paths.service(service))} />
+        )}
+        {query.get('settings') === null || !administers ? null : (
+          <WorkDialog
+            namespace={service}
+            work={{ kind: 'policy' }}
+            onClose={() => write(paths.service(service))}
+            onChanged={() => undefined}
+          />
         )}
       </Suspense>
     </>
