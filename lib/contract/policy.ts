@@ -12,6 +12,9 @@ export { policyPaths };
 export const POLICY_COLOURS = ['red', 'orange', 'yellow', 'green', 'teal', 'blue', 'purple', 'grey'] as const;
 export type PolicyColour = (typeof POLICY_COLOURS)[number];
 
+/** Most deletions in one batch that a protected namespace accepts without a confirmation. */
+export const DELETIONS_MAX = 10;
+
 /** A JSON Schema for the values of all keys that match a pattern. */
 export interface SchemaRule {
   readonly keys: string;
@@ -56,6 +59,8 @@ export interface PolicyContent {
   /** Patterns of keys whose values only callers with the reveal permission can read. `except` does not apply to them. */
   readonly restricted?: string[] | undefined;
   readonly schemas?: SchemaRule[] | undefined;
+  /** Keys that cannot be deleted, and are reported while they are missing. */
+  readonly required?: string[] | undefined;
   readonly review?: ReviewRule | undefined;
   readonly rollout?: RolloutRule | undefined;
   /** Whether administrators may publish without approvals; true by default. */

@@ -84,6 +84,20 @@ export function masksAmong(policy: Patterns, entries: readonly { readonly key: s
   return { ...policy, containsSecret: secretFinder(entries.flatMap(({ key, value }) => secretsOf(policy, key, value))) };
 }
 
+/** Returns the keys of a file whose values expand a masked one, however short it is. Entries come after those that they expand. */
+export function keysExpandingSecrets(
+  policy: Masks,
+  entries: readonly { readonly key: string; readonly value?: string | undefined; readonly expands?: readonly string[] | undefined }[],
+): ReadonlySet<string> {
+  const [values, found] = [new Map(entries.map(({ key, value }) => [key, value])), new Set<string>()];
+  const secrets = new Set(
+    [...new Set(entries.flatMap(({ expands = [] }) => expands))].filter((key) => isSecretKey(policy, key, values.get(key))),
+  );
+  for (const { key, expands = [] } of entries)
+    if (expands.some((other) => found.has(other) || secrets.has(other)) && isMarked(policy, key) !== false) found.add(key);
+  return found;
+}
+
 /** Returns a value if it is a secret itself, as opposed to a text with one inside, or a setting about one. */
 function secretsOf(policy: Masks, key: string, value: Values[number]): readonly string[] {
   return typeof value === 'string' && (isMarked(policy, key) ?? (!ABOUT_NAME.test(key) && hasSecretName(key, value))) ? [value] : [];

@@ -57,7 +57,8 @@ export function addEnvironmentCommands(command: Register, program: Command): voi
   );
   command(
     'check <namespace>',
-    'list stored entries that do not match their schemas',
+    'list stored entries that do not match their schemas, and missing required keys',
     async () => (await import('./commands/check.ts')).check,
+    [['-r, --recursive', 'also check all namespaces below; "/" is the whole cluster']],
   );
 }

@@ -70,7 +70,7 @@ export function addTreeCommands(command: Register): void {
   command('plan <path>', 'validate files, and show what apply would change', async () => (await import('./commands/apply.ts')).showPlan, [
     ...applyOptions,
     ['--out <file>', 'save the plan for apply; the file contains the new values, also of secrets'],
-    ['--read-only', 'skip the server-side validation, which needs write permission'],
+    ['--read-only', 'validate schemas and required keys here, without write permission'],
     exitCodeOption,
     confirmOption(),
   ]);

@@ -38,6 +38,7 @@ export const ComparedCell = z
     description: z.string().optional(),
     preview: z.string().optional().meta({ description: 'With `previews=true`: the start of the value' }),
     restricted: Restricted,
+    required: z.boolean().optional().meta({ description: 'Of a missing entry: whether a policy requires it' }),
     truncated: z.boolean().optional().meta({ description: 'Whether the value is longer than `preview`' }),
     renamed: z
       .string()

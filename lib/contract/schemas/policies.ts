@@ -1,7 +1,7 @@
 /** Schemas of policies, whose settings apply to a path and everything below it. */
 import * as z from 'zod';
 import { POLICY_COLOURS } from '../policy.ts';
-import { KEY_CHARS_MAX, labelFault } from '../names.ts';
+import { KEY_CHARS_MAX, keyFault, labelFault } from '../names.ts';
 import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
 import { ScopePattern } from './people.ts';
 import { RolloutRule } from './rollouts.ts';
@@ -9,6 +9,7 @@ import { RolloutRule } from './rollouts.ts';
 const LABEL_CHARS_MAX = 40;
 export const PATTERNS_MAX = 100;
 const PATHS_MAX = 100;
+const REQUIRED_MAX = 1000;
 
 const Pattern = z
   .string()
@@ -43,6 +44,11 @@ const SchemaRule = z.strictObject({
   schema: z.union([z.record(z.string(), z.unknown()), z.boolean()], { error: 'it must be a JSON Schema: an object, true or false' }),
 });
 
+const RequiredKey = z
+  .string()
+  .refine((text) => keyFault(text) === null, { error: 'it must be a valid key' })
+  .refine((text) => !text.includes('*'), { error: 'a required key is one key, not a pattern: list each of them' });
+
 const fields = {
   label: Label.optional().meta({ description: 'Short name of the environment, for example `production`' }),
   colour: z.enum(POLICY_COLOURS).optional(),
@@ -69,6 +75,11 @@ const fields = {
     .max(PATTERNS_MAX)
     .optional()
     .meta({ description: 'JSON Schemas that the values of matching keys must satisfy' }),
+  required: z
+    .array(RequiredKey)
+    .max(REQUIRED_MAX)
+    .optional()
+    .meta({ description: 'Keys that cannot be deleted, and are reported while they are missing' }),
   review: ReviewRule.optional().meta({ description: 'Entries change only through approved change requests' }),
   rollout: RolloutRule.optional().meta({ description: 'Default plan of staged rollouts' }),
   emergency: z.boolean().optional().meta({ description: '`false`: not even administrators can publish without approvals' }),
@@ -91,6 +102,7 @@ export const PolicyInForce = z
     secret: z.array(inForce(z.string())),
     restricted: z.array(inForce(z.string())).optional(),
     schemas: z.array(inForce(SchemaRule)).optional(),
+    required: z.array(inForce(z.string())).optional(),
     review: z.array(inForce(ReviewRule)).optional(),
     emergency: z.boolean().optional(),
   })
@@ -171,13 +183,10 @@ export const PolicyChange = z
     weaker: z.array(z.string()).meta({ description: 'What the change makes less strict, in words' }),
     pending: z.array(z.string()).meta({ description: 'Groups that do not know of the change yet; it will take effect there in a moment' }),
     version: Version.nullable(),
-    warnings: z
-      .array(z.string())
-      .optional()
-      .meta({
-        description:
-          'Patterns and schema keywords without effect, a shortage of approvers, who loses or gains access to values, and requests that are no longer published automatically',
-      }),
+    warnings: z.array(z.string()).optional().meta({
+      description:
+        'Patterns and schema keywords without effect, a shortage of approvers, who loses or gains access to values, and requests that are no longer published automatically',
+    }),
     approvers: z.int().optional().meta({ description: 'With `review`: how many users could approve' }),
     matches: z
       .object({

@@ -7,9 +7,12 @@ import { flagOption, refuseOptions, textOption } from '../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import { applyPlan, operationsOf, validatePlan } from '../tree/apply-plan.ts';
+import { checkFiles } from '../tree/check-files.ts';
+import { validateLocally } from '../tree/validate-locally.ts';
+import { readPolicies } from '../read-policies.ts';
 import { groupBy } from '../tree/group-by.ts';
 import { type SourceReader, openSource } from '../tree/open-source.ts';
-import { makePlan, valueOptions } from '../tree/plan.ts';
+import { makePlan, planReads, valueOptions } from '../tree/plan.ts';
 import { type SavedPlan, overtakenIn, readSavedPlan, resumePlan, savePlan } from '../tree/saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../tree/show-plan.ts';
 import { withClient } from './with-client.ts';
@@ -74,14 +77,14 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
   if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
   return withClient(run, async (connection) => {
     const { plan, open, published } = await review(run, connection, planner, true, []);
-    const isSecret = await readSecrecy(connection);
+    const secrecy = await readSecrecy(connection, plan);
     const openRequests = open.map(({ request: { namespace, number }, covered, isReplaced }) => ({
       namespace,
       number,
       keys: covered,
       supersedes: isReplaced,
     }));
-    await print(run.io, connection.output, { ...planData(plan, isSecret), openRequests }, () => planText(plan, isSecret));
+    await print(run.io, connection.output, { ...planData(plan, secrecy), openRequests }, () => planText(plan, secrecy));
     await failOnErrors(run, plan, out === undefined ? 'the plan has errors' : 'the plan has errors, and was not saved');
     if (out !== undefined)
       await savePlan(
@@ -100,10 +103,10 @@ export async function apply(run: Run, [path = '']: readonly string[]): Promise<u
     const { client, output } = connection;
     const { plan, ...earlier } = await prepare(run, connection, planner);
     if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), earlier);
-    const isSecret = await readSecrecy(connection);
+    const secrecy = await readSecrecy(connection, plan);
     const applied = await applyPlan(run, connection, plan, { atomic: true, split: flagOption(run, 'allowSplit') });
     const { token } = client.session.export();
-    const data = { ...planData(applied, isSecret), superseded: earlier.superseded, token };
+    const data = { ...planData(applied, secrecy), superseded: earlier.superseded, token };
     await print(run.io, output, data, () => resultText(plan, applied, token));
     await failOnErrors(run, applied, 'not all changes were applied');
   });
@@ -141,10 +144,10 @@ async function prepare(
 async function agree(run: Run, connection: Connection, plan: Plan, mayAsk: boolean, open: readonly OpenRequest[]): Promise<void> {
   const { output, endpoints } = connection;
   const { stdin, stdout, stderr } = run.io;
-  const isSecret = await readSecrecy(connection);
+  const secrecy = await readSecrecy(connection, plan);
   const asks = mayAsk && (plan.changes.length > 0 || (stdin.isTerminal && stderr.isTerminal && open.some(({ isReplaced }) => isReplaced)));
-  if ((output ?? 'table') === 'table') await stdout.write(planText(plan, isSecret));
-  else if (asks) await stderr.write(planText(plan, isSecret));
+  if ((output ?? 'table') === 'table') await stdout.write(planText(plan, secrecy));
+  else if (asks) await stderr.write(planText(plan, secrecy));
   if (asks && !stdin.isTerminal) throw new UsageError('without a terminal, apply needs --yes or a saved plan; nothing was applied');
   if (asks && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
 }
@@ -172,7 +175,9 @@ async function checked(run: Run, connection: Connection, plan: Plan, mayPropose:
     const reason = `${operations.length} changes do not fit in one atomic batch (128 changes, 4 MiB): --allow-split writes ${length} batches`;
     if (length > 1) plan.refused.push({ path, reason });
   }
-  return flagOption(run, 'readOnly') ? plan : validatePlan(run, connection, plan, mayPropose);
+  const policyOf = await readPolicies(connection.client, planReads(connection));
+  const compared = checkFiles(run, plan, policyOf);
+  return flagOption(run, 'readOnly') ? validateLocally(run, compared, policyOf) : validatePlan(run, connection, compared, mayPropose);
 }
 
 async function failOnErrors(run: Run, plan: Plan, message: string): Promise<void> {

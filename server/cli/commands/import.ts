@@ -3,10 +3,12 @@ import { resolve } from 'node:path';
 import { flagOption, refuseOptions, textOption } from '../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
+import { readPolicies } from '../read-policies.ts';
 import { printable } from '../text-table.ts';
 import { applyPlan, operationsOf, validatePlan } from '../tree/apply-plan.ts';
+import { checkFiles } from '../tree/check-files.ts';
 import { openSource } from '../tree/open-source.ts';
-import { actionOf, keepsValue, makePlan, valueOptions } from '../tree/plan.ts';
+import { actionOf, keepsValue, makePlan, planReads, valueOptions } from '../tree/plan.ts';
 import { countsOf, errorLines, failureCode, typeText } from '../tree/show-plan.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
@@ -30,7 +32,8 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   const partial = !deletes && (flagOption(run, 'skipRefused') || (from === undefined && !flagOption(run, 'documents')));
   const source = openSource(run, path);
   return withClient(run, async (connection) => {
-    const compared = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
+    const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
+    const compared = checkFiles(run, made, await readPolicies(connection.client, planReads(connection)));
     // A partial import without a preview meets the same refusals when it writes.
     const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
     const plan = previews || !partial || isProposing(run) ? await validatePlan(run, connection, compared, isProposing(run)) : compared;

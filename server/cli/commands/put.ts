@@ -2,6 +2,7 @@ import { ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
 import { flagOption, keyArgument, namespaceArgument, refuseOptions, readValueFile, textOption, versionOption } from '../arguments.ts';
 import { UsageError } from '../exit.ts';
 import { print } from '../print.ts';
+import { warnOfAmbiguity } from '../warn-of-ambiguity.ts';
 import { withClient } from './with-client.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { PutEntryRequest } from '../../../lib/contract/schemas/entries.ts';
@@ -98,6 +99,7 @@ async function store({ run, connection, namespace, key, options }: Target, body:
     return propose(run, connection, namespace, [{ op: 'put', key, ...fields, ifMatch: options.ifMatch, ifNoneMatch: options.ifNoneMatch }]);
   }
   const { data } = await client.config.put(namespace, key, body, options);
+  if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, body.value);
   await print(
     run.io,
     output,

@@ -101,8 +101,10 @@ export async function update(run: Run, args: readonly string[]): Promise<undefin
     if (done.length === request.changes.length)
       throw new CommandError(`all its changes are in effect already: confman requests close ${namespace} ${number}`, EXIT.conflict);
     const notes = done.map((path) => ({ path, text: 'nothing is left to change, so it is dropped from the request' }));
-    const plan = { changes, equal: request.changes.length - outdated.length, refused: [], notes };
-    await run.io.stderr.write(planText(plan, await readSecrecy(connection)));
+    const wanted = new Map([...request.changes, ...outdated].map(({ key, value }) => [key, { key, value: value ?? undefined }]));
+    const namespaces = new Map([[namespace, { current, wanted, hasSource: true, demands: () => false }]]);
+    const plan = { namespaces, changes, equal: request.changes.length - outdated.length, refused: [], notes };
+    await run.io.stderr.write(planText(plan, await readSecrecy(connection, plan)));
     if (!flagOption(run, 'yes') && !(await confirm(run.io, 'Base the request on these entries? It then needs new approvals.')))
       throw new CommandError(`the request was not updated${run.io.stdin.isTerminal ? '' : ': without a terminal, add --yes'}`);
     const operations = changes.map(({ operation, now }): Operation => ({ ...operation, revision: now?.revision ?? 0 }));

@@ -1,20 +1,22 @@
 /** Sends a plan to the cluster: as dry runs to validate it, and as writes. */
 import { culpritOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../lib/client/validate-batches.ts';
 import { inBatches } from '../../../lib/values/import/batches.ts';
-import { confirmOption, textOption } from '../arguments.ts';
-import { exitCodeOf, explain } from '../exit.ts';
+import { confirmOption, flagOption, textOption } from '../arguments.ts';
+import { explain } from '../exit.ts';
+import { readPolicies } from '../read-policies.ts';
 import { mapConcurrently } from './concurrently.ts';
 import { groupBy } from './group-by.ts';
-import { keepsValue, NAMESPACES_AT_ONCE } from './plan.ts';
+import { keepsValue, NAMESPACES_AT_ONCE, planReads } from './plan.ts';
 import { Progress } from './progress.ts';
-import { originOf } from './source.ts';
+import { refusalsOf } from './refusals.ts';
+import { NEEDS, validateLocally } from './validate-locally.ts';
+import { lineFinderIn } from './value-line.ts';
 import type { ConfmanError } from '../../../lib/client/errors.ts';
 import type { BatchOptions, Refusals } from '../../../lib/client/validate-batches.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
 import type { Change, Plan } from './plan.ts';
-import type { Refused } from './source.ts';
 
 export interface ApplyMode {
   /** Whether a refusal stops all further writes to its namespace; otherwise only the refused operation is left out. */
@@ -22,8 +24,6 @@ export interface ApplyMode {
   /** Whether a batch may be halved if the cluster finds it too large. */
   readonly split: boolean;
 }
-
-export const STALE = 'somebody has changed this entry since the plan was made: plan or import again';
 
 /** Returns the operations of a plan by namespace. */
 export function operationsOf({ changes }: Plan): readonly (readonly [string, readonly BatchOperation[]])[] {
@@ -46,20 +46,27 @@ export async function validatePlan(run: Run, connection: Connection, plan: Plan,
   const refusals = new Map<string, Refusals>();
   const notes = [...plan.notes];
   const outdated = new Set<string>();
+  const forbidden = new Set<string>();
   await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
     const found = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
+    if (flagOption(run, 'dryRun') && found.some(([, { code }]) => code === 'forbidden')) {
+      forbidden.add(namespace);
+      return;
+    }
     const errors = found.filter(([, { code }]) => !mayPropose || (code !== 'review-required' && code !== 'rollout-required'));
-    const need = found.some(([, { code }]) => code === 'rollout-required')
-      ? 'a rollout: apply them with --rollout'
-      : 'review: apply them with --propose';
-    if (errors.length < found.length) notes.push({ path: namespace, text: `changes need ${need}` });
+    const need = found.some(([, { code }]) => code === 'rollout-required') ? NEEDS.rollout : NEEDS.review;
+    if (errors.length < found.length) notes.push({ path: namespace, text: need });
     if (errors.some(([, error]) => isOutdated(error))) outdated.add(namespace);
     else refusals.set(namespace, new Map(errors));
   });
   for (const path of outdated)
     notes.push({ path, text: 'not validated on the server, and descriptions are left out: a node has an earlier version' });
   const changes = plan.changes.flatMap((change) => (outdated.has(change.namespace) ? withoutDescription(change) : [change]));
-  return withoutRefused({ ...plan, changes, notes, equal: plan.equal + plan.changes.length - changes.length }, refusals);
+  for (const path of forbidden)
+    notes.push({ path, text: 'you may not write here, so the changes were validated only against the policies' });
+  const validated = withoutRefused(run, { ...plan, changes, notes, equal: plan.equal + plan.changes.length - changes.length }, refusals);
+  if (forbidden.size === 0) return validated;
+  return validateLocally(run, validated, await readPolicies(connection.client, planReads(connection)), forbidden);
 }
 
 /** Earlier versions have neither dry runs of batches nor descriptions. */
@@ -104,7 +111,7 @@ export async function applyPlan(run: Run, connection: Connection, plan: Plan, { 
     throw error;
   }
   await progress.end();
-  const { changes, refused } = withoutRefused(plan, refusals);
+  const { changes, refused } = withoutRefused(run, plan, refusals);
   const unsent = groupBy(
     changes.filter(({ operation }) => skipped.has(operation)),
     ({ namespace }) => namespace,
@@ -135,21 +142,13 @@ async function sendWhole(
   }
 }
 
-function withoutRefused(plan: Plan, refusals: ReadonlyMap<string, Refusals>): Plan {
+function withoutRefused({ io }: Run, plan: Plan, refusals: ReadonlyMap<string, Refusals>): Plan {
+  const lineOf = lineFinderIn(io.cwd);
   const result: Plan = { ...plan, changes: [], refused: [...plan.refused] };
   for (const change of plan.changes) {
     const error = refusals.get(change.namespace)?.get(change.operation.key);
     if (error === undefined) result.changes.push(change);
-    else result.refused.push(refusalOf(change, error));
+    else result.refused.push(...refusalsOf(change, error, lineOf));
   }
   return result;
-}
-
-function refusalOf(change: Change, error: ConfmanError): Refused {
-  const line = change.wholeFile === true ? error.problem?.errors?.[0]?.line : change.line;
-  // Pointers into the batch mean nothing to somebody who wrote files.
-  const explained = explain(error)
-    .replaceAll(/\n +\/operations\/\d+\S*:/g, ';')
-    .replaceAll(/\n +/g, '; ');
-  return { ...originOf(change), line, reason: error.code === 'version-conflict' ? STALE : explained, exitCode: exitCodeOf(error) };
 }

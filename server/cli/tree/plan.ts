@@ -30,7 +30,19 @@ export interface Change extends Origin {
   readonly wholeFile?: boolean | undefined;
 }
 
+/** What a plan knows about a namespace that it has read. */
+export interface PlannedNamespace {
+  readonly current: ReadonlyMap<string, Entry>;
+  /** All entries of the source in their order, also those that are unchanged or refused. */
+  readonly wanted: Map<string, Pick<SourceEntry, 'key' | 'expands'> & { readonly value?: string | undefined }>;
+  /** False for a namespace without files, which is read only to be pruned. */
+  readonly hasSource: boolean;
+  /** Whether the source is meant to have a key, as with `--prune`, unless it leaves the key to others. */
+  readonly demands: (key: string) => boolean;
+}
+
 export interface Plan {
+  readonly namespaces: Map<string, PlannedNamespace>;
   /** Sorted by namespace; within each, deletions come last. */
   readonly changes: Change[];
   /** Number of entries that already have the wanted value. */
@@ -79,12 +91,14 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
   // The entry of an unreadable file would seem to be missing from the source.
   const deletes = source.refused.length > 0 ? 'none' : options.deletes;
   const below = deletes === 'none' || source.prefix === null ? [] : [...existing].filter((name) => name.startsWith(`${source.prefix}/`));
-  const plan: Plan = { changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
+  const plan: Plan = { namespaces: new Map(), changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
   const pruner = new Pruner(source, options);
   const spared: Coverage['saved']['spared'] = [];
   await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
     const current = existing.has(namespace) ? await readNamespace(connection, namespace) : new Map<string, Entry>();
     const wanted = new Map<string, SourceEntry>();
+    const demands = (key: string): boolean => options.strict && deletes !== 'none' && !pruner.spares(namespace, key);
+    plan.namespaces.set(namespace, { current, wanted: new Map(), hasSource: covered.has(namespace), demands });
     for (const entry of members.get(namespace) ?? []) {
       const other = wanted.get(entry.key);
       wanted.set(entry.key, other ?? entry);
@@ -142,6 +156,7 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
     refuse(error instanceof Error ? error.message : String(error));
     return;
   }
+  plan.namespaces.get(namespace)?.wanted.set(entry.key, { key: entry.key, value, expands: entry.expands });
   const mayBeText = entry.type === undefined && !options.strict && (now === null || options.retype === true);
   const { type, note } = mayBeText ? await typeOfFile(path, value, valueFault) : { type: entry.type ?? typeOfName(path), note: null };
   const row = await planEntry({ ...entry, value, type }, now, options);

@@ -7,7 +7,8 @@ import { NamespaceName } from '../../../lib/contract/schemas/common.ts';
 import { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { historyOfToken } from '../state-file.ts';
-import { operationsOf, STALE } from './apply-plan.ts';
+import { operationsOf } from './apply-plan.ts';
+import { STALE } from './refusals.ts';
 import { mapConcurrently } from './concurrently.ts';
 import { Coverage, SavedCoverage } from './coverage.ts';
 import { keepsValue, NAMESPACES_AT_ONCE, planReads, readNamespace } from './plan.ts';
@@ -103,9 +104,11 @@ export function readSavedPlan(file: string): SavedPlan | null {
 export async function resumePlan(connection: Connection, saved: SavedPlan): Promise<CoveringPlan> {
   if (saved.cluster !== (await clusterOf(connection)))
     throw new CommandError('the plan was made for another cluster, or before a restore: plan again', EXIT.conflict);
-  const plan: Plan = { changes: [], equal: saved.unchanged, refused: [], notes: [] };
+  const plan: Plan = { namespaces: new Map(), changes: [], equal: saved.unchanged, refused: [], notes: [] };
   for (const { namespace, operations, deleted } of saved.namespaces) {
     const current = await readNamespace(connection, namespace);
+    const puts = operations.filter((operation) => operation.op === 'put');
+    plan.namespaces.set(namespace, { current, wanted: new Map(puts.map((put) => [put.key, put])), hasSource: true, demands: () => false });
     const deletedThen = new Map(deleted);
     const deletedNow = deleted === undefined ? deletedThen : await deletedAmong(connection, namespace, operations);
     for (const operation of operations) {

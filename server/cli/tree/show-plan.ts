@@ -1,9 +1,10 @@
 /** Formats a plan as a diff of values, with secrets masked. */
-import { isConfmanError } from '../../../lib/client/errors.ts';
 import { policyInForce } from '../../../lib/contract/policy.ts';
-import { isSecretKey } from '../../../lib/contract/secrets.ts';
+import { keysExpandingSecrets, type Masks, masksAmong, type Secrecy, secrecyOf } from '../../../lib/contract/secrets.ts';
+import { type MaskedPair, maskFields } from '../../../lib/values/mask-fields.ts';
 import { EXIT } from '../exit.ts';
 import { unifiedDiff } from '../line-diff.ts';
+import { readPolicies } from '../read-policies.ts';
 import { printable } from '../text-table.ts';
 import { groupBy } from './group-by.ts';
 import { actionOf, planReads } from './plan.ts';
@@ -11,27 +12,34 @@ import { locationOf } from './source.ts';
 import type { Connection } from '../connect.ts';
 import type { Change, Plan } from './plan.ts';
 
-export type IsSecret = (change: Change) => boolean;
+type SecrecyOf = (change: Change) => Secrecy;
 
 const SIGNS = { add: '+', change: '~', delete: '-' } as const;
 
-/** Reads the policies that decide which values are masked. */
-export async function readSecrecy(connection: Connection): Promise<IsSecret> {
-  const items = await connection.client.policies.list(planReads(connection)).then(
-    ({ data }) => data.items,
-    (error: unknown) => {
-      // The node has an earlier version, without policies.
-      if (isConfmanError(error, 'not-found')) return [];
-      throw error;
-    },
-  );
-  const policies = new Map(items.map(({ path, policy }) => [path, policy ?? undefined]));
-  return (change) =>
-    isSecretKey(
-      policyInForce(change.namespace, (path) => policies.get(path)),
-      change.operation.key,
-      ...valuesOf(change),
-    );
+/** Decides which changes are masked, by the policies and by the secrets that are stored or in the files. */
+export async function readSecrecy(connection: Connection, { namespaces }: Plan): Promise<SecrecyOf> {
+  const policyOf = await readPolicies(connection.client, planReads(connection));
+  const known = new Map<string, { readonly masks: Masks; readonly expanding: ReadonlySet<string> }>();
+  return (change) => {
+    const { namespace, operation } = change;
+    let found = known.get(namespace);
+    if (found === undefined) {
+      const planned = namespaces.get(namespace);
+      const wanted = [...(planned?.wanted.values() ?? [])];
+      const masks = masksAmong(policyInForce(namespace, policyOf), [...(planned?.current.values() ?? []), ...wanted]);
+      found = { masks, expanding: keysExpandingSecrets(masks, wanted) };
+      known.set(namespace, found);
+    }
+    return found.expanding.has(operation.key) ? 'whole' : secrecyOf(found.masks, operation.key, ...valuesOf(change));
+  };
+}
+
+/** Returns the values of a change as they may be shown; null if they are masked as a whole. */
+function shownValues(change: Change, secrecy: Secrecy): MaskedPair | null {
+  const { now, operation } = change;
+  const [before, after] = valuesOf(change);
+  if (secrecy === 'none') return { before, after };
+  return secrecy === 'whole' ? null : maskFields(now, operation.op === 'put' ? { type: operation.type ?? 'text', value: after } : null);
 }
 
 function valuesOf({ now, operation }: Change): readonly [before: string | null, after: string | null] {
@@ -60,11 +68,11 @@ export function errorLines({ refused }: Plan): readonly string[] {
 }
 
 /** Returns a plan for `--output json` and `yaml`. Secret values are left out. */
-export function planData({ changes, equal, refused, notes }: Plan, isSecret: IsSecret): object {
+export function planData({ changes, equal, refused, notes }: Plan, secrecyOfChange: SecrecyOf): object {
   const shown = changes.map((change) => {
     const { namespace, operation, now, file, line } = change;
-    const [before, after] = valuesOf(change);
-    const secret = isSecret(change);
+    const secrecy = secrecyOfChange(change);
+    const [secret, values] = [secrecy !== 'none', shownValues(change, secrecy)];
     const types = { type: operation.op === 'put' ? operation.type : null, previousType: now?.type ?? null };
     return {
       action: actionOf(change),
@@ -73,7 +81,7 @@ export function planData({ changes, equal, refused, notes }: Plan, isSecret: IsS
       ...types,
       description: operation.op === 'delete' ? undefined : operation.description,
       secret,
-      ...(secret ? {} : { before, after }),
+      ...(secret ? { masked: values ?? undefined } : values),
       file,
       line,
     };
@@ -81,10 +89,10 @@ export function planData({ changes, equal, refused, notes }: Plan, isSecret: IsS
   return { changes: shown, unchanged: equal, errors: refused, notes };
 }
 
-export function planText(plan: Plan, isSecret: IsSecret): string {
+export function planText(plan: Plan, secrecyOfChange: SecrecyOf): string {
   const diffs = [...groupBy(plan.changes, ({ namespace }) => namespace)].flatMap(([namespace, changes]) => [
     namespace,
-    ...changes.flatMap((change) => [...changeLines(change, isSecret(change)), ...descriptionLines(change)]),
+    ...changes.flatMap((change) => [...changeLines(change, secrecyOfChange(change)), ...descriptionLines(change)]),
     '',
   ]);
   const { added, changed, deleted } = countsOf(plan.changes);
@@ -95,11 +103,13 @@ export function planText(plan: Plan, isSecret: IsSecret): string {
   return `${[...diffs, ...plan.notes.map((note) => `note: ${locationOf(note)}: ${note.text}`), summary].map(printable).join('\n')}\n`;
 }
 
-function changeLines(change: Change, secret: boolean): readonly string[] {
+function changeLines(change: Change, secrecy: Secrecy): readonly string[] {
   const head = `  ${SIGNS[actionOf(change)]} ${change.operation.key} (${typeText(change)})`;
-  const [before, after] = valuesOf(change);
-  if (before === after) return [head];
-  if (secret) return [`${head}: ********`];
+  const [old, young] = valuesOf(change);
+  if (old === young) return [head];
+  const shown = shownValues(change, secrecy);
+  if (shown === null || shown.before === shown.after) return [`${head}: ********`];
+  const { before, after } = shown;
   const values = [before, after].filter((value) => value !== null);
   // Quotes show white space and a final line end.
   if (values.every((value) => !value.trimEnd().includes('\n')))

@@ -83,8 +83,8 @@ export class TestCluster {
   }
 
   /** Raises the level of the commands, as happens when every member runs this program. */
-  raiseLevel(): void {
-    const body = { type: 'raise-level', level: COMMAND_LEVEL_MAX } as const;
+  raiseLevel(level: number = COMMAND_LEVEL_MAX): void {
+    const body = { type: 'raise-level', level } as const;
     this.append({ level: 1, actor: { keyId: '', name: 'confman' }, requestId: 'level', idempotency: null, body });
   }
 

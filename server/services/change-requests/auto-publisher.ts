@@ -21,6 +21,7 @@ const POLL_MS = 1_000;
 /** Errors that a retry would not cure. They turn `whenApproved` off, with the reason on record. */
 const PERMANENT: ReadonlySet<ProblemCode> = new Set([
   'out-of-date',
+  'required-key',
   'schema-mismatch',
   'schema-too-slow',
   'namespace-not-found',

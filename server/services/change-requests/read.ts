@@ -51,21 +51,29 @@ export async function findRequest(
   return { ...read, data: read.data, approvals };
 }
 
-async function schemaErrorsOf(services: Services, { namespace, state, changes }: FoundRequest): Promise<ChangeRequest['schemaErrors']> {
+/** Returns the errors that keep a request from being published, and its status if there are any. */
+async function violationsOf(
+  services: Services,
+  { namespace, state, changes }: FoundRequest,
+): Promise<Pick<ChangeRequest, 'schemaErrors'> & { readonly status?: string }> {
   try {
     if (state === 'open' || state === 'draft') await checkSchemas(services, namespace, changes, 'changes');
-    return [];
+    return { schemaErrors: [] };
   } catch (error) {
+    if (error instanceof ServiceError && error.code === 'required-key')
+      return { schemaErrors: [{ detail: error.message }], status: 'It deletes a required key: edit the request.' };
     if (!(error instanceof ServiceError) || (error.code !== 'schema-mismatch' && error.code !== 'schema-too-slow')) throw error;
-    return error.extras.errors ?? [{ detail: error.message }];
+    return {
+      schemaErrors: error.extras.errors ?? [{ detail: error.message }],
+      status: 'A value does not match its schema: edit the request.',
+    };
   }
 }
 
 export async function getRequest(services: Services, call: Call, name: RequestName): Promise<ReadResult<ChangeRequest>> {
   const { data: row, approvals, ...read } = await findRequest(services, call, name, 'all');
   const summary = summaryOf(services, approvals, call.principal, row);
-  const schemaErrors = await schemaErrorsOf(services, row);
-  const status = schemaErrors.length > 0 ? 'A value does not match its schema: edit the request.' : summary.status;
+  const { schemaErrors, status = summary.status } = await violationsOf(services, row);
   const steps = row.steps.map(({ step, kind, iteration, actorId, actor, timeMs, subject, text }) => ({
     step,
     kind,

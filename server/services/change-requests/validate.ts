@@ -5,6 +5,7 @@ import { linearizable } from '../access/linearizable.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
+import { keepRequiredKeys } from '../rules/required-keys.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals, policyName } from './approvals.ts';
 import { notFound, outOfDate } from './errors.ts';
@@ -38,8 +39,13 @@ export function checkDirectWrite(
   );
 }
 
-/** @param list name of the list that the pointers of errors refer to */
+/**
+ * Validates changes against the required keys and the schemas.
+ *
+ * @param list name of the list that the pointers of errors refer to
+ */
 export async function checkSchemas(services: Services, namespace: string, changes: readonly ProposedChange[], list: string): Promise<void> {
+  keepRequiredKeys(services, namespace, changes);
   const puts = changes.flatMap(({ key, type, value }) => (type === null || value === null ? [] : [{ key, type, value }]));
   await requireSchemas(services, namespace, puts, (key) => `/${list}/${changes.findIndex((change) => change.key === key)}/value`);
 }

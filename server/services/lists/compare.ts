@@ -3,6 +3,7 @@
  * compare later ones.
  */
 import { isOwnKey } from '../../../lib/contract/policy.ts';
+import { missingKeys } from '../../../lib/contract/required.ts';
 import type { ComparedCell, ComparedRow, Comparison } from '../../../lib/contract/schemas/compare.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { PrintRow, RevisionRow } from '../../state/types.ts';
@@ -38,6 +39,8 @@ interface Side {
   readonly entries: ReadonlyMap<string, PrintRow>;
   /** Keys of long values, by the hash of the value. */
   readonly keysOf: ReadonlyMap<string, readonly string[]>;
+  /** Required keys that the namespace lacks. */
+  readonly lacks: ReadonlySet<string>;
 }
 
 async function sideOf(services: Services, call: Call, namespace: string, { prefix, previews }: CompareInput): Promise<Side> {
@@ -60,7 +63,10 @@ async function sideOf(services: Services, call: Call, namespace: string, { prefi
       if (keys === undefined) keysOf.set(row.print, [row.key]);
       else keys.push(row.key);
     }
-    if (!more) return { read, entries, keysOf };
+    if (!more) {
+      const lacks = missingKeys(namespace, services.rules.policyOf, [...entries.keys()]).map(({ value }) => value);
+      return { read, entries, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(prefix))) };
+    }
     if (entries.size >= ENTRIES_MAX)
       throw new ServiceError('invalid-parameter', `${namespace} has more than ${ENTRIES_MAX} entries: compare a part of them, by prefix`);
     after = rows.at(-1)?.key ?? after;
@@ -109,11 +115,12 @@ function cellOf(side: Side, sides: readonly Side[], key: string, deletion: Revis
     };
   }
   const renamed = renamedIn(side, sides, key);
+  const required = side.lacks.has(key) || undefined;
   if (deletion === undefined)
-    return { state: 'missing', type: null, revision: null, version: null, changedAt: null, changedBy: null, renamed };
+    return { state: 'missing', type: null, revision: null, version: null, changedAt: null, changedBy: null, renamed, required };
   const { revision, position, timeMs, author } = deletion;
   const version = formatVersion(deletion.group ?? group, position);
-  return { state: 'missing', type: null, revision, version, changedAt: timeOf(timeMs), changedBy: author, renamed };
+  return { state: 'missing', type: null, revision, version, changedAt: timeOf(timeMs), changedBy: author, renamed, required };
 }
 
 /** Deletions of the keys that a namespace lacks but once had. */
@@ -130,9 +137,9 @@ async function deletionsOf(
   return new Map(data.map((row) => [row.key, row]));
 }
 
-/** All keys, in the order of their UTF-8 bytes like every list of keys. */
+/** All keys, with the required ones, in the order of their UTF-8 bytes like every list of keys. */
 function allKeys(sides: readonly Side[]): readonly string[] {
-  const keys = [...new Set(sides.flatMap(({ entries }) => [...entries.keys()]))];
+  const keys = [...new Set(sides.flatMap(({ entries, lacks }) => [...entries.keys(), ...lacks]))];
   const plain = keys.every((key) => /^[\x20-\x7e]*$/.test(key));
   return plain ? keys.toSorted((a, b) => (a < b ? -1 : 1)) : keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
 }

@@ -8,6 +8,7 @@ import { deleteEntry } from '../entries/delete-entry.ts';
 import { putEntry } from '../entries/put-entry.ts';
 import { writeEntries } from '../entries/write-entries.ts';
 import { ServiceError } from '../errors.ts';
+import { keepRequiredKeys } from '../rules/required-keys.ts';
 import { requireNamespace, requireRight } from '../guards.ts';
 import { inMode } from './blocking-read.ts';
 import { type PathEntry, readPaths } from './read-paths.ts';
@@ -97,9 +98,13 @@ export async function deleteTree(services: Services, call: WriteCall, prefix: st
     const { data } = await readPaths(services, inMode(call, 'linearizable'), [{ kind: 'entries', prefix, values: false }]);
     const entries = data[0]?.entries ?? [];
     if (entries.length === 0) return { done: true, wrote };
+    // A required key must stop the deletion before its first batch.
+    for (const { namespace, key } of entries) {
+      requireNamespace(call.principal, 'write', namespace);
+      keepRequiredKeys(services, namespace, [{ op: 'delete', key }]);
+    }
     for (const batch of batchesOf(entries)) {
       const [{ namespace }] = batch;
-      requireNamespace(call.principal, 'write', namespace);
       const written = await conditionally(async () =>
         writeEntries(
           services,

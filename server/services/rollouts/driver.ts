@@ -17,6 +17,7 @@ const OBSERVE_MS = 1_000;
 /** Errors of a stage or a publication that pause the rollout, because a user has to act. */
 const BLOCKING: ReadonlySet<ProblemCode> = new Set([
   'not-approved',
+  'required-key',
   'schema-mismatch',
   'schema-too-slow',
   'rollout-required',

@@ -12,6 +12,7 @@ import { asServiceError } from '../errors.ts';
 import { readersWithoutReveal, restrictedOnlyBy } from '../restricted/policy.ts';
 import { impactOf } from '../schemas/stored-entries.ts';
 import { type Matches, findMatches } from './pattern-matches.ts';
+import { missingWarnings } from './required-keys.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 
 /** Lowest level at which all nodes apply policies to paths, and know `review.except`. */
@@ -98,6 +99,7 @@ export async function effectOf(
       ...requestWarnings(call, released),
       ...patternWarnings(services, found),
       ...(await accessWarnings(services, call, edit, found).catch(orElse(['the readers who lose access could not be listed']))),
+      ...(await missingWarnings(services, call, edit)),
       ...ownWarnings(edit),
     ],
     matches: patterns.length === 0 ? undefined : { patterns, complete: found.complete },

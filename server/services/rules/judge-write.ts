@@ -2,7 +2,7 @@
  * Judges every change of a namespace, whatever route it comes by: permission, confirmation, review and schemas. Dry runs pass it too.
  * The verdict is valid for one epoch of the rules, which the command carries.
  */
-import { bindingPolicies } from '../../../lib/contract/policy.ts';
+import { bindingPolicies, DELETIONS_MAX, type PolicyContent } from '../../../lib/contract/policy.ts';
 import type { Principal, Right } from '../../auth/principal.ts';
 import type { CommandBody } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
@@ -13,10 +13,8 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
 import { type PointerTo, validateCommand } from '../schemas/validate-command.ts';
+import { keepRequiredKeys } from './required-keys.ts';
 import { checkRestrictedWrite } from '../restricted/writes.ts';
-
-/** Most deletions in one batch that a protected namespace accepts without a confirmation. */
-const DELETIONS_MAX = 10;
 
 export interface Judged {
   readonly namespace: string;
@@ -55,6 +53,7 @@ export async function judgeWrite(
     checkProtection(services, call, namespace, validated.deletions, false);
     return { epoch, body: validated.body };
   }
+  if (body.type === 'write') keepRequiredKeys(services, namespace, body.operations);
   const keys = await changedKeys(services, call, namespace, body);
   const deleted = body.type === 'write' ? body.operations.filter(({ op }) => op === 'delete').map(({ key }) => key) : [];
   const isWhole = body.type === 'delete-namespace';
@@ -90,13 +89,13 @@ async function changedKeys({ rules, reads }: Services, call: WriteCall, namespac
   return keys;
 }
 
-/** @param deleted keys that the change deletes. If that is the whole namespace, one protected key is enough */
+/** @param deleted keys that the change deletes. If that is the whole namespace, one protected key is enough, or a policy with required keys */
 function checkProtection({ rules }: Services, call: WriteCall, namespace: string, deleted: readonly string[], isWhole: boolean): void {
   const allowed = isWhole ? 0 : DELETIONS_MAX;
   if (deleted.length <= allowed || call.write.confirmed === namespace) return;
-  const paths = deleted.flatMap(
-    (key) => bindingPolicies(namespace, rules.policyOf, key).find(({ value }) => value.protected === true)?.from ?? [],
-  );
+  const guards = ({ protected: isProtected, required = [] }: PolicyContent): boolean =>
+    isProtected === true || (isWhole && required.length > 0);
+  const paths = deleted.flatMap((key) => bindingPolicies(namespace, rules.policyOf, key).find(({ value }) => guards(value))?.from ?? []);
   const [path] = paths;
   if (path === undefined || paths.length <= allowed) return;
   const what = isWhole ? 'deleting it' : `deleting ${paths.length} entries at once`;

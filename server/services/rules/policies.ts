@@ -22,6 +22,8 @@ import { changeDocument, readDocument, requireDocuments } from './documents.ts';
 import { PATHS_LEVEL, effectOf } from './effect.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from '../change-requests/released.ts';
+import { REQUIRED_LEVEL } from './required-keys.ts';
+import { requiredInForce } from '../../../lib/contract/required.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 
 const KIND = 'policy';
@@ -52,13 +54,19 @@ export async function getPolicy(services: Services, call: Call, path: string): P
   requirePath(call, 'read', path);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
+  const required = requiredInForce(path, services.rules.policyOf);
   const own = document === null || document.content === null ? null : revisionOf(document);
   return {
     ...read,
     data: {
       path,
       own,
-      inForce: { ...mutable(services.rules.inForce(path)), schemas: [...services.rules.schemas(path)], ...services.rules.review(path) },
+      inForce: {
+        ...mutable(services.rules.inForce(path)),
+        schemas: [...services.rules.schemas(path)],
+        required: required.length === 0 ? undefined : required,
+        ...services.rules.review(path),
+      },
     },
   };
 }
@@ -101,6 +109,8 @@ async function validateContent(services: Services, call: Call, { path, body }: P
     schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
   );
   if (review?.except !== undefined) await requireDocuments(services, call, PATHS_LEVEL);
+  for (const group of (body?.required ?? []).length === 0 ? [] : services.engine.groups())
+    await requireDocuments(services, call, REQUIRED_LEVEL, group);
   if (restricts(body)) {
     for (const group of services.engine.groups()) await requireDocuments(services, call, REVIEW_LEVEL, group);
   }

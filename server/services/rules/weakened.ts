@@ -26,6 +26,8 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
   if (before.protected === true && after.protected !== true) weaker.push(`deleting in ${where} needs no confirmation any more`);
   weaker.push(...restrictedOnlyBy(before, after).map((pattern) => `${pattern} is no longer restricted by the policy of ${where}`));
   weaker.push(...unmasked(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
+  const optional = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
+  weaker.push(...optional.map((key) => `${key} is no longer required by the policy of ${where}`));
   const known = before.except ?? [];
   const lost = rulesOf(before).filter((rule) => rulesOf(after).includes(rule));
   const excepted = lost.length === 0 ? [] : (after.except ?? []).filter((one) => !known.some((exempt) => isWithin(one, exempt)));
@@ -44,6 +46,7 @@ function rulesOf(policy: PolicyContent): readonly string[] {
   const rules = {
     review: policy.review !== undefined,
     schemas: (policy.schemas ?? []).length > 0,
+    'required keys': (policy.required ?? []).length > 0,
     'the required rollout': policy.rollout?.required === true,
     'the ban on emergency publications': policy.emergency === false,
     'the confirmation of deletions': policy.protected === true,
