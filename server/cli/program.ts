@@ -50,7 +50,7 @@ export function createProgram(io: Io, outcome: { exitCode: number }): Command {
     description: string,
     load: () => Promise<Action>,
     options: readonly (readonly [string, string] | Option)[] = [],
-    parent = program,
+    parent: Command = program,
     settings: CommandOptions = {},
   ): void => {
     const created = parent.command(usage, settings).description(description);
