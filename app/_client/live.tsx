@@ -87,6 +87,7 @@ export function LiveProvider({
       purges.add(version);
       void followPurge(queries, reader).then(() => router.refresh());
     }
+    if (action === 'message.redacted') void queries.invalidateQueries().then(() => router.refresh());
     if (action === 'config.described' && namespace !== null) {
       invalidateMatrices(queries, namespace);
       void queries.invalidateQueries({ queryKey: ['entry', namespace] });
