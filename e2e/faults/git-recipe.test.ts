@@ -1,0 +1,111 @@
+/** The GitHub Actions recipe of the manual, through a week of commits on three nodes whose leader is killed. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
+import { TestIssuer } from '../../server/auth/testing/test-issuer.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { until } from '../cluster/until.ts';
+import { Workflow, recipeBlocks, shell } from '../cluster/workflow.ts';
+
+const GITHUB = 'https://token.actions.githubusercontent.com';
+const LATEST = { 'x-confman-consistency': 'linearizable' };
+
+/** Accepts the invitation in the output of `users add`, and returns the headers of the session. */
+async function signIn(
+  cluster: RealCluster,
+  node: NodeProcess,
+  username: string,
+  invited: string,
+): Promise<Readonly<Record<string, string>>> {
+  const invitation = /token=([\w.-]+)/.exec(invited)?.[1];
+  const body = { username, password: 'a long test passphrase', invitation };
+  const { headers } = await cluster.api(node, '/session/password', { method: 'POST', key: null, body, headers: { origin: node.url } });
+  return { origin: node.url, cookie: String(headers['set-cookie']).split(';')[0] ?? '' };
+}
+
+test('the cluster ends up with the last commit, directly and under review', async () => {
+  const [issuer, folder] = [await TestIssuer.start('ES256'), mkdtempSync(join(tmpdir(), 'confman-recipe-'))];
+  const issuers = join(folder, 'issuers.json');
+  const cluster = await RealCluster.prepare({ flags: ['--trusted-issuers', issuers] });
+  onTestFinished(async () => {
+    await Promise.all([cluster.stop(), issuer.stop()]);
+    rmSync(folder, { recursive: true, force: true });
+  });
+  const endpoint = cluster.nodes.map(({ url }) => url).join();
+  const local = (text = ''): string => text.replaceAll(GITHUB, issuer.url).replace('https://config.example.com', endpoint);
+  writeFileSync(issuers, local(recipeBlocks('json')[0]));
+  for (const each of cluster.nodes) each.start();
+  await cluster.ready();
+  const leader = await cluster.leader();
+  const [node] = cluster.others(leader) as [NodeProcess];
+  const admin = async (script: string): Promise<string> =>
+    shell(script, folder, { CONFMAN_ENDPOINT: endpoint, CONFMAN_KEY: cluster.adminKey });
+  const items = async <T>(path: string): Promise<readonly T[]> => (await cluster.api(node, path, { headers: LATEST })).json['items'] as T[];
+  const open = async (): Promise<readonly RequestSummary[]> => items('/change-requests?state=open');
+  const stored = async (name = 'prod'): Promise<readonly string[]> =>
+    (await items<{ key: string; value: string }>(`/namespaces/shop%2F${name}/config`)).map(({ key, value }) => `${key}=${value}`);
+  const [rules, policy] = recipeBlocks('sh');
+  await admin(local(rules));
+  const addUser = async (name: string) =>
+    signIn(cluster, node, name, await admin(`confman users add ${name} --role editor --namespace shop`));
+  const [session] = [await addUser('reviewer'), await addUser('deputy')];
+  const approve = async (namespace: string, number: number): Promise<number> => {
+    const path = `/namespaces/${encodeURIComponent(namespace)}/change-requests/${number}/reviews`;
+    return (await cluster.api(node, path, { method: 'POST', key: null, headers: session, body: { iteration: 1, verdict: 'approve' } }))
+      .status;
+  };
+  const approveAll = async (): Promise<void> => {
+    for (const { namespace, number } of await open()) expect(await approve(namespace, number)).toBe(200);
+    await until('all requests are published', async () => (await open()).length === 0);
+  };
+  const workflow = new Workflow(folder, issuer, endpoint);
+  const merge = async (files: Readonly<Record<string, string>>): Promise<unknown> => workflow.run(await workflow.push(files));
+
+  // Monday: a pull request can plan but not apply, one from a fork is skipped, and a merge applies.
+  const first = await workflow.push({ 'prod.yaml': 'pool: 10\n' });
+  const pull = { ...first, name: 'pull_request', ref: 'refs/pull/1/merge' } as const;
+  expect(await workflow.run(pull)).toContain('1 to add');
+  expect(await workflow.run({ ...pull, isFork: true })).toBeNull();
+  await expect(workflow.run(pull, 'push')).rejects.toMatchObject({ code: 6 });
+  await workflow.run(first);
+  expect(await items('/namespaces/shop%2Fprod/config')).toMatchObject([{ key: 'pool', value: '10', message: `Commit ${first.sha}` }]);
+
+  // Tuesday: review begins, and a commit is reverted before its approval.
+  await admin(policy ?? '');
+  workflow.steps.splice(-1, 1, ...(parse(recipeBlocks('yaml')[1] ?? '') as Workflow['steps']));
+  await merge({ 'prod.yaml': 'pool: 99\n', 'dev.yaml': 'pool: 99\n' });
+  expect([await stored(), await stored('dev')]).toEqual([['pool=10'], ['pool=99']]);
+  await merge({ 'prod.yaml': 'pool: 10\n' });
+  expect([await approve('shop/prod', 1), await stored(), await stored('dev')]).toEqual([409, ['pool=10'], []]);
+
+  // Wednesday: the leader dies as a commit replaces another, whose job is then rerun.
+  const older = await workflow.push({ 'prod.yaml': 'pool: 20\n' });
+  await workflow.run(older);
+  await leader.kill();
+  await merge({ 'prod.yaml': 'pool: 30\n' });
+  expect(await workflow.run(older)).toContain('#3: change request is still open');
+  expect(await approve('shop/prod', 2)).toBe(409);
+  await approveAll();
+  expect(await stored()).toEqual(['pool=30']);
+
+  // Thursday: the repository is renamed, which changes the subject of its tokens.
+  leader.start();
+  await merge({ 'prod.yaml': 'pool: 40\n' });
+  workflow.repository = 'acme/store';
+  const last = await workflow.push({ 'prod.yaml': 'size: 40\n' });
+  await workflow.run(last);
+  expect(await open()).toMatchObject([{ number: 5 }]);
+
+  // Friday: an emergency change makes the request out of date, and a rerun replaces it.
+  await admin('confman put shop/prod pool 1 --emergency outage');
+  await workflow.run(last);
+  await approveAll();
+  expect(await stored()).toEqual(['size=40']);
+  const history = await cluster.history(node, 'shop/prod', 'pool', LATEST);
+  expect(history.items.map(({ value }) => value)).toEqual([null, '1', '30', '10']);
+  expect(await workflow.run(pull)).toContain('No changes');
+});
