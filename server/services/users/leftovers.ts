@@ -13,7 +13,7 @@ import type { Services } from '../context.ts';
 import { ServiceError, asServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 import { gather } from '../lists/gather.ts';
-import { storedOf } from '../webhooks/model.ts';
+import { isKnownPaused } from '../webhooks/storage.ts';
 import { localUserId, stateOf } from './local-users.ts';
 
 /** Most unfinished change requests that are searched in each group. */
@@ -68,7 +68,7 @@ function documentsOf({ engine }: Services, issuers: ReadonlySet<string>, person:
     return rows.slice(0, deletion === -1 ? undefined : deletion).some(({ actorId }) => issuers.has(actorId));
   });
   const hook = (row: DocumentRow): Leftover => {
-    const revocable = storedOf(row)?.state !== 'paused';
+    const revocable = !isKnownPaused(engine, row);
     return {
       kind: 'webhook',
       id: row.name,

@@ -28,3 +28,13 @@ export function contentOf(engine: Engine, name: string, hook: StoredWebhook): st
   const json = JSON.stringify(hook);
   return keyId === null || engine.view(CLUSTER_GROUP).level < WEBHOOKS_LEVEL ? json : encryptWebhook(engine.keyring, keyId, name, json);
 }
+
+/** Whether a user has paused a webhook; false if this node cannot decrypt it. */
+export function isKnownPaused(engine: Engine, row: Row): boolean {
+  try {
+    return readableOf(engine, row)?.state === 'paused';
+  } catch (error) {
+    if (error instanceof EncryptionError) return false;
+    throw error;
+  }
+}
