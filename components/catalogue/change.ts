@@ -21,6 +21,8 @@ export const changeText = {
   unsavedIn: (list: string) => `Not saved: ${list}.`,
   unconfirmedIn: (list: string) => `Not confirmed: ${list}.`,
   invalid: (n: number) => `${count(n, 'value is', 'values are')} invalid. The reasons are in the list.`,
+  required: (path: string) => `The settings of ${path || 'the cluster'} require this key, so it cannot be deleted or renamed.`,
+  keepsRequired: (n: number) => `${count(n, 'required key', 'required keys')} cannot be deleted.`,
   nothingYet: 'New and changed entries appear here.',
   propose: 'Propose',
   saveAndPropose: 'Save and propose',

@@ -60,6 +60,7 @@ export const configText = {
     actions: 'Actions',
     actionsFor: (key: string) => `Actions for ${key}`,
     missingValue: 'Missing',
+    missingRequired: 'Missing, required',
     add: (key: string) => `Missing: add ${key}`,
     invalid: (type: string) => `Invalid ${type}`,
     label: (namespace: string) => `Entries of ${namespace}`,

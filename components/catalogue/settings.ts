@@ -50,4 +50,6 @@ export const settingsText = {
   mismatches: (n: number, complete: boolean) =>
     `${complete ? '' : 'At least '}${count(n, 'stored entry does', 'stored entries do')} not match. Such entries stay readable, but their next write must match`,
   confirm: 'Confirm and save',
+  required: 'Required keys',
+  requiredHint: 'One per line, without wildcards. They cannot be deleted, and are marked where they are missing.',
 } as const;

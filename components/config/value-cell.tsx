@@ -31,6 +31,8 @@ export interface CellValue {
   readonly truncated: boolean;
   /** Type of the value, or the type that a missing one would get. */
   readonly type: EntryType;
+  /** Whether the key is missing although a policy requires it. */
+  readonly required?: boolean | undefined;
 }
 
 /** Collects the edits of a table for one review. */
@@ -104,8 +106,8 @@ function ShownValue({
   const allowed = useAllowedValues(cell.namespace, cell.key, type);
   const line =
     value === undefined ? (
-      <Badge tone="warn" className="border-dashed">
-        {text.table.missingValue}
+      <Badge tone={cell.required === true ? 'bad' : 'warn'} className="border-dashed">
+        {cell.required === true ? text.table.missingRequired : text.table.missingValue}
       </Badge>
     ) : (
       <PlainValue value={value} type={type} />
@@ -144,7 +146,11 @@ function ShownValue({
     <button
       type="button"
       tabIndex={tabIndex}
-      aria-label={value === undefined ? text.table.add(name) : text.table.edit(name, previewOf(value))}
+      aria-label={
+        value === undefined
+          ? text.table.add(cell.required === true ? `${name} (${text.table.missingRequired})` : name)
+          : text.table.edit(name, previewOf(value))
+      }
       onClick={edit}
       className="relative z-1 -mx-1.5 flex h-7 min-w-0 flex-1 cursor-text items-center rounded-sm px-1.5 -outline-offset-2 hover:ring-1 hover:ring-line-strong hover:ring-inset"
     >

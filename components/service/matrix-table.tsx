@@ -211,12 +211,13 @@ function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabInde
   const { key, state, own } = row;
   const usualType = row.cells.find(({ type }) => type !== null)?.type ?? 'text';
   const description = row.cells.findLast((cell) => cell.description !== undefined)?.description;
-  const cells = row.cells.map(({ type, version, preview = '', truncated = true, restricted }, at): CellValue => ({
+  const cells = row.cells.map(({ type, version, preview = '', truncated = true, restricted, required }, at): CellValue => ({
     namespace: matrix.data.namespaces[at] ?? '',
     key,
     type: type ?? usualType,
     stored: type === null || version === null ? null : { value: preview, type, version, restricted },
     truncated: type !== null && truncated,
+    required,
   }));
   return (
     <tr data-row={index} aria-rowindex={index + 2} className="bg-surface hover:bg-ground">

@@ -42,6 +42,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
     [remaining, refusals],
   );
   const invalid = remaining.filter((edit) => refusals.has(editId(edit))).length;
+  const kept = remaining.filter((edit) => edit.after === null && refusals.has(editId(edit))).length;
   const save = async (chosen: ReviewChoices): Promise<void> => {
     setChoices(chosen);
     const all = await run.save(message.trim(), chosen);
@@ -68,7 +69,8 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       notices={
         <>
           <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(choices)} />
-          {invalid === 0 ? null : <Notice look="bad" live="polite" title={changeText.invalid(invalid)} />}
+          {invalid === kept ? null : <Notice look="bad" live="polite" title={changeText.invalid(invalid - kept)} />}
+          {kept === 0 ? null : <Notice look="bad" live="polite" title={changeText.keepsRequired(kept)} />}
           <RunProgress run={run} />
         </>
       }

@@ -1,9 +1,12 @@
 'use client';
 
-import { useEffect, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
+import { changeText } from '@/components/catalogue/change.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { byNamespace, editId } from '@/components/change/edit.ts';
+import { usePolicies } from '@/components/config/environment.tsx';
 import { validateOperations } from '@/lib/client/validate-batches.ts';
+import { requiredBy } from '@/lib/contract/required.ts';
 import { useConsole } from '../console.tsx';
 
 /** Pause in typing before edits are validated. */
@@ -11,8 +14,8 @@ const REST_MS = 300;
 const NONE: ReadonlyMap<string, string> = new Map();
 
 /**
- * Validates the values of edits with dry runs, so that a schema of production objects before dev is saved. Returns the reasons by `editId`.
- * Other problems are reported by the save itself.
+ * Validates the values of edits with dry runs, and deletions against the required keys, so that a policy of production objects before dev is
+ * saved. Returns the reasons by `editId`. Other problems are reported by the save itself.
  */
 export function useValidation(edits: readonly Edit[], enabled: boolean): ReadonlyMap<string, string> {
   const { client } = useConsole().reader;
@@ -38,5 +41,12 @@ export function useValidation(edits: readonly Edit[], enabled: boolean): Readonl
       abort.abort();
     };
   }, [client, edits, enabled]);
-  return result.edits === edits ? result.refusals : NONE;
+  const policies = usePolicies();
+  return useMemo(() => {
+    const required = edits.flatMap((edit) => {
+      const path = edit.after === null ? requiredBy(edit.namespace, (from) => policies.get(from), edit.key) : null;
+      return path === null ? [] : [[editId(edit), changeText.required(path)] as const];
+    });
+    return new Map([...(result.edits === edits ? result.refusals : NONE), ...required]);
+  }, [edits, result, policies]);
 }

@@ -148,7 +148,7 @@ function patternsOf(typed: string, stored: readonly string[] = []): string[] | u
 }
 
 function generalOf(form: FormData, before: Policy): Policy {
-  const lines = (name: PatternField): string[] | undefined => patternsOf(fieldText(form, name), before[name]);
+  const lines = (name: PatternField | 'required'): string[] | undefined => patternsOf(fieldText(form, name), before[name]);
   return {
     label: fieldText(form, 'label') || undefined,
     colour: POLICY_COLOURS.find((each) => each === form.get('colour')),
@@ -156,6 +156,7 @@ function generalOf(form: FormData, before: Policy): Policy {
     own: lines('own'),
     secret: lines('secret'),
     restricted: lines('restricted'),
+    required: lines('required'),
   };
 }
 
@@ -202,10 +203,22 @@ function GeneralFields({ policy, first }: { readonly policy: Policy; readonly fi
 
 function PatternFields({ policy }: { readonly policy: Policy }): ReactElement {
   return (
-    <div className="grid gap-4 border-t pt-3 sm:col-span-2 sm:grid-cols-3">
+    <div className="grid gap-4 border-t pt-3 sm:col-span-2 sm:grid-cols-2">
       <Field label={words.own} hint={words.ownHint}>
         {(control) => (
           <TextArea {...control} name="own" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.own?.join('\n')} />
+        )}
+      </Field>
+      <Field label={settingsText.required} hint={settingsText.requiredHint}>
+        {(control) => (
+          <TextArea
+            {...control}
+            name="required"
+            rows={2}
+            spellCheck={false}
+            className="font-mono"
+            defaultValue={policy.required?.join('\n')}
+          />
         )}
       </Field>
       <Field label={words.secret} hint={words.secretHint}>
