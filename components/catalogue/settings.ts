@@ -15,7 +15,7 @@ export const settingsText = {
   unreviewed: 'Paths without approval',
   unreviewedHint: 'For example dev, staging. Schemas and all other rules still apply there.',
   except: 'Exempt paths',
-  exceptHint: 'Paths without approval, schemas, required rollouts and deletion protection. Restricted keys stay restricted.',
+  exceptHint: 'Paths without approval, schemas, required keys, required rollouts and deletion protection. Restricted keys stay restricted.',
   inherited: {
     from: (path: string) => `Inherited from ${path || 'the cluster'}`,
     open: (path: string) => `Settings of ${path}`,
@@ -27,6 +27,7 @@ export const settingsText = {
     forbidden: 'Nobody may publish without review',
     rollout: 'Rollout',
     required: 'Required',
+    requiredKeys: 'Required keys',
     byDefault: 'Default plan',
     protected: 'Deletions',
     confirmed: 'Have to be confirmed',

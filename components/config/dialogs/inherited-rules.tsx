@@ -39,6 +39,7 @@ function rowsOf(policy: PolicyContent): readonly (readonly [term: string, lines:
     ],
     [words.protected, policy.protected === true ? [words.confirmed] : []],
     [settingsText.schemas, schemas.map(({ keys, schema }) => `${keys}: ${shortened(JSON.stringify(schema))}`)],
+    [words.requiredKeys, policy.required ?? []],
     [restrictedText.patterns, restricted],
     [workText.policy.secret, secret],
     [workText.policy.own, own],

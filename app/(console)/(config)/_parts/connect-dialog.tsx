@@ -42,7 +42,6 @@ export function ConnectDialog({
   const field = useRef<HTMLInputElement>(null);
   const [namespace, setNamespace] = useState(environments[0] ?? '');
   const [apiKeys, setApiKeys] = useState<ReadonlyMap<string, string>>(new Map());
-  const [tab, setTab] = useState<keyof typeof words.tabs>('run');
   const key = apiKeys.get(namespace) ?? '';
   const setKey = (next: string): void => setApiKeys((before) => new Map(before).set(namespace, next));
   const { restricted, reveals, setReveals } = useReveal(namespace);
@@ -111,21 +110,7 @@ export function ConnectDialog({
         {create.data === key ? <Notice look="info" live="polite" title={words.once(reveals)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} />
         <h3 className="mt-2 -mb-2 font-semibold">{words.read}</h3>
-        <Tabs
-          label={words.read}
-          value={tab}
-          onChange={setTab}
-          tabs={(['run', 'curl', 'client'] as const).map((value) => ({
-            value,
-            label: words.tabs[value],
-            content: (
-              <>
-                <CodeBlock name={words.tabs[value]} code={snippets[value]} />
-                <p className="mt-2 text-sm text-ink-soft">{words.hints[value]}</p>
-              </>
-            ),
-          }))}
-        />
+        <Snippets snippets={snippets} />
       </DialogBody>
     </Dialog>
   );
@@ -173,6 +158,27 @@ function RevealOffer({ patterns, reveals, locked, onChange }: RevealOfferProps):
         </fieldset>
       )}
     </Notice>
+  );
+}
+
+function Snippets({ snippets }: { readonly snippets: ReturnType<typeof snippetsOf> }): ReactElement {
+  const [tab, setTab] = useState<keyof typeof words.tabs>('run');
+  return (
+    <Tabs
+      label={words.read}
+      value={tab}
+      onChange={setTab}
+      tabs={(['run', 'curl', 'client'] as const).map((value) => ({
+        value,
+        label: words.tabs[value],
+        content: (
+          <>
+            <CodeBlock name={words.tabs[value]} code={snippets[value]} />
+            <p className="mt-2 text-sm text-ink-soft">{words.hints[value]}</p>
+          </>
+        ),
+      }))}
+    />
   );
 }
 
