@@ -6,6 +6,7 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import { keyArgument, namespaceArgument, textOption, valueOfBytes } from '../arguments.ts';
 import { CommandError, exitCodeOf, explain, UsageError } from '../exit.ts';
 import { print } from '../print.ts';
+import { warnOfAmbiguity } from '../warn-of-ambiguity.ts';
 import { withClient } from './with-client.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { FullEntry } from '../../../lib/client/resources/config.ts';
@@ -81,6 +82,7 @@ async function store(
     { value, type, message: textOption(run, 'message') },
     { ...write, ...condition },
   );
+  if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, value);
   await print(
     run.io,
     output,

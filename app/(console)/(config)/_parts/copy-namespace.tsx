@@ -19,7 +19,7 @@ import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import { namespaceFault } from '@/lib/contract/names.ts';
 import { isRestrictedKey } from '@/lib/contract/policy.ts';
-import { isSecretKey } from '@/lib/contract/secrets.ts';
+import { isSecretKey, masksAmong } from '@/lib/contract/secrets.ts';
 import { LATEST, unlessMissing } from '@/lib/queries/change.ts';
 import { keys } from '@/lib/queries/keys.ts';
 
@@ -62,7 +62,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
         : words.forbidden(target));
   const edits = useMemo((): readonly Edit[] => {
     if (data === undefined || fault !== null) return [];
-    const [source, destination] = [policyOf(namespace), policyOf(target)];
+    const [source, destination] = [masksAmong(policyOf(namespace), data.entries), masksAmong(policyOf(target), data.entries)];
     return data.entries.flatMap((entry) => {
       const { key, value } = entry;
       const secret = isSecretKey(source, key, value);

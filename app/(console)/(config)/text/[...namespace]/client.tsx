@@ -26,7 +26,7 @@ import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import { toast } from '@/components/ui/toast.ts';
 import type { Answer } from '@/lib/client/types.ts';
 import type { Entry } from '@/lib/contract/model.ts';
-import { isSecretKey } from '@/lib/contract/secrets.ts';
+import { isSecretKey, masksAmong } from '@/lib/contract/secrets.ts';
 import { wholeQuery } from '@/lib/queries/compare.ts';
 import { metaOf, reaches } from '@/lib/queries/newest.ts';
 import { NamespaceHeader } from '../../_parts/namespace-header.tsx';
@@ -60,18 +60,19 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
   const { clusterId, nonce } = useConsole();
   const router = useRouter();
   const policy = useEnvironment(namespace);
+  const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
   const writes = useMay('editor', namespace);
   // The time of the newest entry serves as the version of the text: later entries are concurrent changes. Saves that were added to
   // the response do not count, because changes before them may be missing.
   const base = useMemo(
     (): StoredContent => ({
       type: 'yaml',
-      value: toText(entries, ({ key, value }) => isSecretKey(policy, key, value)),
+      value: toText(entries, ({ key, value }) => isSecretKey(masks, key, value)),
       version: entries
         .filter(({ version }) => metaOf(read)?.withOwnWrites !== true || reaches(read, version))
         .reduce((newest, { updatedAt }) => (updatedAt > newest ? updatedAt : newest), ''),
     }),
-    [read, entries, policy],
+    [read, entries, masks],
   );
   const { draft, act } = useDraft(`confman_text_${clusterId}_${namespace}`, base);
   const discard = (): void => {
