@@ -4,11 +4,13 @@ import { useEffect, useEffectEvent, useState } from 'react';
 import { workText } from '@/components/catalogue/config-work.ts';
 import type { Edit } from '@/components/change/edit.ts';
 import { storedOf } from '@/components/change/edit.ts';
+import { shapeOf } from '@/components/config/dialogs/import-shape.tsx';
 import type { ImportSource } from '@/components/config/dialogs/import-source.tsx';
 import { emptySource, SOURCE_MIB_MAX } from '@/components/config/dialogs/import-source.tsx';
 import { fileEntries } from '@/components/config/transfer/file-entries.ts';
 import { parseDocument } from '@/components/config/transfer/parse-import.ts';
 import { ConfmanError } from '@/lib/client/errors.ts';
+import type { DocumentNote } from '@/lib/values/entry.ts';
 import type { ImportRow } from '@/lib/values/import/plan-import.ts';
 import { planImport } from '@/lib/values/import/plan-import.ts';
 import { useConsole } from './console.tsx';
@@ -21,6 +23,7 @@ export interface Importing {
   readonly setSource: (source: ImportSource) => void;
   readonly plan: readonly ImportRow[] | null;
   readonly fault: string | null;
+  readonly notes?: readonly DocumentNote[] | undefined;
   readonly comparing: boolean;
 }
 
@@ -42,10 +45,7 @@ export function importEdits(namespace: string, plan: readonly ImportRow[] | null
 export function useImport(namespace: string | null): Importing {
   const { reader } = useConsole();
   const [source, setSourceState] = useState<ImportSource>(emptySource);
-  const [result, setResult] = useState<{ readonly plan: readonly ImportRow[] | null; readonly fault: string | null }>({
-    plan: null,
-    fault: null,
-  });
+  const [result, setResult] = useState<Pick<Importing, 'plan' | 'fault' | 'notes'>>({ plan: null, fault: null });
   const [comparing, setComparing] = useState(false);
 
   const setSource = (next: ImportSource): void => {
@@ -58,15 +58,15 @@ export function useImport(namespace: string | null): Importing {
     try {
       const parsed =
         from.kind === 'files'
-          ? { kind: 'entries' as const, entries: await fileEntries(from.files) }
-          : await parseDocument(from.format, from.document, from.flatten ? '/' : null);
+          ? { kind: 'entries' as const, entries: await fileEntries(from.files), notes: [] }
+          : await parseDocument(from.format, from.document, shapeOf(from));
       if (signal.aborted) return;
       if (parsed.kind === 'fault') {
         setResult({ plan: null, fault: `${workText.import.unreadable(workText.import.formats[from.format])}: ${parsed.message}` });
         return;
       }
       const plan = await planImport(parsed.entries, await existing(signal), { inferTypes: from.inferTypes && from.kind === 'document' });
-      if (!signal.aborted) setResult({ plan, fault: null });
+      if (!signal.aborted) setResult({ plan, fault: null, notes: parsed.notes });
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ConfmanError)) throw error;

@@ -58,6 +58,28 @@ test('imports a thousand files, browses, searches and edits them', async ({ as, 
   expect([now.revision, now.value]).toEqual([3, first.data.value]);
 });
 
+test('imports one profile of Spring, and the extensions of PHP', async ({ as, api, namespace }) => {
+  await api.client.config.batch(namespace, { operations: [{ op: 'put', key: 'server.port', value: '80', type: 'number' }] });
+  const config = new ConfigPages(await as('editor'));
+  await config.open(namespace);
+  await config.choose('Import');
+  const document = config.dialog.getByRole('textbox', { name: /^Document/ });
+  const preview = config.dialog.getByRole('region', { name: 'Preview' });
+  await document.fill('server: {port: 8080}\n---\nspring.config.activate.on-profile: prod\nserver.port: 80\n');
+  await config.dialog.getByRole('textbox', { name: 'Spring profiles' }).fill('prod');
+  await expect(preview).toContainText('Unchanged 1');
+
+  await document.fill('[PHP]\nextension=curl\nextension=gd\n');
+  await config.dialog.getByRole('combobox', { name: 'Format' }).selectOption('ini');
+  await expect(preview).toContainText(/Line 2: .* keeps all values/);
+  await expectAccessible(config.dialog.page(), 'dialog');
+  await config.dialog.getByRole('combobox', { name: 'Dialect' }).selectOption('php');
+  await expect(preview).toContainText('Invalid 0');
+  await config.dialog.getByRole('button', { name: 'Import 1 entry' }).click();
+  await expect(config.dialog).toHaveCount(0);
+  expect(JSON.parse((await api.entry(namespace, 'PHP/extension')).value ?? '')).toEqual(['curl', 'gd']);
+});
+
 test('says what an import would change before it does, and exports what comes back', async ({ as, api, namespace }) => {
   test.slow();
   await api.client.config.batch(namespace, {

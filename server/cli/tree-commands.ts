@@ -1,7 +1,16 @@
 import { Option } from 'commander';
+import { INI_DIALECTS, LIST_STYLES } from '../../lib/values/shape.ts';
 import { confirmOption, exitCodeOption, messageOption, yesOption } from './shared-options.ts';
 import type { Register } from './program.ts';
 import { proposeOptions } from './requests/options.ts';
+
+function repeatable(flags: string, description: string): Option {
+  return new Option(flags, `${description}; may be given several times`).argParser(
+    (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
+  );
+}
+
+const dialectOption = new Option('--dialect <program>', 'follow the INI rules of this program').choices(INI_DIALECTS);
 
 const sourceOptions = [
   ['-n, --namespace <namespace>', 'namespace of a document, or of the files at the top of a folder; subfolders go below it'],
@@ -11,15 +20,17 @@ const sourceOptions = [
   ['--split <n>', 'with --from: how many segments of a path make up the namespace'],
   ['--flatten', 'make an entry for each value in the nested maps of a document'],
   ['--separator <text>', 'with --flatten: what joins the keys (/)'],
+  new Option('--lists <style>', 'with --flatten: make an entry for each item of a list, as hosts/0 or hosts[0]').choices(LIST_STYLES),
+  repeatable('--spring-profile <names>', "merge the documents of Spring's file for these profiles, into keys such as server.port"),
+  dialectOption,
   ['--infer-types', 'give new entries the type number, boolean or json if their value is one'],
   ['--retype', 'choose the types of existing entries as if they were new'],
+  repeatable('--retype-key <key>', 'choose the type of this entry as if it were new'),
   ['--trim-newline', 'drop the line end of one-line values'],
 ] as const;
 
 const pruneOptions = [
-  new Option('--keep <pattern>', 'never delete the keys, or NAMESPACE/KEY paths, that match; may be given several times').argParser(
-    (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
-  ),
+  repeatable('--keep <pattern>', 'never delete the keys, or NAMESPACE/KEY paths, that match'),
   ['--prune-restricted', 'also delete entries whose restricted values you cannot read'],
 ] as const;
 
@@ -61,9 +72,16 @@ export function addTreeCommands(command: Register): void {
         'json',
         'yaml',
         'properties',
+        'toml',
+        'ini',
       ]),
       ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
       ['--plain', 'with --format json or yaml: a map of keys to values, without types'],
+      ['--structured', 'like --plain, but JSON and YAML values stay maps and lists'],
+      ['--unflatten', 'like --structured, and nest the keys: the inverse of import --flatten'],
+      ['--separator <text>', 'with --unflatten: what joins the keys (/)'],
+      new Option('--lists <style>', 'with --unflatten: make lists of keys such as hosts/0 or hosts[0]').choices(LIST_STYLES),
+      dialectOption,
       ['--force', 'also into a folder that is not empty, or over an existing file'],
     ],
   );

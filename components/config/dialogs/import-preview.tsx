@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import type { DocumentNote } from '../../../lib/values/entry.ts';
 import type { ImportKind, ImportRow } from '../../../lib/values/import/plan-import.ts';
 import { workText } from '../../catalogue/config-work.ts';
 import type { Tone } from '../../ui/badge.tsx';
@@ -13,11 +14,12 @@ export interface ImportPreviewProps {
   /** null until the source is parsed. */
   readonly plan: readonly ImportRow[] | null;
   readonly fault: string | null;
+  readonly notes?: readonly DocumentNote[] | undefined;
   readonly comparing: boolean;
 }
 
 /** Counts of an import, and the rows that it leaves out. The review lists the others. */
-export function ImportPreview({ plan, fault, comparing }: ImportPreviewProps): ReactElement | null {
+export function ImportPreview({ plan, fault, notes = [], comparing }: ImportPreviewProps): ReactElement | null {
   if (fault !== null) return <Notice look="bad" live="assertive" title={fault} />;
   if (plan === null) return comparing ? <output className="text-sm text-ink-soft">{workText.import.comparing}</output> : null;
   const refused = plan.filter(({ kind }) => kind === 'refused');
@@ -33,6 +35,19 @@ export function ImportPreview({ plan, fault, comparing }: ImportPreviewProps): R
           );
         })}
       </div>
+      {notes.length === 0 ? null : (
+        <Notice look="warn" title={workText.import.notes}>
+          <ul className="break-words">
+            {notes.slice(0, SHOWN).map(({ line, text }, at) => (
+              <li key={at}>
+                {line === undefined ? null : workText.import.atLine(line)}
+                {text}
+              </li>
+            ))}
+            {notes.length > SHOWN ? <li>{workText.import.shown(notes.length - SHOWN)}</li> : null}
+          </ul>
+        </Notice>
+      )}
       {refused.length === 0 ? null : (
         <Notice look="bad" title={workText.import.leftOut}>
           <ul className="break-words">

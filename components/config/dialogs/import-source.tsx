@@ -3,6 +3,7 @@
 import { FileUp, FolderUp } from 'lucide-react';
 import type { DragEvent, ReactElement } from 'react';
 import { useRef, useState } from 'react';
+import { dialectOfName } from '../../../lib/values/shape.ts';
 import { workText } from '../../catalogue/config-work.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -12,19 +13,17 @@ import type { TextFile } from '../transfer/file-entries.ts';
 import { readTextFile } from '../transfer/file-entries.ts';
 import type { ImportFormat } from '../transfer/parse-import.ts';
 import { formatOfName, formatOfText, IMPORT_FORMATS } from '../transfer/parse-import.ts';
+import type { ShapedDocument } from './import-shape.tsx';
+import { ImportShapeFields } from './import-shape.tsx';
 
 /** Source of an import: a document with many entries, or files with one entry each. */
-export interface ImportSource {
+export interface ImportSource extends ShapedDocument {
   readonly kind: 'document' | 'files';
-  readonly document: string;
-  readonly format: ImportFormat;
   readonly files: readonly TextFile[];
   /** Whether the selected files are larger than an import may be. */
   readonly tooLarge: boolean;
   /** Whether new keys of untyped formats get the type that their values suggest. */
   readonly inferTypes: boolean;
-  /** Whether nested maps become one key per leaf. */
-  readonly flatten: boolean;
 }
 
 export const emptySource: ImportSource = {
@@ -63,7 +62,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
     const format = only === undefined ? null : formatOfName(only.path);
     onSource(
       only?.text !== undefined && only.text !== null && format !== null
-        ? { ...source, kind: 'document', document: only.text, format, files, tooLarge: false }
+        ? { ...source, kind: 'document', document: only.text, format, dialect: dialectOfName(only.path), files, tooLarge: false }
         : { ...emptySource, kind: 'files', files },
     );
   };
@@ -182,9 +181,7 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
         <CheckField checked={source.inferTypes} onChange={(inferTypes) => onSource({ ...source, inferTypes })}>
           {workText.import.inferTypes}
         </CheckField>
-        <CheckField checked={source.flatten} onChange={(flatten) => onSource({ ...source, flatten })}>
-          {workText.import.flatten}
-        </CheckField>
+        <ImportShapeFields source={source} onChange={(change) => onSource({ ...source, ...change })} />
       </div>
     </>
   );

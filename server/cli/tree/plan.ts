@@ -2,11 +2,11 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
-import { faultAt } from '../../../lib/values/fault.ts';
 import { planEntry, putOperation } from '../../../lib/values/import/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
+import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../config/command-name.ts';
-import { flagOption } from '../arguments.ts';
+import { flagOption, listOption } from '../arguments.ts';
 import { CommandError } from '../exit.ts';
 import { mapConcurrently } from './concurrently.ts';
 import { Coverage } from './coverage.ts';
@@ -70,6 +70,7 @@ export function valueOptions(run: Run): Omit<PlanOptions, 'deletes' | 'strict'> 
     ...pruneOptions(run),
     inferTypes: flagOption(run, 'inferTypes'),
     retype: flagOption(run, 'retype'),
+    retypeKeys: listOption(run, 'retypeKey'),
     trimNewline: flagOption(run, 'trimNewline'),
   };
 }
@@ -157,22 +158,20 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
     return;
   }
   plan.namespaces.get(namespace)?.wanted.set(entry.key, { key: entry.key, value, expands: entry.expands });
-  const mayBeText = entry.type === undefined && !options.strict && (now === null || options.retype === true);
+  const mayBeText =
+    entry.type === undefined &&
+    !options.strict &&
+    (now === null || options.retype === true || options.retypeKeys?.includes(entry.key) === true);
   const { type, note } = mayBeText ? await typeOfFile(path, value, valueFault) : { type: entry.type ?? typeOfName(path), note: null };
   const row = await planEntry({ ...entry, value, type }, now, options);
   const conflict = options.strict ? conflictLine(value) : null;
   if (row.kind === 'equal') plan.equal += 1;
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
-  else if (conflict !== null) refuse('it contains the markers of a merge conflict', conflict);
+  else if (conflict !== null) refuse(CONFLICT, conflict);
   else {
     plan.changes.push({ ...origin, namespace, wholeFile, now, operation: putOperation(row) });
-    for (const text of [note, entry.note, exportNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
+    for (const text of [note, row.wanted.note, exportNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
-}
-
-function conflictLine(value: string): number | null {
-  const start = value.search(/^<{7} /m);
-  return start >= 0 && /^>{7} /m.test(value) ? faultAt(value, start, '').line : null;
 }
 
 function exportNote(value: string): string | null {

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { readIni, writeIni } from './ini.ts';
+import type { IniDialect } from '../shape.ts';
+
+/** Returns `key=value` of each entry, with `!` if it has a note. */
+function read(text: string, dialect?: IniDialect): readonly string[] {
+  return readIni(text, { dialect }).map(({ key, value, note }) => `${key}=${value}${note === undefined ? '' : '!'}`);
+}
+
+test.each<[string, readonly string[]]>([
+  ['[b]\nhosts =\n  ["a", "b"]\nport = 1\n', ['b/hosts=["a", "b"]!', 'b/port=1!']],
+  ['[b]\ntext = one\n\n  two\n\nport = 1\n', ['b/text=one\n\ntwo!', 'b/port=1']],
+  ['[b]\ndir = "C:\\\\dir"\n', ['b/dir=C:\\dir!']],
+  ['[b]\na_b = one \\\ntwo\n', ['b/a_b=one \\!', 'b/two=!']],
+  ['port = 3306 #default\n', ['port=3306 #default!']],
+  ['  [a]\n  x = 1\n  [b]\n  y = /var/lib\n', ['a/x=1', 'b/y=/var/lib']],
+])('without a dialect, %j is read with notes where programs differ', (text, expected) => {
+  expect(read(text)).toEqual(expected);
+});
+
+test("git's dialect joins lines, and writes subsections and repeated names again", () => {
+  expect(read('[alias]\n\tl = log \\\n--oneline\n', 'git')).toEqual(['alias/l=log --oneline']);
+  const text = '[remote "a/b"]\nfetch = one\nfetch = " two"\n';
+  expect(writeIni(readIni(text, { dialect: 'git' }), { dialect: 'git' })).toBe(text);
+});
+
+test('a value that a dialect cannot hold is refused with its key', () => {
+  expect(() => writeIni([{ key: 'a/b', type: 'text', value: ' x' }], { dialect: 'python' })).toThrow(
+    'a/b: configparser cannot hold this value',
+  );
+});
