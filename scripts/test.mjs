@@ -11,6 +11,7 @@ import { NOT_RUN } from './audit.mjs';
 import { ensureChromium } from './browser.mjs';
 import { checkNode, ensureInstalled, ensurePackages, ROOT, SetupError, WORK_DIR } from './install.mjs';
 import { BUILD, STAGES } from './stages.mjs';
+import { ensureParsers } from './parsers.mjs';
 import { ensureStores } from './stores.mjs';
 import { closingLine, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
 
@@ -203,7 +204,9 @@ function stagesOf(args) {
  */
 async function runAll(stages) {
   // npm waits for the network for much of its time.
-  const packages = await shown('packages and stores', async () => Promise.all([ensurePackages(), ensureStores()]).then(() => PASSED));
+  const packages = await shown('packages and stores', async () =>
+    Promise.all([ensurePackages(), ensureStores(), ensureParsers()]).then(() => PASSED),
+  );
   if (packages.tally.failed > 0) return [packages];
 
   const outcomes = [packages];

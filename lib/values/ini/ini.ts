@@ -29,8 +29,9 @@ export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly P
     const key = keyOf(setting);
     const group = groups.get(key) ?? [];
     if (isList(dialect, path, group.length)) {
+      if (group[0] !== setting) return [];
       const noted = group.find((each) => each.note !== undefined);
-      return group[0] === setting ? [{ key, line, note: noted?.note, ...jsonValue(JSON.stringify(group.map((each) => each.value))) }] : [];
+      return [{ key, line, note: noted?.note, ...jsonValue(JSON.stringify(group.map((each) => each.value))) }];
     }
     return [typeof value === 'string' ? { key, line, note, value, type: 'text' } : { key, line, note, ...jsonValue(String(value)) }];
   });
