@@ -121,3 +121,18 @@ test('schemas from the form preview their mismatches, offer allowed values, and 
   await entry.replaceValue('{\n"max": "many"}');
   await expect(page.getByRole('button', { name: /^Line 2: \/max must be of type/ })).toBeVisible();
 });
+
+test('a part cannot be published before the one that it follows', async ({ as, api, namespace }) => {
+  const { changeRequests } = api.client;
+  for (const part of [{ index: 1 }, { index: 2, follows: 1 }]) {
+    const operations = [{ op: 'put' as const, key: `k${part.index}`, value: 'v' }];
+    await changeRequests.create(namespace, { title: 'Rename', operations, part: { ...part, count: 2 } });
+  }
+  const ben = await invited(api, await as('viewer'), 'editor', namespace);
+  await ben.page.goto(paths.request({ namespace, number: 2 }));
+  await expect(ben.main).toContainText('only after #1');
+  await expect(ben.button('Publish when approved')).toBeVisible();
+  await expect(ben.button('Publish')).toHaveCount(0);
+  await changeRequests.publish({ namespace, number: 1 }, { iteration: 1 });
+  await expect(ben.button('Publish')).toBeVisible();
+});

@@ -43,7 +43,7 @@ test('without the reveal permission, an outdated restricted value has to be give
   await p.job({ 'prod.env': 'pin=1' });
   await p.ok('root', 'put shop/prod pin 2 --emergency now');
   const { code, stderr } = await p.run('ci', 'requests update shop/prod 1 --yes');
-  expect([code, stderr]).toEqual([6, expect.stringContaining('reveal')]);
+  expect([code, stderr]).toEqual([6, expect.stringContaining('requests edit shop/prod 1 pin VALUE --revision 2')]);
   await p.ok('ci', 'requests edit shop/prod 1 pin - --revision 2', { stdin: '1' });
   expect(await p.open()).toMatchObject([{ outOfDate: [] }]);
 });

@@ -1,4 +1,5 @@
 /** `requests edit` and `requests update`. Both start a new iteration, which voids the reviews. */
+import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { ChangeRequest, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
@@ -6,9 +7,10 @@ import { flagOption, keyArgument, numberArgument, readValueFile, refuseOptions, 
 import { inEditor } from '../commands/edit.ts';
 import { withClient } from '../commands/with-client.ts';
 import type { Connection } from '../connect.ts';
-import { CommandError, EXIT, UsageError } from '../exit.ts';
+import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../exit.ts';
 import { confirm, print } from '../print.ts';
 import type { Run } from '../program.ts';
+import { printable } from '../text-table.ts';
 import { readNamespace } from '../tree/plan.ts';
 import { planText, readSecrecy } from '../tree/show-plan.ts';
 import type { Change } from '../tree/plan.ts';
@@ -34,8 +36,16 @@ async function save(run: Run, connection: Connection, request: ChangeRequest, bo
 
 /** Reads the changes of a request, with restricted values only if one of `keys` has one. */
 async function revealed({ client, write }: Connection, request: ChangeRequest, keys: readonly string[]): Promise<readonly Proposed[]> {
-  if (!request.changes.some(({ key, op, restricted }) => op === 'put' && restricted === true && keys.includes(key))) return request.changes;
-  return (await client.changeRequests.get(request, { ...write, consistency: 'linearizable' })).data.changes;
+  const hidden = request.changes.find(({ key, op, restricted }) => op === 'put' && restricted === true && keys.includes(key));
+  if (hidden === undefined) return request.changes;
+  try {
+    return (await client.changeRequests.get(request, { ...write, consistency: 'linearizable' })).data.changes;
+  } catch (cause) {
+    if (!isConfmanError(cause, 'reveal-required')) throw cause;
+    const { key, currentRevision } = hidden;
+    const remedy = `confman requests edit ${request.namespace} ${request.number} ${key} VALUE --revision ${currentRevision}`;
+    throw new CommandError(`${explain(cause)}\nwithout it, give the value again: ${printable(remedy)}`, exitCodeOf(cause), { cause });
+  }
 }
 
 export async function edit(run: Run, args: readonly string[]): Promise<undefined> {

@@ -91,17 +91,18 @@ export function RequestActions(props: RequestProps): ReactElement {
 }
 
 function waysToPublish(
-  { allowed, approved, whenApproved }: ChangeRequest,
+  { allowed, approved, whenApproved, part }: ChangeRequest,
   blocked: boolean,
   preview: RolloutPreview | undefined,
 ): Readonly<Record<'now' | 'later' | 'gradually' | 'emergency', boolean>> {
   const { required = false, instances = 0 } = preview ?? {};
   const publishes = allowed.includes('publish') && !blocked;
+  const isNext = (part?.waitsFor ?? null) === null;
   return {
-    now: publishes && !required && approved,
-    later: publishes && !required && !approved && whenApproved === null,
+    now: publishes && !required && approved && isNext,
+    later: publishes && !required && !(approved && isNext) && whenApproved === null,
     gradually: publishes && whenApproved === null && (required || instances > 0),
-    emergency: publishes && (required || !approved) && allowed.includes('emergency'),
+    emergency: publishes && isNext && (required || !approved) && allowed.includes('emergency'),
   };
 }
 
