@@ -6,7 +6,13 @@ import type { Problem as ProblemBody } from '@/lib/contract/schemas/problem.ts';
 export type Backup =
   | { readonly kind: 'idle' }
   | { readonly kind: 'running'; readonly bytes: number; readonly ofBytes: number | null }
-  | { readonly kind: 'done'; readonly name: string; readonly bytes: number; readonly version: string | null }
+  | {
+      readonly kind: 'done';
+      readonly name: string;
+      readonly bytes: number;
+      readonly version: string | null;
+      readonly keysAtRisk: readonly string[];
+    }
   | { readonly kind: 'failed'; readonly message: string }
   /** No majority of the nodes answers. One node can still back up what it has. */
   | { readonly kind: 'no-quorum' };
@@ -44,7 +50,8 @@ export function useBackup(): BackingUp {
     if (ofBytes !== null && blob.size !== ofBytes) return { kind: 'failed', message: `${blob.size} of ${ofBytes} bytes came` };
     const name = /filename="([^"]+)"/.exec(answer.headers.get('content-disposition') ?? '')?.[1] ?? 'cluster.confman-backup';
     save(blob, name);
-    return { kind: 'done', name, bytes: blob.size, version: answer.headers.get('x-confman-version') };
+    const keysAtRisk = answer.headers.get('x-confman-keys-at-risk')?.split(',') ?? [];
+    return { kind: 'done', name, bytes: blob.size, version: answer.headers.get('x-confman-version'), keysAtRisk };
   };
 
   return {

@@ -27,6 +27,7 @@ export const clusterText = {
       : n === 0
         ? 'If another node stops, there is no majority: you can still read, but not save.'
         : 'Saving needs a majority of the nodes.',
+  needsKey: 'Reading and saving values needs a node that has the encryption key.',
   catchingUp: (nodes: readonly string[]) =>
     nodes.length === 1
       ? `All nodes are connected, and ${names(nodes)} is catching up.`
@@ -159,13 +160,14 @@ export const clusterText = {
   backup: {
     action: 'Back up',
     title: 'Download a backup?',
-    body: 'The backup is a single file with the state of the whole cluster at one point in time: values, history, audit log and API keys (as hashes). It is verified before you get it, and people can keep working in the meantime.',
+    body: 'The backup is a single file with the state of the whole cluster: values, history, audit log and API keys (as hashes). It is verified before you get it, and people can keep working in the meantime.',
     care: 'The file contains all values in plain text. Store it where only people with full access can read it.',
     submit: 'Back up',
     submitting: 'Backing up',
     progress: 'Backup progress',
     copying: 'Creating and verifying the backup',
     bytes: (bytes: string, of: string | null) => (of === null ? bytes : `${bytes} of ${of}`),
+    keysAtRiskTitle: 'Its encryption key may be lost',
     failedTitle: 'The backup failed',
     noQuorum:
       'No majority of the nodes answers, so nobody can say which changes are the newest. You can back up what one node has. It may lack the newest changes.',

@@ -19,6 +19,7 @@ export const encryptionText = {
     scrubbing: 'One node at a time removes old data from its files.',
   },
   rowsLeft: (n: number) => `At most ${count(n, 'row', 'rows')} left.`,
+  warning: 'Warning',
   waiting: 'Waiting',
   keys: 'Encryption keys',
   scrubs: 'Scrubs',

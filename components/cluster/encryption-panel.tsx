@@ -1,4 +1,5 @@
 import type { ReactElement, ReactNode } from 'react';
+import { encryptionWarnings, missingText } from '../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
 import { encryptionText as words } from '../catalogue/encryption.ts';
 import { Badge } from '../ui/badge.tsx';
@@ -26,6 +27,11 @@ export function EncryptionPanel({ status, fallback }: EncryptionPanelProps): Rea
   return (
     <Panel title={words.title} flush actions={<Badge tone={isOn ? 'ok' : 'neutral'}>{isOn ? words.on : words.off}</Badge>}>
       <div className="flex flex-col gap-2 px-4 py-3 text-sm text-ink-soft">
+        {encryptionWarnings(status).map((warning) => (
+          <Notice key={warning} look="warn" title={words.warning}>
+            {warning}
+          </Notice>
+        ))}
         {isOn ? null : (
           <>
             <p>{words.isOff}</p>
@@ -61,6 +67,7 @@ export function EncryptionPanel({ status, fallback }: EncryptionPanelProps): Rea
 }
 
 function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
+  const rows = keys.map((key) => ({ ...key, missing: missingText(key) }));
   return (
     <Table label={words.keys} className="min-w-md table-fixed">
       <thead>
@@ -71,15 +78,13 @@ function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
         </tr>
       </thead>
       <tbody>
-        {keys.map(({ id, state, missingOn }) => (
+        {rows.map(({ id, state, missing }) => (
           <tr key={id}>
             <Td className="font-mono text-xs">{id}</Td>
             <Td>
               <Badge tone={KEY_TONES[state]}>{words.keyStates[state]}</Badge>
             </Td>
-            <Td className={missingOn.length > 0 && state !== 'unused' ? 'font-medium text-bad' : 'text-ink-soft'}>
-              {missingOn.join(', ') || '–'}
-            </Td>
+            <Td className={missing !== '' && state !== 'unused' ? 'font-medium text-bad' : 'text-ink-soft'}>{missing || '–'}</Td>
           </tr>
         ))}
       </tbody>

@@ -3,6 +3,8 @@
 import { Check, Copy } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useId, useRef, useState } from 'react';
+import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import { needsKeyFile } from '../../lib/contract/encryption-warnings.ts';
 import { joinCommand } from '../../lib/contract/join-command.ts';
 import { membersText } from '../catalogue/members.ts';
 import { Button } from '../ui/button.tsx';
@@ -20,11 +22,11 @@ export interface JoinProgressProps {
   readonly door: string;
   /** Name of the command that starts Confman. */
   readonly program: string;
-  readonly peerTls: boolean | undefined;
+  readonly status: ClusterStatus;
 }
 
 /** Shows the progress of a newly added node step by step. Until it has started, it also shows the command that starts it. */
-export function JoinProgress({ joining, door, program, peerTls }: JoinProgressProps): ReactElement {
+export function JoinProgress({ joining, door, program, status }: JoinProgressProps): ReactElement {
   const { node, step, behind, peer, url } = joining;
   const at = reached[step];
   const { steps } = said;
@@ -43,7 +45,9 @@ export function JoinProgress({ joining, door, program, peerTls }: JoinProgressPr
           </Step>
         ))}
       </ol>
-      {step === 'awaited' && peer !== null ? <Command command={joinCommand({ id: node, peer, url }, door, program, peerTls)} /> : null}
+      {step === 'awaited' && peer !== null ? (
+        <Command command={joinCommand({ id: node, peer, url }, door, program, status.cluster.peerTls, needsKeyFile(status))} />
+      ) : null}
     </div>
   );
 }

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus, Verdict } from '../../lib/contract/cluster.ts';
+import { keylessNodes } from '../../lib/contract/cluster-health.ts';
 import { clusterText } from '../catalogue/cluster.ts';
 import { logStoreText } from '../catalogue/log-store.ts';
 import { text } from '../catalogue.ts';
@@ -51,9 +52,11 @@ export function VerdictCard({ status, live }: { readonly status: ClusterStatus; 
       <div className="md:max-w-80 md:text-right">
         <p className="text-base font-semibold">{clusterText.canLoseTitle(canLose)}</p>
         <p className="text-sm text-ink-soft">
-          {store === undefined
-            ? clusterText.canLoseMeaning(canLose, status.nodes.length)
-            : `${logStoreText.needs(store)} ${logStoreText.safety(store)}`}
+          {canLose === 0 && keylessNodes(reasons).size > 0
+            ? clusterText.needsKey
+            : store === undefined
+              ? clusterText.canLoseMeaning(canLose, status.nodes.length)
+              : `${logStoreText.needs(store)} ${logStoreText.safety(store)}`}
         </p>
         <p className="mt-1.5 font-mono text-2xs text-ink-soft">{clusterText.identity(id, lineage, level)}</p>
       </div>

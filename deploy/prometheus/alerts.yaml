@@ -100,6 +100,13 @@ groups:
         annotations:
           summary: Node {{ $labels.member }} lacks an encryption key, or would after a restart.
           runbook_url: docs/operating/troubleshooting.md#an-encryption-key-is-missing
+      - alert: ConfmanEncryptionOff
+        expr: max by (job) (confman_cluster_reason{code="encryption-off"})
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: A node has an encryption key, but values are stored unencrypted.
+          runbook_url: docs/operating/troubleshooting.md#encryption-is-off
       - alert: ConfmanScrubBlocked
         expr: max by (job, member) (confman_cluster_reason{code="scrub-blocked"})
         for: 15m

@@ -10,6 +10,8 @@ export interface BackupDownload {
   readonly version: string | null;
   /** Size of the whole file; null if a proxy has removed the header with the size. */
   readonly sizeBytes: number | null;
+  /** Ids of encryption keys that a restore needs, and that no reachable node has in its key file. */
+  readonly keysAtRisk: readonly string[];
   /** Base URL of the node that sends the file. */
   readonly endpoint: string;
   /**
@@ -44,6 +46,7 @@ export async function backup(exchange: Exchange, options: ReadOptions): Promise<
     return {
       version: answer.headers.get('x-confman-version'),
       sizeBytes: size === null ? null : Number(size),
+      keysAtRisk: answer.headers.get('x-confman-keys-at-risk')?.split(',') ?? [],
       endpoint,
       chunks: chunksOf(exchange, answer.body, endpoint, end),
       close: end,

@@ -10,3 +10,8 @@ export function fullNodes(reasons: readonly Reason[]): ReadonlySet<string> {
 export function nodeFailures(count: number): string {
   return count === 1 ? '1 node failure' : `${count === 0 ? 'no' : count} node failures`;
 }
+
+/** Names of the nodes that lack an encryption key in use. They vote, but serve no values. */
+export function keylessNodes(reasons: readonly Reason[]): ReadonlySet<string> {
+  return new Set(reasons.flatMap(({ code, node }) => (code === 'encryption-key-missing' && node !== undefined ? [node] : [])));
+}

@@ -14,6 +14,7 @@ export const HEADERS = {
   retryAfterMs: 'X-Confman-Retry-After-Ms',
   clock: 'X-Confman-Clock',
   clockStatus: 'X-Confman-Clock-Status',
+  keysAtRisk: 'X-Confman-Keys-At-Risk',
   apiKey: 'X-Api-Key',
   idempotencyKey: 'Idempotency-Key',
   idempotentReplayed: 'Idempotent-Replayed',

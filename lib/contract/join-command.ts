@@ -7,16 +7,19 @@ import type { AddMemberRequest } from './schemas/cluster.ts';
  * @param door base URL of a node that is a member
  * @param program name of the Confman executable on that machine
  * @param peerTls whether the members use mTLS, which is independent of TLS on the public port
+ * @param hasKeyFile whether the members have encryption keys
  */
 export function joinCommand(
   { id, peer, url }: Pick<AddMemberRequest, 'id' | 'peer' | 'url'>,
   door: string,
   program: string,
   peerTls = false,
+  hasKeyFile = false,
 ): string {
   const { host, hostname, port, protocol } = new URL(url);
   const listen = port === '' ? `${hostname}:${protocol === 'https:' ? 443 : 80}` : host;
   const secure = protocol === 'https:' ? ' --tls-cert FILE --tls-key FILE' : '';
   const mutual = peerTls ? ' --peer-tls-cert FILE --peer-tls-key FILE --peer-tls-ca FILE' : '';
-  return `${program} node --id ${id} --data DIR --listen ${listen} --peer-listen ${peer}${secure}${mutual} --join ${door}`;
+  const keys = hasKeyFile ? ' --encryption-key-file FILE' : '';
+  return `${program} node --id ${id} --data DIR --listen ${listen} --peer-listen ${peer}${secure}${mutual}${keys} --join ${door}`;
 }

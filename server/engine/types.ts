@@ -160,6 +160,8 @@ export interface Backup {
   readonly clusterName: string;
   /** Groups in the backup, and the position up to which each was applied. */
   readonly groups: readonly { readonly group: string; readonly applied: LogPosition }[];
+  /** Ids of the encryption keys that a restore needs. */
+  readonly keyIds: readonly string[];
   /** Size of the whole file. */
   readonly sizeBytes: number;
   /** Returns the contents of the file; can be called once. The backup is released when reading ends for any reason. */

@@ -22,6 +22,6 @@ test.each([
   writeFileSync(settings.encryptionKeyFile, NEW_KEY.toString('base64'));
   const keyring = new Keyring().replace([OLD_KEY, NEW_KEY]);
   const reload = keyReloader(settings, keyring, inherited, () => undefined);
-  expect([reload(state), keyring.ids()]).toEqual([false, [OLD, NEW]]);
-  expect([reload(ROTATED), keyring.ids()]).toEqual([true, [NEW]]);
+  expect([reload(state), keyring.ids()]).toEqual([[OLD], [OLD, NEW]]);
+  expect([reload(ROTATED), keyring.ids()]).toEqual([null, [NEW]]);
 });

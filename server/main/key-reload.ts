@@ -7,7 +7,8 @@ import type { EncryptionState } from '../state/types.ts';
 
 /**
  * Returns a function to call periodically with the state of `default`. The content is polled, because secret volumes replace a file by
- * swapping a link above it. That function returns false if the reload failed, which keeps the loaded keys.
+ * swapping a link above it. That function returns null, unless the reload failed. The loaded keys are kept then, and it returns
+ * those that the file lacks.
  *
  * @param inherited keys that count as in use until a state has an active key
  */
@@ -16,11 +17,14 @@ export function keyReloader(
   keyring: Keyring,
   inherited: readonly string[],
   logger: Logger,
-): (state: EncryptionState | undefined) => boolean {
+): (state: EncryptionState | undefined) => readonly string[] | null {
   let [failure, missing, inUse] = ['', '', inherited];
+  let inFile: readonly string[] = [];
   const load = (path: string): void => {
+    inFile = [];
     const keys = readKeyFile(path, data);
     const [before, after] = [keyring.ids(), keys.map(idOfKey)];
+    inFile = after;
     // Memory may hold the last copy of such a key.
     const dropped = inUse.find((id) => before.includes(id) && !after.includes(id));
     if (dropped !== undefined) throw new Error(`${path}: it lacks the key ${dropped}, which is in use: put that key back`);
@@ -39,6 +43,6 @@ export function keyReloader(
     const keyIds = state === undefined ? [] : missingKeyIds(state, keyring.ids());
     if (keyIds.length > 0 && keyIds.join() !== missing) logger('error', 'encryption-key-missing', { keyIds });
     missing = keyIds.join();
-    return failure === '';
+    return failure === '' ? null : keyring.ids().filter((id) => !inFile.includes(id));
   };
 }

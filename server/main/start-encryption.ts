@@ -8,9 +8,12 @@ import type { EngineHost } from '../node/threads/engine-host.ts';
 import { type NodeFiles, fatal, logger, runtime } from './engine-thread.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
 import { keyReloader } from './key-reload.ts';
+import { encryptionOffText } from '../../lib/contract/encryption-warnings.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 
 const RELOAD_MS = 1_000;
+/** Number of polls in a row after which unused keys are logged. A new cluster activates its key before that. */
+const UNUSED_POLLS = 3;
 
 /** Old states and logs that recoveries have kept for analysis. */
 function asideFiles(data: string): string[] {
@@ -46,18 +49,24 @@ export function startEncryption(
     signal: closing,
   });
   const reload = keyReloader(settings, keyring, inheritedKeyIds, logger);
-  let reloadFailed = false;
+  let onlyInMemory: readonly string[] | null = null;
+  let unusedPolls = 0;
   const poll = (): void => {
     if (closing.aborted) return;
     const groups = node.node()?.groups;
     const state = groups?.groups().includes(DEFAULT_GROUP) === true ? groups.machine(DEFAULT_GROUP)?.encryption() : undefined;
-    reloadFailed = !reload(state);
+    onlyInMemory = reload(state);
+    const isOff = state?.keyId === null && keyring.ids().length > 0 && groups?.view(DEFAULT_GROUP).leader !== null;
+    unusedPolls = isOff ? unusedPolls + 1 : 0;
+    if (unusedPolls === UNUSED_POLLS) logger('warn', 'encryption-off', { detail: encryptionOffText([settings.id]), keyIds: keyring.ids() });
     runtime.after(RELOAD_MS, poll);
   };
   runtime.after(RELOAD_MS, poll);
   return () => {
     const [keyIds, report] = [[...keyring.ids()], scrubber.report()];
     const isUnused = keyIds.length === 0 && report.scrub === 'done' && Object.values(report.scrubbed).every((index) => index === 0);
-    return isUnused ? undefined : { keyIds, reloadFailed, ...report, asideFiles: asideFiles(settings.data) };
+    if (isUnused) return undefined;
+    const reloaded = onlyInMemory === null ? { reloadFailed: false } : { reloadFailed: true, onlyInMemory: [...onlyInMemory] };
+    return { keyIds, ...reloaded, backupSince: engine().backupSince, ...report, asideFiles: asideFiles(settings.data) };
   };
 }

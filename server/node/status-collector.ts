@@ -125,6 +125,7 @@ export class StatusCollector {
     const disk = this.#options.disk();
     const replicas = host.groups().map((group) => this.#options.replica(group));
     const encryption = this.#options.encryption?.();
+    const state = host.machine(DEFAULT_GROUP)?.encryption();
     return {
       node: {
         id: self,
@@ -138,12 +139,9 @@ export class StatusCollector {
       },
       joining: replicas.some(({ row }) => row.role === 'learner'),
       level: host.machine(DEFAULT_GROUP)?.level() ?? 0,
+      isEncrypted: state && state.keyId !== null,
       replicas,
-      reasons: [
-        ...this.#options.reasons(),
-        ...this.#stalls.reasons(self, replicas),
-        ...encryptionReasons(self, encryption, host.machine(DEFAULT_GROUP)?.encryption()),
-      ],
+      reasons: [...this.#options.reasons(), ...this.#stalls.reasons(self, replicas), ...encryptionReasons(self, encryption, state)],
     };
   }
 }

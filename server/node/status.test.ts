@@ -14,14 +14,18 @@ interface Told {
   readonly lastContactMs?: number | null;
   readonly quarantined?: boolean;
   readonly refused?: PeerRefusal;
+  readonly keyless?: boolean;
 }
 
-function report(name: string, { leads = false, term = 3, applied = 10, commit = 10, quarantined = false }: Told): NodeReport {
+function report(
+  name: string,
+  { leads = false, term = 3, applied = 10, commit = 10, quarantined = false, keyless = false }: Told,
+): NodeReport {
   return {
     node: { id: name, url: `http://${name}`, version: '1', build: `b-${name}`, uptimeMs: 1, dataBytes: 2, diskFreeBytes: 3 },
     joining: false,
     level: 1,
-    reasons: [],
+    reasons: keyless ? [{ code: 'encryption-key-missing', node: name, text: '', help: '' }] : [],
     replicas: [
       {
         group: 'default',
@@ -69,6 +73,16 @@ describe('the status of a cluster', () => {
       ['n2', 0],
       ['n3', 3],
     ]);
+  });
+
+  test.each([
+    [1, 'degraded', 1],
+    [2, 'degraded', 0],
+    [3, 'unavailable', 0],
+  ])('with %i nodes that lack the encryption key is %s and can lose %i, wherever the log is', (count, verdict, canLose) => {
+    const told = input(Object.fromEntries(NAMES.map((name, at) => [name, { leads: at === 0, keyless: at < count }])));
+    for (const store of [undefined, { reachable: true, facts: null }])
+      expect(assembleStatus({ ...told, store }).cluster).toMatchObject({ verdict, canLose });
   });
 
   test('keeps the last known row of a silent node, with its age, and counts it out', () => {

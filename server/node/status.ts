@@ -12,6 +12,9 @@ import type {
   ReplicaRole,
   Verdict,
 } from '../../lib/contract/cluster.ts';
+import { keylessNodes } from '../../lib/contract/cluster-health.ts';
+import { encryptionOffText } from '../../lib/contract/encryption-warnings.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { PeerRefusal } from '../peers/types.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 
@@ -21,6 +24,8 @@ export interface NodeReport {
   readonly joining: boolean;
   /** Level of the cluster's commands, as this node has applied it. */
   readonly level: number;
+  /** Whether an encryption key is active, as this node has applied it; undefined if it does not know. */
+  readonly isEncrypted?: boolean | undefined;
   readonly replicas: readonly ReplicaReport[];
   readonly reasons: readonly Reason[];
 }
@@ -68,13 +73,20 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input.electionTimeoutMs)) : []),
   ];
   // Reasons that only inform do not change the verdict.
-  const news = [...nodes.flatMap((node) => joiningReasons(node, groups)), ...groups.flatMap(changeReasons), ...(store?.warnings ?? [])];
+  const news = [
+    ...nodes.flatMap((node) => joiningReasons(node, groups)),
+    ...groups.flatMap(changeReasons),
+    ...unusedKeyReasons(input, groups),
+    ...(store?.warnings ?? []),
+  ];
   const cannotWrite = new Set(
-    reasons.filter(({ code }) => /^(?:store-|storage-full|replica-quarantined)/.test(code)).map(({ node }) => node),
+    reasons.filter(({ code }) => /^(?:store-|storage-full|replica-quarantined|encryption-key-missing)/.test(code)).map(({ node }) => node),
   );
   const writers = nodes.filter(({ id, state }) => state === 'live' && !cannotWrite.has(id)).length;
-  const canLose = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, writers - 1);
-  const writable = store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable;
+  const spare = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, writers - 1);
+  const holders = keyHolders(nodes, reasons);
+  const canLose = Math.min(spare, Math.max(0, holders - 1));
+  const writable = holders > 0 && (store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable);
   const verdict: Verdict =
     !writable || reasons.some((reason) => stopsWrites(reason, groups)) ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
   // The level never falls, so the highest one is right.
@@ -92,6 +104,28 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
     nodes,
     groups,
   };
+}
+
+/** Number of nodes that can serve encrypted values; infinite if no node lacks a key. */
+function keyHolders(nodes: readonly NodeRow[], reasons: readonly Reason[]): number {
+  const keyless = keylessNodes(reasons);
+  if (keyless.size === 0) return Infinity;
+  // Without the state of `default`, a node cannot know that it lacks a key.
+  const unaware = new Set(
+    reasons.flatMap(({ code, node, group = DEFAULT_GROUP }) => (code === 'replica-quarantined' && group === DEFAULT_GROUP ? [node] : [])),
+  );
+  return nodes.filter(({ id, state }) => state === 'live' && !keyless.has(id) && !unaware.has(id)).length;
+}
+
+/** It only informs, because enabling encryption passes through this state during a rolling restart. */
+function unusedKeyReasons(input: StatusInput, groups: readonly GroupStatus[]): readonly Reason[] {
+  const reports = freshReports(input);
+  const known = new Set(reports.map(({ isEncrypted }) => isEncrypted));
+  const withKeys = reports.flatMap(({ node }) => ((node.encryption?.keyIds.length ?? 0) > 0 ? node.id : []));
+  // A new cluster activates its key only once it has a leader.
+  if (known.has(true) || !known.has(false) || withKeys.length === 0 || groups.every(({ leader }) => leader === null)) return [];
+  const help = 'Give every node the key file, then run "confman encryption activate ID". Or remove the setting encryption-key-file.';
+  return [{ code: 'encryption-off', text: encryptionOffText(withKeys.toSorted()), help }];
 }
 
 /** Whether a reason makes writes fail although there is a leader. */

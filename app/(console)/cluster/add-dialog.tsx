@@ -62,7 +62,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       >
         <DialogBody className="flex flex-col gap-3">
           <JoinProgress
-            peerTls={status.cluster.peerTls}
+            status={status}
             joining={
               added ?? {
                 node: add.data.data.id,

@@ -7,6 +7,7 @@ import { text } from '@/components/catalogue.ts';
 import { bytesText } from '@/components/cluster/measures.ts';
 import { Button } from '@/components/ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '@/components/ui/dialog.tsx';
+import { keysAtRiskText } from '@/lib/contract/encryption-warnings.ts';
 import { Notice } from '@/components/ui/notice.tsx';
 import type { BackingUp } from '@/app/_client/use-backup.ts';
 import { useBackup } from '@/app/_client/use-backup.ts';
@@ -80,9 +81,16 @@ function State({ state }: { readonly state: BackingUp['state'] }): ReactElement 
       );
     case 'done':
       return (
-        <Notice look="ok" live="polite" title={words.done(state.version)}>
-          <span className="font-mono text-xs break-all">{state.name}</span>, {bytesText(state.bytes)}
-        </Notice>
+        <>
+          <Notice look="ok" live="polite" title={words.done(state.version)}>
+            <span className="font-mono text-xs break-all">{state.name}</span>, {bytesText(state.bytes)}
+          </Notice>
+          {state.keysAtRisk.length === 0 ? null : (
+            <Notice look="warn" live="assertive" title={words.keysAtRiskTitle}>
+              {keysAtRiskText(state.keysAtRisk)}
+            </Notice>
+          )}
+        </>
       );
   }
 }

@@ -175,7 +175,7 @@ function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly 
       {joiningNodes(status).map((joining) => (
         <Panel key={joining.node} title={membersText.joining.title(joining.node, joining.replaces)}>
           <JoinProgress
-            peerTls={status.cluster.peerTls}
+            status={status}
             joining={joining}
             door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
             program={command}

@@ -9,6 +9,8 @@ export const NodeEncryption = z
   .object({
     keyIds: z.array(z.string()).meta({ description: 'Keys that the node has loaded' }),
     reloadFailed: z.boolean().optional().meta({ description: 'Its key file is missing or invalid, or lacks a loaded key in use' }),
+    onlyInMemory: z.array(z.string()).optional().meta({ description: 'With `reloadFailed`: the loaded keys that a restart would lose' }),
+    backupSince: z.string().optional().meta({ description: 'Start time of the backup that the node is making or sending' }),
     scrub: z.enum(['done', 'queued', 'copying', 'cleaning-log', 'blocked']),
     detail: z.string().nullable().meta({ description: 'What the scrub waits for' }),
     scrubbed: z.record(z.string(), count).meta({ description: 'Log index up to which each replica is scrubbed, by group' }),
@@ -27,10 +29,14 @@ export const EncryptionStatus = z
         id: z.string(),
         state: z.enum(['active', 'in-use', 'unused']).meta({ description: 'Older backups may still need an unused key' }),
         missingOn: z.array(z.string()).meta({ description: 'Reachable nodes that lack the key' }),
+        onlyInMemoryOn: z
+          .array(z.string())
+          .optional()
+          .meta({ description: 'Reachable nodes that have the key, but not in their key file' }),
       }),
     ),
     nodes: z.array(
-      NodeEncryption.pick({ keyIds: true, reloadFailed: true, asideFiles: true }).extend({
+      NodeEncryption.pick({ keyIds: true, reloadFailed: true, backupSince: true, asideFiles: true }).extend({
         id: z.string(),
         reachable: z.boolean().meta({ description: 'false: the other fields are the last that was known' }),
         scrub: NodeEncryption.shape.scrub,

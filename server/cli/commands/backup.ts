@@ -8,6 +8,7 @@ import { resolveClientSettings } from '../connect.ts';
 import { UsageError } from '../exit.ts';
 import { streamClient } from '../named-node.ts';
 import { print } from '../print.ts';
+import { printable } from '../text-table.ts';
 import { Progress } from '../tree/progress.ts';
 import { PENDING_NAME, prune, scheduledName } from './backup-retention.ts';
 import { withClient } from './with-client.ts';
@@ -15,6 +16,7 @@ import type { BackupDownload } from '../../../lib/client/backup.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { Io } from '../io.ts';
 import type { Run } from '../program.ts';
+import { keysAtRiskText } from '../../../lib/contract/encryption-warnings.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 
 /** Saves a backup and verifies it while it arrives. The file gets its name only when it is complete. "-" is standard output. */
@@ -37,8 +39,17 @@ export async function backup(run: Run, [file = '']: readonly string[]): Promise<
     const nameOf = (header: BackupHeader): string => (keep === null ? file : join(file, scheduledName(header, now)));
     const targetOf = (header: BackupHeader): string => resolve(run.io.cwd, nameOf(header));
     const header = await save(run.io, download, keep === null ? path : join(path, PENDING_NAME), targetOf);
-    const deleted = keep === null ? [] : prune(path, basename(nameOf(header)), keep);
-    const summary = { ...header, file: targetOf(header), holds: download.version, bytes: sizeOf(header), deleted };
+    await warnOfKeys(run.io, download);
+    // Older backups may be the only ones that can be restored.
+    const deleted = keep === null || download.keysAtRisk.length > 0 ? [] : prune(path, basename(nameOf(header)), keep);
+    const summary = {
+      ...header,
+      file: targetOf(header),
+      holds: download.version,
+      bytes: sizeOf(header),
+      deleted,
+      keysAtRisk: download.keysAtRisk,
+    };
     const lines = [`${nameOf(header)}: ${describe(header, download.version)}`, ...deleted.map((name) => `deleted ${join(file, name)}`)];
     await print(run.io, output, summary, () => `${lines.join('\n')}\n`);
   });
@@ -75,14 +86,19 @@ async function toOutput({ io, ...run }: Run): Promise<undefined> {
   if (io.stdout.isTerminal) throw new UsageError('a backup is not for a terminal: send it to a file or a program');
   await withClient({ io, ...run }, async (connection) => {
     const client = await streamClient({ io, ...run }, connection);
-    const { chunks } = await client.backup(wanted(connection.read));
+    const download = await client.backup(wanted(connection.read));
     const reader = new BackupReader();
-    for await (const chunk of chunks) {
+    for await (const chunk of download.chunks) {
       reader.write(chunk);
       await io.stdout.write(chunk);
     }
     reader.end();
+    await warnOfKeys(io, download);
   });
+}
+
+async function warnOfKeys(io: Io, { keysAtRisk }: BackupDownload): Promise<void> {
+  if (keysAtRisk.length > 0) await io.stderr.write(`confman: WARNING: ${printable(keysAtRiskText(keysAtRisk))}\n`);
 }
 
 /** An `eventual` backup takes what the node has, even if earlier commands have seen more: that may be lost with the other nodes. */

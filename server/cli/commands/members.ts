@@ -1,3 +1,4 @@
+import { needsKeyFile } from '../../../lib/contract/encryption-warnings.ts';
 import { joinCommand } from '../../../lib/contract/join-command.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { COMMAND } from '../../config/command-name.ts';
@@ -91,7 +92,7 @@ export async function replaceMember(run: Run, [id = '']: readonly string[]): Pro
 
 async function add(run: Run, connection: Connection, body: AddMemberRequest): Promise<void> {
   const { client, write, output, endpoints } = connection;
-  const { peerTls } = (await readStatus({ ...connection, read: { ...write, minVersion: undefined } })).cluster;
+  const status = await readStatus({ ...connection, read: { ...write, minVersion: undefined } });
   const { data } = await client.cluster.addMember(body, write);
   await print(run.io, output, data, () => {
     const done =
@@ -104,7 +105,7 @@ async function add(run: Run, connection: Connection, body: AddMemberRequest): Pr
       done,
       'Start it with an empty data directory and the secret of the other nodes (CONFMAN_CLUSTER_SECRET or --cluster-secret-file):',
       '',
-      `  ${joinCommand(body, endpoints[0] ?? '', COMMAND, peerTls)}`,
+      `  ${joinCommand(body, endpoints[0] ?? '', COMMAND, status.cluster.peerTls, needsKeyFile(status))}`,
       '',
       `It becomes a voter by itself. To see how far it is: ${COMMAND} members`,
       '',

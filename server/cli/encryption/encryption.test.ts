@@ -1,4 +1,4 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { readKeyFile } from '../../encryption/key-file.ts';
@@ -33,6 +33,32 @@ test.each([
   const { mode } = statSync(path);
   expect((await bed.run(['encryption', 'keygen', path])).stderr).toContain(count === 1 ? 'the only key' : 'now has 2 keys');
   expect([readKeyFile(path, null).length, statSync(path).mode]).toEqual([count, mode]);
+});
+
+test('keygen asks before it extends a file that it did not write, such as the cluster secret', async () => {
+  const [secret, text] = [join(bed.cwd, 'secret'), `${NEW_KEY.toString('base64')}\n`];
+  for (const name of ['secret', 'by-hand']) writeFileSync(join(bed.cwd, name), text, { mode: 0o600 });
+  expect(await bed.run(['encryption', 'keygen', secret])).toMatchObject({ code: 1, stderr: expect.stringContaining('--yes') as unknown });
+  expect((await bed.run(['encryption', 'keygen', 'by-hand'], { terminal: true, typed: ['n'] })).code).toBe(1);
+  for (const name of ['secret', 'by-hand']) expect(readFileSync(join(bed.cwd, name), 'utf8')).toBe(text);
+  expect(await bed.run(['encryption', 'keygen', 'by-hand'])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('remove its last two lines') as unknown,
+  });
+  expect((await bed.run(['encryption', 'keygen', 'by-hand'], { terminal: true })).stderr).toContain('now has 3 keys');
+  expect((await bed.run(['encryption', 'keygen', secret, '--yes'])).code).toBe(0);
+});
+
+test.each([
+  ['600', false],
+  ['640', false],
+  ['644', true],
+  ['660', true],
+])('keygen on a file of mode %s warns: %s', async (mode, warns) => {
+  const path = join(bed.cwd, `mode-${mode}`);
+  writeFileSync(path, '');
+  chmodSync(path, mode);
+  expect((await bed.run(['encryption', 'keygen', path])).stderr.includes(`has the mode 0${mode}`)).toBe(warns);
 });
 
 test('keygen leaves a file of another kind unchanged', async () => {

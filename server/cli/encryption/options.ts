@@ -10,7 +10,7 @@ export function addEncryptionCommands(command: Register, program: Command): void
     'keygen <file>',
     'add a new key to a key file, which is created if needed, and print its id',
     async () => (await import('./keygen.ts')).keygen,
-    [],
+    [yesOption],
     encryption,
   );
   command(

@@ -1,6 +1,7 @@
 /** `encryption status`. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isConfmanError } from '../../../lib/client/errors.ts';
+import { encryptionWarnings, missingText } from '../../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../../lib/contract/schemas/encryption.ts';
 import { flagOption } from '../arguments.ts';
 import { withClient } from '../commands/with-client.ts';
@@ -23,7 +24,7 @@ function progressOf({ phase, rowsLeft, waitingFor, nodes }: EncryptionStatus): s
 
 function textOf(state: EncryptionStatus, bold: boolean): string {
   const listed = (ids: readonly string[]): string => ids.join(', ') || '-';
-  const keys = state.keys.map((key) => [key.id, key.state, listed(key.missingOn)]);
+  const keys = state.keys.map((key) => [key.id, key.state, missingText(key) || '-']);
   const nodes = state.nodes.map((node) => [
     node.id,
     node.reachable ? 'yes' : 'no',
@@ -35,11 +36,7 @@ function textOf(state: EncryptionStatus, bold: boolean): string {
     `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressOf(state)}`,
     ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys, bold)]),
     textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes, bold),
-    ...state.nodes.flatMap(({ id, reloadFailed }) =>
-      reloadFailed === true
-        ? `Warning: ${id} cannot reload its key file. Fix the file before a restart; the node's log has the cause.\n`
-        : [],
-    ),
+    ...encryptionWarnings(state).map((warning) => `Warning: ${printable(warning)}\n`),
     ...(aside.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], aside, bold)]),
   ].join('\n');
 }

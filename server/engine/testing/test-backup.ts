@@ -27,6 +27,7 @@ export function backupOf(state: SqliteStateMachine, node: string): Backup {
   return {
     clusterName: header.clusterName,
     groups: [{ group, applied }],
+    keyIds: [],
     sizeBytes: backupBytes(header),
     chunks,
     close: () => Promise.resolve(),

@@ -1,6 +1,7 @@
 /** The route of backups. */
+import { HEADERS } from '../../../lib/contract/headers.ts';
 import { linkedSignal } from '../../../lib/kernel/on-abort.ts';
-import { startBackup } from '../../services/cluster/backup.ts';
+import { keysAtRisk, startBackup } from '../../services/cluster/backup.ts';
 import { route } from '../route.ts';
 
 /** The media type of a backup. */
@@ -19,11 +20,16 @@ export const backupRoutes = [
     handle: async ({ api, call }) => {
       const { signal } = linkedSignal(call.gone(), api.stopping);
       const { data: backup, ...read } = await startBackup(api.services, call, signal);
+      const atRisk = await keysAtRisk(api.services, backup);
       const name = `${backup.clusterName.replaceAll(' ', '-')}-${read.applied.term}-${read.applied.index}.confman-backup`;
       return {
         status: 200,
         body: { kind: 'bytes', chunks: until(signal, backup.chunks()), sizeBytes: backup.sizeBytes, contentType: BACKUP_TYPE },
-        headers: { 'content-disposition': `attachment; filename="${name}"`, 'cache-control': 'private, no-store, no-transform' },
+        headers: {
+          'content-disposition': `attachment; filename="${name}"`,
+          'cache-control': 'private, no-store, no-transform',
+          ...(atRisk.length === 0 ? {} : { [HEADERS.keysAtRisk]: atRisk.join() }),
+        },
         read,
         wrote: null,
       };

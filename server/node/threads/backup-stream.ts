@@ -76,6 +76,7 @@ async function openBackup(
   return {
     clusterName: header.clusterName,
     groups: header.groups.map(({ group, term, index }) => ({ group, applied: { term, index } })),
+    keyIds: header.keyIds ?? [],
     sizeBytes: backupBytes(header),
     chunks,
     close,

@@ -51,6 +51,11 @@ export class EngineHost {
     this.#options = options;
   }
 
+  /** Start time of the backup that this node is making or sending. */
+  get backupSince(): string | undefined {
+    return this.#options.backups.runningSince;
+  }
+
   /**
    * Connects one more thread over `port`.
    *

@@ -1,9 +1,12 @@
 /** Backups of the whole cluster, made from this node's replicas. */
+import type { NodeRow } from '../../../lib/contract/cluster.ts';
+import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
 import type { Backup } from '../../engine/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { CLUSTER_GROUP, tokenOfRead } from '../access/place.ts';
 import { maxWaitOf } from '../access/replica-reads.ts';
+import { isReachable } from '../encryption/status.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 
@@ -85,6 +88,18 @@ export async function startBackup(services: Services, call: Call, signal: AbortS
   if (services.rules.restrictions.length > 0) services.readAudit.backup(call);
   const applied = backup.groups.find(({ group }) => group === CLUSTER_GROUP)?.applied ?? first.applied;
   return { ...first, applied, data: backup };
+}
+
+/** Returns the keys of a backup that no reachable node has in its key file. */
+export async function keysAtRisk({ engine }: Services, backup: Backup): Promise<readonly string[]> {
+  if (backup.keyIds.length === 0) return [];
+  const { nodes } = await engine.status().catch(async (error: unknown) => {
+    await backup.close();
+    throw error;
+  });
+  const isInFile = (node: NodeRow, id: string): boolean =>
+    node.encryption?.keyIds.includes(id) === true && !keysOnlyInMemory(node).includes(id);
+  return backup.keyIds.filter((id) => !nodes.some((node) => isReachable(node) && isInFile(node, id)));
 }
 
 /** Adds to the problem of a missing quorum which backup can be made all the same, and what that one may lack. */

@@ -1,5 +1,6 @@
 /** The status of encryption, rewrites, purges and scrubs, from the states of the groups and the reports of the nodes. */
 import type { ClusterStatus, NodeRow } from '../../../lib/contract/cluster.ts';
+import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../../lib/contract/schemas/encryption.ts';
 import { mayAdminister } from '../../auth/principal.ts';
 import { EncryptionError } from '../../encryption/envelope.ts';
@@ -27,14 +28,20 @@ export function hasScrubbed({ encryption }: NodeRow, states: GroupStates): boole
   });
 }
 
-function keysOf({ keyId, previousKeyIds }: EncryptionState, nodes: EncryptionStatus['nodes']): EncryptionStatus['keys'] {
-  const reachable = nodes.filter((node) => node.reachable);
+function keysOf({ keyId, previousKeyIds }: EncryptionState, nodes: readonly NodeRow[]): EncryptionStatus['keys'] {
+  const reachable = nodes
+    .filter(isReachable)
+    .map((node) => ({ id: node.id, keyIds: node.encryption?.keyIds ?? [], inMemory: keysOnlyInMemory(node) }));
   const ids = new Set([...(keyId === null ? [] : [keyId]), ...previousKeyIds, ...reachable.flatMap(({ keyIds }) => keyIds)]);
-  return [...ids].map((id) => ({
-    id,
-    state: id === keyId ? 'active' : previousKeyIds.includes(id) ? 'in-use' : 'unused',
-    missingOn: reachable.filter(({ keyIds }) => !keyIds.includes(id)).map((node) => node.id),
-  }));
+  return [...ids].map((id) => {
+    const onlyInMemoryOn = reachable.filter(({ inMemory }) => inMemory.includes(id)).map((node) => node.id);
+    return {
+      id,
+      state: id === keyId ? 'active' : previousKeyIds.includes(id) ? 'in-use' : 'unused',
+      missingOn: reachable.filter(({ keyIds }) => !keyIds.includes(id)).map((node) => node.id),
+      ...(onlyInMemoryOn.length === 0 ? {} : { onlyInMemoryOn }),
+    };
+  });
 }
 
 function scrubDelay(node: NodeRow, { cluster }: ClusterStatus): string | null {
@@ -85,8 +92,8 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
     return own === 'done' && (isRewriting || !hasScrubbed(node, states)) ? 'queued' : own;
   };
   const nodes = status.nodes.map((node) => {
-    const { keyIds = [], reloadFailed, asideFiles = [] } = node.encryption ?? {};
-    return { id: node.id, reachable: isReachable(node), keyIds, reloadFailed, scrub: scrubOf(node), asideFiles };
+    const { keyIds = [], reloadFailed, backupSince, asideFiles = [] } = node.encryption ?? {};
+    return { id: node.id, reachable: isReachable(node), keyIds, reloadFailed, backupSince, scrub: scrubOf(node), asideFiles };
   });
   const behind = status.nodes.filter((node) => scrubOf(node) !== 'done');
   const waitingFor = [
@@ -97,5 +104,5 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
   ];
   const phase = isPurging ? 'purging' : isRewriting ? 'rewriting' : isScrubDue || behind.length > 0 ? 'scrubbing' : 'idle';
   const rowsLeft = [...states.values()].reduce((sum, state) => sum + (state?.rowsLeft ?? 0), 0);
-  return { ...read, data: { activeKeyId: keyId, phase, rowsLeft, keys: keysOf(read.data, nodes), nodes, waitingFor } };
+  return { ...read, data: { activeKeyId: keyId, phase, rowsLeft, keys: keysOf(read.data, status.nodes), nodes, waitingFor } };
 }
