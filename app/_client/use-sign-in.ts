@@ -33,21 +33,22 @@ export function useSignIn(onDone: () => void, rejected: string = signInText.wron
         await (typeof credential === 'string' ? client.signIn.signIn(credential) : client.users.signIn(credential));
         onDone();
       } catch (failure) {
-        setError(explain(failure, rejected));
+        setError(explain(failure, rejected, typeof credential !== 'string' && credential.invitation !== undefined));
         setPending(false);
       }
     },
   };
 }
 
-function explain(failure: unknown, rejected: string): string {
+function explain(failure: unknown, rejected: string, isNewPassword: boolean): string {
   if (!(failure instanceof ConfmanError)) return text.failure.otherTitle;
   switch (failure.code) {
     case 'unauthenticated':
-    case 'invalid-body':
       return rejected;
+    case 'invalid-body':
+      return isNewPassword && failure.message.includes('password') ? failure.message : rejected;
     case 'rate-limited':
-      return signInText.tooMany;
+      return signInText.tooMany(Math.ceil((failure.retryAfterMs ?? 1) / 60_000));
     case 'origin-mismatch':
       return signInText.otherOrigin;
     case 'unreachable':

@@ -8,6 +8,7 @@ import { scopeFault } from '../../lib/contract/scope.ts';
 import { usernameFault } from '../../lib/contract/users.ts';
 import { accessText } from '../catalogue/access.ts';
 import { text } from '../catalogue.ts';
+import { RevealField } from '../restricted/reveal-field.tsx';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
@@ -40,7 +41,7 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       username,
       groups,
       ...(name === '' ? {} : { name }),
-      ...(role === '' ? {} : { role }),
+      ...(role === '' ? {} : { role, reveal: form.has('reveal') || undefined }),
       ...(namespaces.length === 0 ? {} : { namespaces }),
     });
   };
@@ -82,6 +83,7 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
           <Field label={creating.scope} hint={creating.scopeHint} error={faults.scope}>
             {(control) => <TextArea {...control} name="scope" rows={2} disabled={role === ''} className="font-mono" spellCheck={false} />}
           </Field>
+          {role === '' ? null : <RevealField />}
           <Field label={said.groups} hint={said.groupsHint}>
             {(control) => <TextInput {...control} name="groups" spellCheck={false} />}
           </Field>

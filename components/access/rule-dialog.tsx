@@ -4,6 +4,7 @@ import type { ReactElement, RefObject, SubmitEvent } from 'react';
 import { useId, useRef, useState } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import { ROLES } from '../../lib/contract/model.ts';
+import { widenings } from '../../lib/contract/rule-changes.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { accessText } from '../catalogue/access.ts';
@@ -14,7 +15,7 @@ import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
 import { scopeOf } from './key-state.ts';
-import { ruleNameFault } from '../../lib/contract/users.ts';
+import { LOCAL_ISSUER, ruleNameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 
 const said = accessText.rules;
@@ -39,10 +40,25 @@ interface Faults {
   readonly scope?: string;
 }
 
+/** The rule in the form. Conditions that cannot be read are left out. */
+function ruleOf(form: FormData): PutAccessRuleRequest {
+  const [read, scope] = [readConditions(fieldText(form, 'when')), scopeOf(fieldText(form, 'scope'))];
+  return {
+    issuer: fieldText(form, 'issuer'),
+    when: 'fault' in read ? [] : [...read.conditions],
+    role: fieldText(form, 'role') as Role,
+    namespaces: scope.length === 0 ? undefined : [...scope],
+    reveal: form.has('reveal') || undefined,
+    manageRules: form.has('manageRules') || undefined,
+  };
+}
+
 /** Dialog for one access rule: the issuer, the conditions, and the access that they give. */
 export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit, onRemove, onClose }: RuleDialogProps): ReactElement {
   const first = useRef<HTMLInputElement>(null);
   const [faults, setFaults] = useState<Faults>({});
+  const [typed, setTyped] = useState(kept?.rule);
+  const widens = kept === null || typed === undefined || typed.when.length === 0 ? [] : widenings(kept, typed);
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
@@ -58,13 +74,7 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
     };
     setFaults(found);
     if (Object.keys(found).length > 0 || 'fault' in read || pending) return;
-    const rule = {
-      issuer: fieldText(form, 'issuer'),
-      when: [...read.conditions],
-      role: fieldText(form, 'role') as Role,
-      reveal: form.has('reveal') || undefined,
-    };
-    onSubmit(name, { ...rule, ...(scope.length === 0 ? {} : { namespaces: [...scope] }) }, toConfirm);
+    onSubmit(name, ruleOf(form), toConfirm);
   };
   return (
     <Dialog
@@ -75,7 +85,12 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
       initialFocus={first}
       title={kept === null ? said.newTitle : said.editTitle(kept.name)}
     >
-      <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
+      <form
+        onSubmit={submit}
+        onChange={(event) => setTyped(ruleOf(new FormData(event.currentTarget)))}
+        className="flex min-h-0 flex-col"
+        noValidate
+      >
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : (
             <Notice look={toConfirm ? 'warn' : 'bad'} live="assertive" title={said.failed}>
@@ -84,6 +99,17 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
           )}
           <RuleFields first={first} kept={kept} issuers={issuers} faults={faults} />
         </DialogBody>
+        {widens.length === 0 ? null : (
+          <Notice look="warn" live="polite" title={said.widens} className="mx-4 mb-3">
+            <ul>
+              {widens.map((one) => (
+                <li key={one} className="break-words first-letter:uppercase">
+                  {one}
+                </li>
+              ))}
+            </ul>
+          </Notice>
+        )}
         <DialogFooter>
           {kept === null ? null : (
             <Button look="danger" disabled={pending} onClick={onRemove}>
@@ -92,7 +118,7 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
           )}
           <Button onClick={onClose}>{text.cancel}</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {pending ? said.submitting : toConfirm ? said.confirm : said.submit}
+            {pending ? said.submitting : toConfirm ? said.confirm : widens.length > 0 ? said.submitWider : said.submit}
           </Button>
         </DialogFooter>
       </form>
@@ -171,6 +197,12 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
         )}
       </Field>
       <RevealField granted={rule?.reveal} />
+      {issuer === LOCAL_ISSUER ? null : (
+        <label className="flex min-h-6 cursor-pointer items-center gap-2 text-sm">
+          <input type="checkbox" name="manageRules" className="accent-accent" defaultChecked={rule?.manageRules} />
+          {said.manageRules}
+        </label>
+      )}
     </>
   );
 }

@@ -2,13 +2,14 @@ import type { ReactElement } from 'react';
 import type { AccessRuleDocument } from '../../lib/contract/schemas/people.ts';
 import { accessText } from '../catalogue/access.ts';
 import { Ago } from '../time.tsx';
+import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import { conditionText } from '../../lib/contract/conditions.ts';
 import { CARDS_ON_PHONES } from './cards.ts';
 import { restrictedText } from '../catalogue/restricted.ts';
 
-const { columns, change, edit } = accessText.rules;
+const { columns, change, edit, managesRules, removedUser } = accessText.rules;
 
 export interface RulesTableProps {
   readonly rules: readonly AccessRuleDocument[];
@@ -43,10 +44,12 @@ export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
                 ))}
               </ul>
               <p className="text-xs break-words text-ink-faint">{kept.rule.issuer}</p>
+              {kept.removedUser === undefined ? null : <Badge tone="warn">{removedUser}</Badge>}
             </Td>
             <Td>
               {accessText.grants([{ role: kept.rule.role, scope: kept.rule.namespaces ?? null }])}
               {kept.rule.reveal === true ? `, ${restrictedText.mayReveal}` : null}
+              {kept.rule.manageRules === true ? `, ${managesRules}` : null}
             </Td>
             <Td className="text-ink-soft max-lg:hidden">
               <Ago time={kept.updatedAt} />, {accessText.createdBy(kept.updatedBy)}

@@ -12,7 +12,7 @@ import { CARDS_ON_PHONES } from './cards.ts';
 const said = accessText.people;
 
 export type UserRow = (Person | LocalUser) & { readonly signedInAt: string | null };
-export type UserAction = 'end' | 'reset' | 'remove';
+export type UserAction = 'end' | 'edit' | 'reset' | 'remove';
 
 /** Lists local users and SSO users together, by name. */
 export function userRows(people: readonly Person[], local: readonly LocalUser[]): readonly UserRow[] {
@@ -66,6 +66,7 @@ export function UsersTable({ users, own, onAction }: UsersTableProps): ReactElem
             <Td>
               <div className="flex flex-wrap gap-1.5 md:justify-end">
                 {user.signedInAt === null ? null : button('end', user)}
+                {'username' in user ? button('edit', user) : null}
                 {'username' in user ? button('reset', user) : null}
                 {user.id === own ? null : button('remove', user)}
               </div>

@@ -99,7 +99,14 @@ export const accessText = {
     whenHint: 'One per line, and all must match: groups = platform-team, or sub starts with repo:acme/',
     whenFault: (line: string) => `This line is not a condition: ${line}`,
     scope: 'Only in these namespaces (optional)',
+    manageRules: 'Workloads may create and widen access rules, although their tokens expire',
+    managesRules: 'may grant access',
+    removedUser: 'names a removed user: grants nothing',
+    widens: 'This change widens access',
     submit: 'Save rule',
+    submitWider: 'Save rule and widen access',
+    saved: (name: string, effect: string) => `${name} grants ${effect}`,
+    pendingIn: (groups: readonly string[]) => `. Not in force yet in ${groups.join(', ')}`,
     submitting: 'Saving',
     remove: 'Delete rule',
     removing: {
@@ -138,13 +145,22 @@ export const accessText = {
     working: 'Saving',
     failed: 'The request failed',
     remove: 'Remove access',
-    removeLocal: 'This deletes the account, ends its sessions and revokes its personal access tokens.',
+    removeLocal:
+      'This deletes the account, ends its sessions, revokes its personal access tokens and voids its approvals. API keys and invitations that the user created stay valid, and are listed next.',
     removeSso:
-      'This ends their sessions and revokes their personal access tokens. They can sign in again while an access rule matches, so remove them at the identity provider too.',
-    removed: (name: string, rules: readonly string[]) =>
-      `Access of ${name} removed${rules.length === 0 ? '' : `. These access rules still name the user: ${rules.join(', ')}`}`,
+      'This ends their sessions, revokes their personal access tokens and voids their approvals. API keys and invitations that they created stay valid, and are listed next. They can sign in again while an access rule matches, so remove them at the identity provider too.',
+    removed: (name: string) => `${name} is removed, with their sessions and personal access tokens`,
+    edit: 'Edit groups',
+    save: 'Save user',
+    saved: (name: string, grants: readonly string[]) => `${name}: ${grants.join('; ')}`,
     reset: 'Reset password',
     resetBody: 'The password stops working, sessions end, and personal access tokens are revoked. You get a new invitation link to send.',
+  },
+  leftovers: {
+    title: (name: string) => `${name} is removed, but left these behind`,
+    lead: 'They stay in effect until you revoke them. Services that use a revoked key lose access at once.',
+    incomplete: 'This list may be incomplete. Run confman users leftovers to check again.',
+    all: 'Revoke all',
   },
   inviting: {
     title: 'Invite user',

@@ -1,8 +1,9 @@
 'use client';
 
-import { LogOut } from 'lucide-react';
+import { KeyRound, LogOut } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { menusText } from '../catalogue/menus.ts';
+import { signInText } from '../catalogue/sign-in.ts';
 import { text } from '../catalogue.ts';
 import { useZoneChoice } from '../time.tsx';
 import { choiceOf } from '../ui/menu.tsx';
@@ -11,6 +12,8 @@ import type { PopupProps } from '../ui/on-demand.tsx';
 import type { AccountMenuProps } from './account-menu.tsx';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
 import { accessText } from '../catalogue/access.ts';
+
+const CHANGE_PASSWORD = '/sign-in/password';
 
 /** Popup with the choices of `AccountMenu`. */
 export function Popup({ trigger, session, theme, onTheme, onSignOut, onSignOutAtProvider }: AccountMenuProps & PopupProps): ReactElement {
@@ -41,6 +44,9 @@ export function Popup({ trigger, session, theme, onTheme, onSignOut, onSignOutAt
           choices: (['local', 'utc'] as const).map((value) => ({ value, label: text.time[value] })),
         }),
         { kind: 'line' },
+        ...(issuer === LOCAL_ISSUER
+          ? [{ kind: 'action', label: signInText.change.title, Icon: KeyRound, onChoose: () => location.assign(CHANGE_PASSWORD) } as const]
+          : []),
         { kind: 'action', label: account.signOut, Icon: LogOut, onChoose: onSignOut },
         ...(issuer !== undefined && issuer !== LOCAL_ISSUER
           ? [{ kind: 'action', label: account.signOutAtProvider, Icon: LogOut, onChoose: onSignOutAtProvider } as const]

@@ -105,6 +105,24 @@ test('saves no access rule over the change of somebody else unless told so, and 
   await expect(page.getByRole('row').filter({ hasText: name })).toHaveCount(0);
 });
 
+test('says how a change of a rule widens access before it is saved, and afterwards what the rule grants', async ({ as, api }) => {
+  const name = uniqueName();
+  const when = [{ claim: 'sub', is: 'a' }];
+  await api.client.accessRules.put(name, { issuer: 'https://issuer.example', when, role: 'viewer', namespaces: ['shop'] });
+  const page = await as('admin');
+  await page.goto(paths.accessRules);
+  await page.getByRole('button', { name: `Edit ${name}` }).click();
+  const dialog = page.getByRole('dialog', { name: `Access rule ${name}` });
+  await dialog.getByLabel('Only in these namespaces').fill('');
+  await expect(dialog.getByRole('status')).toContainText('applies to all namespaces instead of only shop');
+  await dialog.getByLabel('Only in these namespaces').fill('shop/dev');
+  await expect(dialog.getByRole('status')).toHaveCount(0);
+  await dialog.getByLabel('Role').selectOption('editor');
+  await dialog.getByRole('button', { name: 'Save rule and widen access' }).click();
+  await expect(page.getByText(`${name} grants editor in shop/dev, for sub = a`).first()).toBeVisible();
+  await api.client.accessRules.delete(name);
+});
+
 test('explains to others why there is nothing for them, and what their own key may do', async ({ as }) => {
   for (const role of ['viewer', 'editor'] as const) {
     const page = await as(role);

@@ -1,4 +1,5 @@
 import type { Page } from '@playwright/test';
+import { createClient } from '../../lib/client/create-client.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
@@ -34,11 +35,23 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await click(page, 'Create invitation');
   await ana.goto(await page.getByRole('textbox', { name: 'Invitation link' }).inputValue());
   await expect(ana.getByLabel('Username')).toHaveValue('ana');
-  for (const label of ['Password', 'Repeat password']) await ana.getByLabel(label, { exact: true }).fill(PASSWORD);
+  for (const label of ['Password', 'Repeat password']) await ana.getByLabel(label, { exact: true }).fill('password12345678');
+  await click(ana, 'Set password and sign in');
+  await expect(ana.getByText('too easy to guess')).toBeVisible();
+  for (const label of ['Password', 'Repeat password']) await ana.getByLabel(label, { exact: true }).fill('the first of two');
   await expectAccessible(ana);
   await click(ana, 'Set password and sign in');
   await click(ana, 'Account: ana');
   await expect(ana.getByText('Editor in */prod')).toBeVisible();
+  await ana.getByRole('menuitem', { name: 'Change password' }).click();
+  await ana.getByLabel('Current password').fill('wrong');
+  for (const label of ['New password', 'Repeat password']) await ana.getByLabel(label).fill(PASSWORD);
+  await click(ana, 'Change password');
+  await expect(ana.getByText('the current password is wrong')).toBeVisible();
+  await expectAccessible(ana);
+  await ana.getByLabel('Current password').fill('the first of two');
+  await click(ana, 'Change password');
+  await expect(ana.getByText('Your password has been changed')).toBeVisible();
   await ana.goto(`${url}/access`);
   await expect(ana.getByRole('button', { name: 'New token' })).toBeVisible();
 
@@ -59,8 +72,23 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await expect(signedOut).toBeHidden();
 
   await page.setViewportSize({ width: 1280, height: 800 });
+  const api = createClient({ endpoints: [url], key: cluster.adminKey });
+  await api.accessRules.put('leads', { issuer: 'local', when: [{ claim: 'groups', is: 'leads' }], role: 'admin' });
+  await click(page, 'Edit groups of ana');
+  await page.getByLabel('Groups').and(page.getByRole('textbox')).fill('leads');
+  await click(page, 'Save user');
+  await expect(page.getByRole('cell', { name: /Admin\w* everywhere/ })).toBeVisible();
+  const created = await ana.request.post(`${url}/api/v1/keys`, { data: { name: 'spare', role: 'admin' }, headers: { origin: url } });
+  const spare = createClient({ endpoints: [url], key: ((await created.json()) as { secret: string }).secret });
   await click(page, 'Remove access of ana');
   await click(page, 'Remove access');
+  const left = page.getByRole('dialog', { name: 'ana is removed, but left these behind' });
+  await expect(left).toContainText('API key spare');
+  await expectAccessible(page);
+  await click(page, 'Revoke all');
+  await expect(left.getByRole('listitem')).toContainText('revoked');
+  await expect(spare.signIn.whoAmI()).rejects.toMatchObject({ status: 401 });
+  await click(page, 'Done');
   await expect(page.getByText('No users yet')).toBeVisible();
   await page.goto(`${url}/audit`);
   await expect(page.getByRole('button', { name: /^Sessions ended user ana/ })).toBeVisible();

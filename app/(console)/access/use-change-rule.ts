@@ -3,7 +3,9 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { accessText } from '@/components/catalogue/access.ts';
+import { toast } from '@/components/ui/toast.ts';
 import { isConfmanError } from '@/lib/client/errors.ts';
+import { ruleEffect } from '@/lib/contract/rule-changes.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '@/lib/contract/schemas/people.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { useConsole } from '@/app/_client/console.tsx';
@@ -45,7 +47,10 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
         if (!isConfmanError(failure, 'document-not-found')) throw failure;
       });
     },
-    onSuccess: async () => {
+    onSuccess: async (answer, { name, rule }) => {
+      const { saved, pendingIn } = accessText.rules;
+      const groups = answer?.data.pending ?? [];
+      if (rule !== null) toast({ title: `${saved(name, ruleEffect(rule))}${groups.length === 0 ? '' : pendingIn(groups)}` });
       onDone();
       await queries.invalidateQueries({ queryKey: keys.accessRules() });
     },

@@ -10,7 +10,8 @@ import { Page, Panel } from '@/components/ui/page.tsx';
 import { SkeletonLines } from '@/components/ui/skeleton.tsx';
 import { lazyPart } from '@/components/ui/lazy-part.ts';
 import { toast } from '@/components/ui/toast.ts';
-import type { Invitation, InviteUserRequest } from '@/lib/contract/schemas/users.ts';
+import { revokeLeftover } from '@/lib/client/revoke-leftover.ts';
+import type { Invitation, InviteUserRequest, Leftover, Leftovers, ResetUserRequest } from '@/lib/contract/schemas/users.ts';
 import { keys } from '@/lib/queries/keys.ts';
 import { useConsole } from '@/app/_client/console.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
@@ -19,8 +20,53 @@ import { AccessTabs } from '../tabs.tsx';
 
 const InviteDialog = lazyPart(async () => (await import('@/components/access/invite-dialog.tsx')).InviteDialog);
 const SecretDialog = lazyPart(async () => (await import('@/components/access/secret-dialog.tsx')).SecretDialog);
+const UserDialog = lazyPart(async () => (await import('@/components/access/user-dialog.tsx')).UserDialog);
+const LeftoversDialog = lazyPart(async () => (await import('@/components/access/leftovers-dialog.tsx')).LeftoversDialog);
 const ConfirmDialog = lazyPart(async () => (await import('@/components/ui/confirm-dialog.tsx')).ConfirmDialog);
 const said = accessText.people;
+
+/** The page's dialogs, and the changes that they submit. */
+function useUserChanges(refetch: () => void) {
+  const { client } = useConsole().reader;
+  const [open, setOpen] = useState<'invite' | { readonly action: Exclude<UserAction, 'end'>; readonly user: UserRow } | null>(null);
+  const [invitation, setInvitation] = useState<Invitation | null>(null);
+  const [removed, setRemoved] = useState<{ readonly name: string; readonly leftovers: Leftovers } | null>(null);
+  const end = useMutation({
+    mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
+    onSuccess: (_, { name }) => toast({ title: said.ended(name) }),
+    onError: (error) => toast({ title: error.message, look: 'bad' }),
+  });
+  const change = useMutation({
+    mutationFn: async (run: () => Promise<void>) => run(),
+    onSuccess: () => setOpen(null),
+    onSettled: () => refetch(),
+  });
+  const invite = (body: InviteUserRequest): void => change.mutate(async () => setInvitation((await client.users.invite(body)).data));
+  const update = (username: string, body: ResetUserRequest): void =>
+    change.mutate(async () => {
+      const { name, grants } = (await client.users.update(username, body)).data;
+      toast({ title: said.saved(name, accessText.grants(grants)) });
+    });
+  const remove = async ({ id, name }: UserRow): Promise<void> => {
+    const { leftovers = { items: [], complete: false } } = (await client.people.remove(id)).data;
+    if (leftovers.complete && leftovers.items.length === 0) toast({ title: said.removed(name) });
+    else setRemoved({ name, leftovers });
+  };
+  const revoke = async (item: Leftover): Promise<void> => {
+    await revokeLeftover(client, item);
+    refetch();
+  };
+  const confirmed = (action: UserAction, user: UserRow): void =>
+    change.mutate(async () => {
+      if (action === 'remove') await remove(user);
+      else if ('username' in user) setInvitation((await client.users.reset(user.username)).data);
+    });
+  const show = (dialog: typeof open): void => {
+    change.reset();
+    setOpen(dialog);
+  };
+  return { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show };
+}
 
 /** Page with all users, and their permissions under the current rules. */
 export function PeoplePage(): ReactElement {
@@ -33,28 +79,8 @@ export function PeoplePage(): ReactElement {
       return { users: userRows(people, data.items), canInvite: data.enabled };
     },
   });
-  const [open, setOpen] = useState<'invite' | { readonly action: Exclude<UserAction, 'end'>; readonly user: UserRow } | null>(null);
-  const [invitation, setInvitation] = useState<Invitation | null>(null);
-  const end = useMutation({
-    mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
-    onSuccess: (_, { name }) => toast({ title: said.ended(name) }),
-    onError: (error) => toast({ title: error.message, look: 'bad' }),
-  });
-  const change = useMutation({
-    mutationFn: async (run: () => Promise<void>) => run(),
-    onSuccess: () => setOpen(null),
-    onSettled: () => void list.refetch(),
-  });
-  const invite = (body: InviteUserRequest): void => change.mutate(async () => setInvitation((await client.users.invite(body)).data));
-  const confirmed = (action: UserAction, user: UserRow): void =>
-    change.mutate(async () => {
-      if (action === 'remove') toast({ title: said.removed(user.name, (await client.people.remove(user.id)).data.remainingRules) });
-      else if ('username' in user) setInvitation((await client.users.reset(user.username)).data);
-    });
-  const show = (dialog: typeof open): void => {
-    change.reset();
-    setOpen(dialog);
-  };
+  const { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show } =
+    useUserChanges(() => void list.refetch());
   const people = list.data?.users;
   return (
     <Page
@@ -90,6 +116,14 @@ export function PeoplePage(): ReactElement {
       <Suspense>
         {open === null ? null : open === 'invite' ? (
           <InviteDialog pending={change.isPending} error={change.error?.message ?? null} onSubmit={invite} onClose={() => setOpen(null)} />
+        ) : open.action === 'edit' && 'username' in open.user ? (
+          <UserDialog
+            user={open.user}
+            pending={change.isPending}
+            error={change.error?.message ?? null}
+            onSubmit={update.bind(null, open.user.username)}
+            onClose={() => setOpen(null)}
+          />
         ) : (
           <ConfirmDialog
             title={`${said.of(said[open.action], open.user.name)}?`}
@@ -107,6 +141,7 @@ export function PeoplePage(): ReactElement {
         {invitation === null || open !== null ? null : (
           <SecretDialog isInvitation name={invitation.username} secret={invitation.url} onDone={() => setInvitation(null)} />
         )}
+        {removed === null || open !== null ? null : <LeftoversDialog {...removed} onRevoke={revoke} onClose={() => setRemoved(null)} />}
       </Suspense>
     </Page>
   );

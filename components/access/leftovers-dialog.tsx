@@ -1,0 +1,81 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useRef, useState } from 'react';
+import { REVOCATIONS } from '../../lib/client/revoke-leftover.ts';
+import type { Leftover, Leftovers } from '../../lib/contract/schemas/users.ts';
+import { accessText } from '../catalogue/access.ts';
+import { text } from '../catalogue.ts';
+import { Badge } from '../ui/badge.tsx';
+import { Button } from '../ui/button.tsx';
+import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
+import { Notice } from '../ui/notice.tsx';
+
+const said = accessText.leftovers;
+
+export interface LeftoversDialogProps {
+  /** Name of the removed user. */
+  readonly name: string;
+  readonly leftovers: Leftovers;
+  readonly onRevoke: (item: Leftover) => Promise<void>;
+  readonly onClose: () => void;
+}
+
+/** Lists what a removed user has left behind, with a button to revoke each. */
+export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: LeftoversDialogProps): ReactElement {
+  const close = useRef<HTMLButtonElement>(null);
+  const [outcomes, setOutcomes] = useState<ReadonlyMap<Leftover, 'pending' | 'done' | Error>>(new Map());
+  const isOpen = (item: Leftover): boolean => item.revocable && typeof outcomes.get(item) !== 'string';
+  const revoke = async (items: readonly Leftover[]): Promise<void> => {
+    setOutcomes((before) => new Map([...before, ...items.map((item) => [item, 'pending'] as const)]));
+    for (const item of items) {
+      const outcome = await onRevoke(item).then(
+        () => 'done' as const,
+        (error: unknown) => (error instanceof Error ? error : new Error(text.failure.otherTitle)),
+      );
+      setOutcomes((before) => new Map([...before, [item, outcome]]));
+    }
+  };
+  return (
+    <Dialog
+      open
+      onOpenChange={(open) => (open ? undefined : onClose())}
+      initialFocus={close}
+      title={said.title(name)}
+      description={said.lead}
+    >
+      <DialogBody className="flex flex-col gap-3">
+        {leftovers.complete ? null : <Notice look="warn" title={said.incomplete} />}
+        <ul className="flex flex-col gap-3 text-sm" aria-live="polite">
+          {leftovers.items.map((item) => {
+            const outcome = outcomes.get(item);
+            const { verb, done } = REVOCATIONS[item.kind];
+            return (
+              <li key={item.text} className="flex items-start justify-between gap-3">
+                <div className="min-w-0 break-words">
+                  <p className="first-letter:uppercase">{item.text}</p>
+                  {outcome instanceof Error ? <p className="text-bad">{outcome.message}</p> : null}
+                </div>
+                {outcome === 'done' ? (
+                  <Badge tone="ok">{done}</Badge>
+                ) : item.revocable ? (
+                  <Button size="sm" disabled={!isOpen(item)} aria-label={`${verb} ${item.text}`} onClick={() => void revoke([item])}>
+                    {verb}
+                  </Button>
+                ) : null}
+              </li>
+            );
+          })}
+        </ul>
+      </DialogBody>
+      <DialogFooter>
+        <Button ref={close} onClick={onClose}>
+          {accessText.secret.done}
+        </Button>
+        <Button look="danger" disabled={!leftovers.items.some(isOpen)} onClick={() => void revoke(leftovers.items.filter(isOpen))}>
+          {said.all}
+        </Button>
+      </DialogFooter>
+    </Dialog>
+  );
+}
