@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { AccessBed, type Credential, HOUR_MS, PASSWORD, bearer } from './testing/access-bed.ts';
 
 const RULE = { issuer: 'local', when: [{ claim: 'sub', is: 'bo' }], role: 'editor', namespaces: ['shop'] };
+const HOOK = { url: 'https://chat.example.com/hook', namespaces: ['shop'], paused: true };
 const expiring = (): object => ({ name: 'k', role: 'admin', expiresAt: new Date(Date.now() + HOUR_MS / 2).toISOString() });
 
 const EXPIRING: Readonly<Record<string, (bed: AccessBed) => Promise<Credential>>> = {
@@ -29,6 +30,7 @@ test.each(Object.keys(EXPIRING))('an expiring %s can keep, narrow and withdraw a
   await bed.rule('admin');
   await bed.ok('PUT /access-rules/bo', RULE);
   await bed.ok('POST /users', { username: 'bo', groups: ['a', 'b'] });
+  await bed.ok('PUT /webhooks/chat', HOOK);
   const credential = await EXPIRING[kind]!(bed);
   const refused: readonly (readonly [string, object])[] = [
     ['PUT /access-rules/new', RULE],
@@ -38,12 +40,17 @@ test.each(Object.keys(EXPIRING))('an expiring %s can keep, narrow and withdraw a
     ['PUT /users/bo', { groups: ['a', 'leads'] }],
     ['POST /users', { username: 'cy' }],
     ['POST /users/bo/reset', {}],
+    ['PUT /webhooks/new', HOOK],
+    ['PUT /webhooks/chat', { url: 'https://other.example.com/hook' }],
+    ['PUT /webhooks/chat', { namespaces: [] }],
+    ['PUT /webhooks/chat', { paused: false }],
     ['POST /keys', { name: 'k', role: 'viewer' }],
   ];
   for (const [request, body] of refused) expect((await bed.send(credential, request, body)).json['code'], request).toBe('forbidden');
   await bed.ok('PUT /access-rules/bo', RULE, credential);
   await bed.ok('PUT /access-rules/bo', { ...RULE, role: 'viewer', namespaces: ['shop/dev'] }, credential);
   await bed.ok('PUT /users/bo', { name: 'Bo', groups: ['a'] }, credential);
+  await bed.ok('PUT /webhooks/chat', { ...HOOK, namespaces: ['shop/dev'] }, credential);
   await bed.ok('DELETE /access-rules/bo', undefined, credential);
 });
 

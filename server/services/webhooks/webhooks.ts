@@ -1,5 +1,6 @@
 /** Manages webhooks, for cluster administrators. The URL is never returned, and a secret only by the change that creates it. */
 import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../../lib/contract/schemas/webhooks.ts';
+import { covers } from '../../../lib/contract/scope.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { DEFAULT_TOPICS, topicOf } from '../../../lib/contract/webhooks.ts';
 import { historyOf } from '../../consistency/judge.ts';
@@ -7,6 +8,7 @@ import type { DocumentRow } from '../../state/types.ts';
 import { WEBHOOKS_LEVEL } from '../../state/webhooks/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
+import { requireMayGrant } from '../access-keys/issuing.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
@@ -134,6 +136,17 @@ async function ends({ engine, remote, sources, map }: Services, call: Call): Pro
   return Object.fromEntries(await Promise.all(all));
 }
 
+/** Whether a change lets somebody receive events that they did not before. */
+function sendsMore(before: StoredWebhook, { url, state, events, namespaces }: StoredWebhook): boolean {
+  const scope = before.namespaces.length === 0 ? null : before.namespaces;
+  return (
+    url !== before.url ||
+    (state === 'active' && before.state === 'paused') ||
+    events.some((event) => !before.events.some((old) => old === event || old === topicOf(event))) ||
+    (namespaces.length === 0 ? scope !== null : namespaces.some((pattern) => !covers(scope, pattern)))
+  );
+}
+
 export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): Changed {
   requireCluster(call.principal);
   const { engine, settings } = services;
@@ -156,7 +169,9 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
   return change(services, call, target, state ?? '', (current) => {
     const hook = current ?? create();
     const { url = hook.url, namespaces = hook.namespaces, events = hook.events, format = hook.format, batch = hook.batch } = body;
-    return { ...hook, url, namespaces, events, format, batch, ...(state === null ? {} : { state, history }) };
+    const next: StoredWebhook = { ...hook, url, namespaces, events, format, batch, ...(state === null ? {} : { state, history }) };
+    if (current === null || sendsMore(current, next)) requireMayGrant(services, call.principal, 'a webhook keeps sending events');
+    return next;
   });
 }
 
