@@ -109,6 +109,11 @@ test('a rule that names a removed user grants nothing until it is saved again', 
   const ana = await bed.localUser('ana');
   expect(await bed.ok('GET /session', undefined, ana)).toMatchObject({ role: 'editor', scope: ['shop'] });
   expect(await bed.ok('GET /access-rules/extra')).toMatchObject({ removedUser: 'ana' });
+  expect((await bed.ok('GET /users/ana/leftovers'))['items']).toMatchObject([
+    { id: 'extra', revocable: true },
+    { id: 'pointer', revocable: true },
+    { id: 'user-ana', revocable: false },
+  ]);
   const tried = await bed.ok('POST /access-rules/try', { issuer: 'local', claims: { sub: 'ana' } });
   expect(tried).toMatchObject({ rules: ['user-ana'], misses: [{ rule: 'extra' }, { rule: 'pointer' }] });
   expect(String((await bed.ok('PUT /access-rules/extra', rule('ana', 'admin')))['widens'])).toContain('removed user ana');

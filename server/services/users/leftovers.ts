@@ -4,6 +4,7 @@ import type { Leftover, Leftovers } from '../../../lib/contract/schemas/users.ts
 import { ruleEffect } from '../../../lib/contract/rule-changes.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { namedUsers } from '../../auth/access-rules.ts';
+import { removedUserOf } from '../../auth/rule-table.ts';
 import { keyLabel } from '../../state/apply/keys.ts';
 import type { DocumentRow, RequestRow } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
@@ -53,13 +54,15 @@ function invitationsOf({ engine, sources }: Services, issuers: ReadonlySet<strin
     });
 }
 
-/** Rules that the user saved for others are only listed: deleting them would withdraw the access of those. */
+/** Rules that are still in use are only listed: those saved for others, and those of an account that exists. */
 function documentsOf({ engine }: Services, issuers: ReadonlySet<string>, person: string): Leftover[] {
+  const hasAccount = engine.read(CLUSTER_GROUP, { type: 'localUser', person }).data !== null;
   const rules = engine.read(CLUSTER_GROUP, { type: 'documents', kind: 'access-rule' }).data.rows.flatMap((row): Leftover[] => {
     const rule = AccessRule.parse(JSON.parse(row.content ?? 'null'));
-    const revocable = namedUsers(rule).some((username) => localUserId(username) === person);
-    const text = `access rule ${row.name}, ${revocable ? 'which names the user' : 'last saved by the user'}: ${ruleEffect(rule)}`;
-    return revocable || issuers.has(row.actorId) ? [{ kind: 'rule', id: row.name, text, revocable }] : [];
+    const names = namedUsers(rule).some((username) => localUserId(username) === person);
+    const revocable = names && (!hasAccount || removedUserOf(engine, rule, row) !== undefined);
+    const text = `access rule ${row.name}, ${names ? 'which names the user' : 'last saved by the user'}: ${ruleEffect(rule)}`;
+    return names || issuers.has(row.actorId) ? [{ kind: 'rule', id: row.name, text, revocable }] : [];
   });
   const webhooks = engine.read(CLUSTER_GROUP, { type: 'documents', kind: 'webhook' }).data.rows.filter(({ name, revision }) => {
     const query = { type: 'documentHistory', kind: 'webhook', name, beforeRevision: null, rowsMax: revision } as const;
