@@ -11,6 +11,10 @@ import { fileEntries } from '@/components/config/transfer/file-entries.ts';
 import { parseDocument } from '@/components/config/transfer/parse-import.ts';
 import { ConfmanError } from '@/lib/client/errors.ts';
 import type { DocumentNote } from '@/lib/values/entry.ts';
+import { policyInForce, type PolicyOf, schemasOfKey } from '@/lib/contract/policy.ts';
+import { keysExpandingSecrets, masksAmong, secrecyOf } from '@/lib/contract/secrets.ts';
+import type { Policies } from '@/components/config/environment.tsx';
+import type { Shape } from '@/lib/values/shape.ts';
 import type { ImportRow } from '@/lib/values/import/plan-import.ts';
 import { planImport } from '@/lib/values/import/plan-import.ts';
 import { useConsole } from './console.tsx';
@@ -18,7 +22,7 @@ import { useConsole } from './console.tsx';
 /** Pause after typing before a pasted document is read. */
 const REST_MS = 400;
 
-export interface Importing {
+export interface Importing extends Pick<Shape, 'separator'> {
   readonly source: ImportSource;
   readonly setSource: (source: ImportSource) => void;
   readonly plan: readonly ImportRow[] | null;
@@ -27,8 +31,30 @@ export interface Importing {
   readonly comparing: boolean;
 }
 
+interface EditOptions extends Pick<Shape, 'separator'> {
+  readonly overwrite: boolean;
+  readonly policies: Policies;
+}
+
 /** Returns the edits of an import plan. */
-export function importEdits(namespace: string, plan: readonly ImportRow[] | null, overwrite: boolean): readonly Edit[] {
+export function importEdits(
+  namespace: string,
+  plan: readonly ImportRow[] | null,
+  { overwrite, separator, policies }: EditOptions,
+): readonly Edit[] {
+  const policyOf: PolicyOf = (path) => policies.get(path);
+  const entries = (plan ?? []).map(({ wanted }) => wanted);
+  const masks = masksAmong(policyInForce(namespace, policyOf), entries);
+  const expanding = keysExpandingSecrets(masks, entries);
+  const escapeOf = (key: string, by: string): string | undefined => {
+    const own = schemasOfKey(namespace, policyOf, key).map(({ value }) => value);
+    const parents = key
+      .split(by)
+      .map((_, at, steps) => steps.slice(0, at).join(by))
+      .slice(1);
+    const parent = parents.find((one) => schemasOfKey(namespace, policyOf, one).some(({ value }) => !own.includes(value)));
+    return parent === undefined ? undefined : workText.import.escapes(parent);
+  };
   return (plan ?? [])
     .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
     .map(({ key, now, wanted }) => ({
@@ -37,7 +63,8 @@ export function importEdits(namespace: string, plan: readonly ImportRow[] | null
       before: now && storedOf(now),
       after: wanted,
       description: wanted.description,
-      warning: wanted.note,
+      secret: expanding.has(key) || secrecyOf(masks, key, wanted.value) === 'whole',
+      warning: wanted.note ?? (typeof separator === 'string' ? escapeOf(key, separator) : undefined),
     }));
 }
 
@@ -96,7 +123,9 @@ export function useImport(namespace: string | null): Importing {
     };
   }, [source]);
 
-  return { source, setSource, comparing, ...result };
+  const shape = source.kind === 'files' ? {} : shapeOf(source);
+  const separator = shape.springProfiles === undefined ? shape.separator : '.';
+  return { source, setSource, separator, comparing, ...result };
 }
 
 function isEmpty({ kind, document, files }: ImportSource): boolean {

@@ -10,6 +10,7 @@ import { checkFiles } from '../tree/check-files.ts';
 import { openSource } from '../tree/open-source.ts';
 import { actionOf, keepsValue, makePlan, planReads, valueOptions } from '../tree/plan.ts';
 import { countsOf, errorLines, failureCode, typeText } from '../tree/show-plan.ts';
+import { validateLocally } from '../tree/validate-locally.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
@@ -33,7 +34,12 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   const source = openSource(run, path);
   return withClient(run, async (connection) => {
     const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
-    const compared = checkFiles(run, made, await readPolicies(connection.client, planReads(connection)));
+    const policyOf = await readPolicies(connection.client, planReads(connection));
+    const compared = checkFiles(run, made, policyOf);
+    if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
+      compared.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
+      return report(run, connection, validateLocally(run, compared, policyOf));
+    }
     // A partial import without a preview meets the same refusals when it writes.
     const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
     const plan = previews || !partial || isProposing(run) ? await validatePlan(run, connection, compared, isProposing(run)) : compared;

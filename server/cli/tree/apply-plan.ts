@@ -1,15 +1,14 @@
 /** Sends a plan to the cluster: as dry runs to validate it, and as writes. */
 import { culpritOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../lib/client/validate-batches.ts';
 import { inBatches } from '../../../lib/values/import/batches.ts';
-import { confirmOption, flagOption, textOption } from '../arguments.ts';
+import { confirmOption, textOption } from '../arguments.ts';
 import { explain } from '../exit.ts';
-import { readPolicies } from '../read-policies.ts';
 import { mapConcurrently } from './concurrently.ts';
 import { groupBy } from './group-by.ts';
-import { keepsValue, NAMESPACES_AT_ONCE, planReads } from './plan.ts';
+import { keepsValue, NAMESPACES_AT_ONCE } from './plan.ts';
 import { Progress } from './progress.ts';
 import { refusalsOf } from './refusals.ts';
-import { NEEDS, validateLocally } from './validate-locally.ts';
+import { NEEDS } from './validate-locally.ts';
 import { lineFinderIn } from './value-line.ts';
 import type { ConfmanError } from '../../../lib/client/errors.ts';
 import type { BatchOptions, Refusals } from '../../../lib/client/validate-batches.ts';
@@ -46,13 +45,8 @@ export async function validatePlan(run: Run, connection: Connection, plan: Plan,
   const refusals = new Map<string, Refusals>();
   const notes = [...plan.notes];
   const outdated = new Set<string>();
-  const forbidden = new Set<string>();
   await mapConcurrently(operationsOf(plan), NAMESPACES_AT_ONCE, async ([namespace, operations]) => {
     const found = [...(await validateOperations(connection.client, namespace, operations, batchOptions(run, connection, namespace)))];
-    if (flagOption(run, 'dryRun') && found.some(([, { code }]) => code === 'forbidden')) {
-      forbidden.add(namespace);
-      return;
-    }
     const errors = found.filter(([, { code }]) => !mayPropose || (code !== 'review-required' && code !== 'rollout-required'));
     const need = found.some(([, { code }]) => code === 'rollout-required') ? NEEDS.rollout : NEEDS.review;
     if (errors.length < found.length) notes.push({ path: namespace, text: need });
@@ -62,11 +56,7 @@ export async function validatePlan(run: Run, connection: Connection, plan: Plan,
   for (const path of outdated)
     notes.push({ path, text: 'not validated on the server, and descriptions are left out: a node has an earlier version' });
   const changes = plan.changes.flatMap((change) => (outdated.has(change.namespace) ? withoutDescription(change) : [change]));
-  for (const path of forbidden)
-    notes.push({ path, text: 'you may not write here, so the changes were validated only against the policies' });
-  const validated = withoutRefused(run, { ...plan, changes, notes, equal: plan.equal + plan.changes.length - changes.length }, refusals);
-  if (forbidden.size === 0) return validated;
-  return validateLocally(run, validated, await readPolicies(connection.client, planReads(connection)), forbidden);
+  return withoutRefused(run, { ...plan, changes, notes, equal: plan.equal + plan.changes.length - changes.length }, refusals);
 }
 
 /** Earlier versions have neither dry runs of batches nor descriptions. */

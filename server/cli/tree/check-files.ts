@@ -2,9 +2,9 @@
 import { schemasOfKey } from '../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../lib/contract/required.ts';
 import { ambiguousScalar } from '../../../lib/values/ambiguous-yaml.ts';
-import { flagOption, textOption } from '../arguments.ts';
 import { checkFlattened } from './flattened.ts';
 import { groupBy } from './group-by.ts';
+import { importShape } from './shape-options.ts';
 import { originOf } from './source.ts';
 import type { PolicyOf } from '../../../lib/contract/policy.ts';
 import type { Run } from '../program.ts';
@@ -30,6 +30,7 @@ export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf): Plan {
   const plan: Plan = { ...original, refused: [...original.refused], notes: [...original.notes, ...ambiguous] };
   const changesOf = groupBy(plan.changes, ({ namespace }) => namespace);
   const refused = new Set<Change>();
+  const { separator } = importShape(run, null);
   for (const [namespace, planned] of [...plan.namespaces].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     if (!planned.hasSource) continue;
     for (const { value: key, from } of missingKeys(namespace, policyOf, [...planned.current.keys(), ...planned.wanted.keys()])) {
@@ -37,8 +38,8 @@ export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf): Plan {
       if (planned.demands(key)) plan.refused.push({ path, reason: `${text} (required-key)` });
       else plan.notes.push({ path, text });
     }
-    if (!flagOption(run, 'flatten')) continue;
-    const flattened = { namespace, planned, changes: changesOf.get(namespace) ?? [], separator: textOption(run, 'separator') ?? '/' };
+    if (typeof separator !== 'string') continue;
+    const flattened = { namespace, planned, changes: changesOf.get(namespace) ?? [], separator };
     for (const change of checkFlattened(plan, flattened, policyOf)) refused.add(change);
   }
   return { ...plan, changes: plan.changes.filter((change) => !refused.has(change)) };

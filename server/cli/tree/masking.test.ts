@@ -69,3 +69,9 @@ test('requests show masks the secret fields of a document, and a value that cont
   expect((await confman('requests show shop 1')).stdout).toContain('+{"pool": 5000, "password": ******** (changed)}');
   for (const output of ['table', 'json']) expect((await confman(`requests show shop 1 -o ${output}`)).stdout).not.toContain('hunter');
 });
+
+test('a saved plan masks what was masked when it was made', async () => {
+  write({ '.env': 'PASSWORD=hidden\nLOGIN=app/$PASSWORD\n' });
+  await confman('plan .env -n shop --out plan');
+  expect((await confman('apply plan')).stdout).toContain('+ LOGIN (text): ********');
+});

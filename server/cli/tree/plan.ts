@@ -35,6 +35,8 @@ export interface PlannedNamespace {
   readonly current: ReadonlyMap<string, Entry>;
   /** All entries of the source in their order, also those that are unchanged or refused. */
   readonly wanted: Map<string, Pick<SourceEntry, 'key' | 'expands'> & { readonly value?: string | undefined }>;
+  /** Keys that a saved plan masks as a whole, because it no longer knows what they expand. */
+  readonly masked?: readonly string[] | undefined;
   /** False for a namespace without files, which is read only to be pruned. */
   readonly hasSource: boolean;
   /** Whether the source is meant to have a key, as with `--prune`, unless it leaves the key to others. */

@@ -11,6 +11,8 @@ import { operationsOf } from './apply-plan.ts';
 import { STALE } from './refusals.ts';
 import { mapConcurrently } from './concurrently.ts';
 import { Coverage, SavedCoverage } from './coverage.ts';
+import { groupBy } from './group-by.ts';
+import { readSecrecy } from './show-plan.ts';
 import { keepsValue, NAMESPACES_AT_ONCE, planReads, readNamespace } from './plan.ts';
 import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
@@ -32,6 +34,8 @@ const SavedPlan = z.strictObject({
       operations: z.array(BatchOperation),
       /** Last revisions of the added keys that had been deleted before. Revisions never restart, so a later deletion has another. */
       deleted: z.array(z.tuple([z.string(), z.int()])).optional(),
+      /** Keys whose values are masked as a whole. */
+      masked: z.array(z.string()).optional(),
     }),
   ),
   coverage: SavedCoverage.optional(),
@@ -66,9 +70,15 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
   const existing = statSync(file, { throwIfNoEntry: false });
   if (existing !== undefined && !(existing.isFile() && (existing.size === 0 || isPlan(readFileSync(file, 'utf8')))))
     throw new UsageError(`${file} exists and is not a plan: give --out another name`);
+  const secrecyOf = await readSecrecy(connection, plan);
+  const masked = groupBy(
+    plan.changes.filter((change) => secrecyOf(change) === 'whole'),
+    ({ namespace }) => namespace,
+  );
   const namespaces: SavedPlan['namespaces'] = operationsOf(plan).map(([namespace, operations]) => ({
     namespace,
     operations: [...operations],
+    masked: masked.get(namespace)?.map(({ operation }) => operation.key),
   }));
   await mapConcurrently(namespaces, NAMESPACES_AT_ONCE, async (one) => {
     one.deleted = [...(await deletedAmong(connection, one.namespace, one.operations))];
@@ -105,10 +115,16 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
   if (saved.cluster !== (await clusterOf(connection)))
     throw new CommandError('the plan was made for another cluster, or before a restore: plan again', EXIT.conflict);
   const plan: Plan = { namespaces: new Map(), changes: [], equal: saved.unchanged, refused: [], notes: [] };
-  for (const { namespace, operations, deleted } of saved.namespaces) {
+  for (const { namespace, operations, deleted, masked } of saved.namespaces) {
     const current = await readNamespace(connection, namespace);
     const puts = operations.filter((operation) => operation.op === 'put');
-    plan.namespaces.set(namespace, { current, wanted: new Map(puts.map((put) => [put.key, put])), hasSource: true, demands: () => false });
+    plan.namespaces.set(namespace, {
+      current,
+      wanted: new Map(puts.map((put) => [put.key, put])),
+      masked,
+      hasSource: true,
+      demands: () => false,
+    });
     const deletedThen = new Map(deleted);
     const deletedNow = deleted === undefined ? deletedThen : await deletedAmong(connection, namespace, operations);
     for (const operation of operations) {

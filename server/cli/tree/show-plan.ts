@@ -27,7 +27,7 @@ export async function readSecrecy(connection: Connection, { namespaces }: Plan):
       const planned = namespaces.get(namespace);
       const wanted = [...(planned?.wanted.values() ?? [])];
       const masks = masksAmong(policyInForce(namespace, policyOf), [...(planned?.current.values() ?? []), ...wanted]);
-      found = { masks, expanding: keysExpandingSecrets(masks, wanted) };
+      found = { masks, expanding: new Set([...keysExpandingSecrets(masks, wanted), ...(planned?.masked ?? [])]) };
       known.set(namespace, found);
     }
     return found.expanding.has(operation.key) ? 'whole' : secrecyOf(found.masks, operation.key, ...valuesOf(change));

@@ -64,18 +64,11 @@ function needsOf(run: Run, namespace: string, changes: readonly Change[], policy
   return texts.map((text) => ({ path: namespace, text }));
 }
 
-/**
- * Returns the plan without the changes that the policies refuse.
- *
- * @param only the namespaces to validate; by default all
- */
-export function validateLocally(run: Run, plan: Plan, policyOf: PolicyOf, only?: ReadonlySet<string>): Plan {
+/** Returns the plan without the changes that the policies refuse. */
+export function validateLocally(run: Run, plan: Plan, policyOf: PolicyOf): Plan {
   const lineOf = lineFinderIn(run.io.cwd);
-  const isMeant = ({ namespace }: Change): boolean => only?.has(namespace) ?? true;
-  const errors = plan.changes.map((change) => (isMeant(change) ? errorsOf(change, policyOf, lineOf) : []));
+  const errors = plan.changes.map((change) => errorsOf(change, policyOf, lineOf));
   const changes = plan.changes.filter((_, at) => errors[at]?.length === 0);
-  const needs = [...groupBy(changes.filter(isMeant), ({ namespace }) => namespace)].flatMap(([namespace, own]) =>
-    needsOf(run, namespace, own, policyOf),
-  );
+  const needs = [...groupBy(changes, ({ namespace }) => namespace)].flatMap(([namespace, own]) => needsOf(run, namespace, own, policyOf));
   return { ...plan, changes, refused: [...plan.refused, ...errors.flat()], notes: [...plan.notes, ...needs] };
 }

@@ -69,6 +69,7 @@ describe.each([
     expect(errorsOf(await confman(`plan bad.yaml -n shop/prod --flatten --separator __ ${options}`))).toEqual([
       `bad.yaml:3: db__pool: in db, ${POOL}`,
     ]);
+    expect((await confman(`plan bad.yaml -n shop/prod --spring-profile default ${options}`)).stderr).toContain(`db.pool: in db, ${POOL}`);
     const good = await confman(`plan good.yaml -n shop/prod --flatten ${options}`);
     expect([good.code, good.stdout.match(/^note: .{30}/gm)]).toEqual([0, ['note: shop/prod db: its schema does ']]);
     expect((await confman(`plan part.yaml -n shop/prod --flatten ${options}`)).code).toBe(0);

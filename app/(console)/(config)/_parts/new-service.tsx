@@ -13,6 +13,7 @@ import { importEdits, useImport } from '@/app/_client/use-import.ts';
 import { text } from '@/components/catalogue.ts';
 import { serviceText } from '@/components/catalogue/service.ts';
 import { ImportPreview } from '@/components/config/dialogs/import-preview.tsx';
+import { usePolicies } from '@/components/config/environment.tsx';
 import { ImportSourceFields } from '@/components/config/dialogs/import-source.tsx';
 import { isProduction, leafOf } from '@/components/config/stages.ts';
 import { paths } from '@/components/paths.ts';
@@ -44,9 +45,12 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   const listFault =
     environments.length === 0 ? words.noEnvironment : nameFault === null ? (environments.map(namespaceFault).find(Boolean) ?? null) : null;
   const valid = existing !== undefined && nameFault === null && listFault === null;
+  const policies = usePolicies();
+  const { separator } = preview;
   const edits = useMemo(
-    () => (valid ? environments.flatMap((namespace) => importEdits(namespace, preview.plan, false)) : []),
-    [valid, environments, preview.plan],
+    () =>
+      valid ? environments.flatMap((namespace) => importEdits(namespace, preview.plan, { overwrite: false, separator, policies })) : [],
+    [valid, environments, preview.plan, separator, policies],
   );
   const wrote = useOwnWrite();
   const prepare = async (): Promise<void> => {

@@ -15,6 +15,7 @@ import { DeleteNamespaceDialog } from '@/components/config/dialogs/delete-namesp
 import { EditNamespaceDialog } from '@/components/config/dialogs/edit-namespace-dialog.tsx';
 import { ExportDialog } from '@/components/config/dialogs/export-dialog.tsx';
 import { ImportPreview } from '@/components/config/dialogs/import-preview.tsx';
+import { usePolicies } from '@/components/config/environment.tsx';
 import { ImportSourceFields } from '@/components/config/dialogs/import-source.tsx';
 import { inheritedRules } from '@/components/config/dialogs/inherited-rules.tsx';
 import { PolicyDialog } from '@/components/config/dialogs/policy-dialog.tsx';
@@ -83,7 +84,12 @@ type Props = Omit<WorkDialogProps, 'work'>;
 function Import({ namespace, onClose }: Props): ReactElement {
   const { source, setSource, ...preview } = useImport(namespace);
   const [overwrite, setOverwrite] = useState(true);
-  const edits = useMemo(() => importEdits(namespace, preview.plan, overwrite), [namespace, preview.plan, overwrite]);
+  const policies = usePolicies();
+  const { separator } = preview;
+  const edits = useMemo(
+    () => importEdits(namespace, preview.plan, { overwrite, separator, policies }),
+    [namespace, preview.plan, overwrite, separator, policies],
+  );
   const changed = preview.plan?.filter(({ kind }) => kind === 'changed').length ?? 0;
   const words = workText.import;
   return (
