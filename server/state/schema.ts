@@ -232,10 +232,8 @@ export const apiKeys = sqliteTable(
     secretHash: text('secret_hash').notNull(),
     /** `people.person_id` of the person that the key acts as; null if it stands for itself. */
     person: text('person'),
-    /** 1 if the key may read restricted values. */
-    reveal: integer('reveal'),
-    /** Id of the user, key or workload that created the key; null if that is not known. */
-    creatorId: text('creator_id'),
+    reveal: integer('reveal'), // 1 if the key may read restricted values
+    creatorId: text('creator_id'), // id of a user, key or workload; null if it is not known
   },
   (t) => [uniqueIndex('api_keys_by_id').on(t.keyId), uniqueIndex('api_keys_by_secret').on(t.secretHash)],
 );

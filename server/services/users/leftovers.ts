@@ -5,7 +5,7 @@ import { ruleEffect } from '../../../lib/contract/rule-changes.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { namedUsers } from '../../auth/access-rules.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
-import { keyLabel } from '../../state/apply/keys.ts';
+import { isBackupOnly } from '../../auth/secret.ts';
 import type { DocumentRow, RequestRow } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
@@ -40,7 +40,13 @@ function keysOf({ engine, sources }: Services, issuers: Set<string>, name: strin
     .map((key) => {
       const isCertain = issuers.has(key.id);
       const origin = `created by ${isCertain ? '' : 'somebody named '}${key.createdBy}${key.id === caller ? ', which you are using' : ''}`;
-      return { kind: 'key', id: key.id, text: `API key ${keyLabel(key)}, ${key.id}, ${origin}`, revocable: isCertain && key.id !== caller };
+      const rights = isBackupOnly(key) ? 'backup-only' : `${key.role}, ${key.scope?.join(', ') ?? 'all namespaces'}`;
+      return {
+        kind: 'key',
+        id: key.id,
+        text: `API key ${key.name} (${rights}), ${key.id}, ${origin}`,
+        revocable: isCertain && key.id !== caller,
+      };
     });
 }
 
