@@ -36,6 +36,7 @@ test("a purge discards other users' drafts on request, also of a user without ac
   await cli(n, 'purge shop k 1 --discard-drafts', admin);
   expect(await n.show(ann, 1)).toMatchObject({ state: 'draft', changes: [{ value: 'leaked' }, {}] });
 
+  expect((await api.delete(n.path)).status).toBeLessThan(300);
   const purged = await cli(n, 'purge shop k --requests-only --discard-drafts --yes', admin);
   expect(purged.stdout).toMatch(/draft #1 of ann, and closes it\n.*draft #2 of bob, and closes it\nNot included:\n.*#4.*\n$/);
   expect(['leaked', hash('sha256', JSON.stringify(draft))].flatMap((text) => n.tablesWith(text))).toEqual([]);

@@ -49,13 +49,14 @@ test('old, deleted and new revisions follow an activation and a rotation, and wo
   expect(plaintext()).toEqual([]);
 });
 
-test('plaintext that an older version has stored is encrypted and scrubbed', async () => {
+test('plaintext that an older version has stored is encrypted and scrubbed, and the status is not idle before', async () => {
   const { t, create, store, content, plaintext } = await start();
   await create();
   const old = content();
   await t.activate(OLD_KEY);
   await t.settle();
   for (let revision = 0; revision < 120; revision += 1) store(old);
+  expect((await t.status()).phase).toBe('rewriting');
   for (let round = 0; round < 2; round += 1) await t.step();
   expect([plaintext(), (await t.status()).phase]).toEqual([[], 'scrubbing']);
   await t.settle();

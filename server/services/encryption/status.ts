@@ -9,6 +9,7 @@ import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { requireRight } from '../guards.ts';
 import { EnginePorts } from '../moves/engine-ports.ts';
+import { webhookRewrite } from './webhooks.ts';
 
 /** The encryption state of each group; null if it could not be read. */
 export type GroupStates = ReadonlyMap<string, AnswerOf<'encryption'> | null>;
@@ -86,7 +87,8 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
     ),
   );
   const status = await engine.status();
-  const isRewriting = cursor !== null || isPurging;
+  const webhooks = webhookRewrite(engine, keyId);
+  const isRewriting = cursor !== null || isPurging || webhooks === 'due';
   const scrubOf = (node: NodeRow): EncryptionStatus['nodes'][number]['scrub'] => {
     const own = isReachable(node) ? (node.encryption?.scrub ?? 'done') : 'done';
     return own === 'done' && (isRewriting || !hasScrubbed(node, states)) ? 'queued' : own;
@@ -99,6 +101,7 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
   const waitingFor = [
     ...(isScrubDue ? status.cluster.reasons.filter(({ code }) => OBSTACLES.test(code)).map(({ text }) => text) : []),
     ...[...states].flatMap(([group, state]) => (state === null ? `Group ${group} cannot be reached.` : [])),
+    ...(webhooks === 'level-too-low' ? ['The URLs and signing secrets of webhooks stay unencrypted until every node is upgraded.'] : []),
     ...(await rewriteDelays(ports, call, states)),
     ...behind.flatMap((node) => scrubDelay(node, status) ?? []),
   ];
