@@ -1,0 +1,227 @@
+/** Every protection of a policy holds on every way in, however the path of the entry is split into namespace and key. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { TestBed } from '../../server/cli/testing/test-io.ts';
+import { confman } from '../cluster/cli.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { changeRegistry, movesEnd } from '../cluster/registry.ts';
+import { until } from '../cluster/until.ts';
+
+/** Too large for the schema. It is the first revision of `db/pin`, and what each way tries to write. */
+const PIN = '7654321';
+/** More keys than a protected namespace lets go at once. */
+const OTHERS = Array.from({ length: 11 }, (_, at) => `n${at}`);
+
+const PROTECTIONS = {
+  restricted: { policy: { restricted: ['db/pin'] }, refusal: 'reveal permission' },
+  review: { policy: { review: { approvals: 1 } }, refusal: 'requires review' },
+  rollout: { policy: { rollout: { required: true } }, refusal: 'requires a staged rollout' },
+  schema: { policy: { schemas: [{ keys: 'db/pin', schema: { maximum: 100 } }] }, refusal: 'must be at most 100' },
+  protected: { policy: { protected: true }, refusal: 'is protected' },
+} as const;
+type Protection = keyof typeof PROTECTIONS;
+const protections = Object.keys(PROTECTIONS) as Protection[];
+
+/** The entries below `SERVICE/prod/db`, where `SERVICE/prod` has the policy. `prefix` is the start of their keys. */
+interface Place {
+  readonly service: string;
+  readonly namespace: string;
+  readonly prefix: string;
+}
+
+const bed = new TestBed();
+const clusters: RealCluster[] = [];
+let viewerKey: string;
+let services = 0;
+
+const cluster = (): RealCluster => clusters.at(-1) as RealCluster;
+const node = (): NodeProcess => cluster().nodes[0] as NodeProcess;
+const at = (namespace: string): string => `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
+const put = (key: string, value: string): object => ({ op: 'put', key, value, type: 'number' });
+const deletions = (prefix: string): readonly object[] => OTHERS.map((key) => ({ op: 'delete', key: prefix + key }));
+
+/** Returns `ok` or `refused`, and the response. */
+async function send(method: string, path: string, body?: unknown, key: string = cluster().adminKey): Promise<string> {
+  const headers = { authorization: `Bearer ${key}`, ...(body === undefined ? {} : { 'content-type': 'application/json' }) };
+  const response = await fetch(node().url + path, { method, headers, body: body === undefined ? null : JSON.stringify(body) });
+  return `${response.ok ? 'ok' : 'refused'} ${await response.text()}`;
+}
+
+async function run(...argv: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await bed.run(argv, { env: { CONFMAN_ENDPOINT: node().url, CONFMAN_KEY: cluster().adminKey } });
+  return `${code === 0 ? 'ok' : 'refused'} ${stdout}${stderr}`;
+}
+
+async function batch(namespace: string, ...operations: readonly object[]): Promise<string> {
+  return send('POST', `${at(namespace)}/batch`, { operations });
+}
+
+function file(content: object): string {
+  writeFileSync(join(bed.cwd, 'values.json'), JSON.stringify(content));
+  return 'values.json';
+}
+
+async function prepare(protection: Protection, parent: string = ''): Promise<readonly Place[]> {
+  return Promise.all(
+    (
+      [
+        ['/prod', 'db/'],
+        ['', 'prod/db/'],
+        ['/prod/db', ''],
+      ] as const
+    ).map(async ([below, prefix]) => {
+      const service = `${parent}s${(services += 1)}`;
+      const namespace = service + below;
+      const answers = [
+        await batch(namespace, put(`${prefix}pin`, PIN), ...OTHERS.map((key) => put(prefix + key, '1'))),
+        await batch(namespace, put(`${prefix}pin`, '5')),
+        await send('PUT', `${at(`${service}/prod`)}/policy?confirm=true`, PROTECTIONS[protection].policy),
+      ];
+      for (const answer of answers) expect(answer).toMatch(/^ok/);
+      return { service, namespace, prefix };
+    }),
+  );
+}
+
+interface Way {
+  /** Tries to store `PIN`. */
+  write(place: Place): Promise<string>;
+  /** Tries to delete the other keys. */
+  remove(place: Place): Promise<string>;
+}
+
+const rest: Way = {
+  write: async ({ namespace, prefix }) => send('PUT', `${at(namespace)}/config/${encodeURIComponent(`${prefix}pin`)}`, { value: PIN }),
+  remove: async ({ namespace }) => send('DELETE', at(namespace)),
+};
+
+const WAYS: Readonly<Record<string, Way>> = {
+  REST: rest,
+  batch: {
+    write: async ({ namespace, prefix }) => batch(namespace, put('unrelated', '1'), put(`${prefix}pin`, PIN)),
+    remove: async ({ namespace, prefix }) => batch(namespace, ...deletions(prefix)),
+  },
+  Consul: {
+    write: async ({ service }) => send('PUT', `/v1/kv/${service}/prod/db/pin`, Number(PIN)),
+    remove: async ({ service }) => send('DELETE', `/v1/kv/${service}/prod/db/n?recurse`),
+  },
+  'a Consul transaction': {
+    write: async ({ service }) => send('PUT', '/v1/txn', [{ KV: { Verb: 'set', Key: `${service}/prod/db/pin`, Value: btoa(PIN) } }]),
+    remove: async ({ service }) => send('PUT', '/v1/txn', [{ KV: { Verb: 'delete-tree', Key: `${service}/prod/db/n` } }]),
+  },
+  'import and prune': {
+    write: async ({ namespace, prefix }) =>
+      run('import', '--from', 'json', file({ [`${prefix}pin`]: Number(PIN) }), '-n', namespace, '--yes'),
+    remove: async ({ namespace, prefix }) => run('apply', file({ [`${prefix}pin`]: 5 }), '-n', namespace, '--prune', '--yes'),
+  },
+  promote: {
+    write: async ({ service, namespace, prefix }) => {
+      await batch(`${service}-next`, put(`${prefix}pin`, PIN));
+      return run('promote', `${service}-next`, namespace, `${prefix}pin`, '--yes');
+    },
+    remove: async ({ service, namespace, prefix }) => {
+      await batch(`${service}-next`, put(`${prefix}pin`, '5'));
+      return run('promote', `${service}-next`, namespace, ...OTHERS.map((key) => prefix + key), '--yes');
+    },
+  },
+  restore: {
+    write: async ({ namespace, prefix }) =>
+      send('POST', `${at(namespace)}/config/${encodeURIComponent(`${prefix}pin`)}/restore`, { revision: 1 }),
+    // Restoring a namespace to a time before its entries deletes them in one batch.
+    remove: async ({ namespace, prefix }) => batch(namespace, ...deletions(prefix), { op: 'delete', key: `${prefix}pin` }),
+  },
+  // The console renames by a batch that writes the new names and deletes the old ones.
+  rename: {
+    write: async ({ namespace, prefix }) => batch(namespace, put(`${prefix}pin`, PIN), { op: 'delete', key: `${prefix}n0` }),
+    remove: async ({ namespace, prefix }) => batch(namespace, ...OTHERS.map((key) => put(`renamed/${key}`, '1')), ...deletions(prefix)),
+  },
+};
+
+async function expectHidden({ service, namespace, prefix }: Place): Promise<void> {
+  const entry = `${at(namespace)}/config/${encodeURIComponent(`${prefix}pin`)}`;
+  for (const path of [entry, `${entry}/history`, `/v1/kv/${service}/prod/db/pin?raw`, `/v1/kv/${service}/?recurse`])
+    expect(await send('GET', path, undefined, viewerKey), path).toMatch(/^refused .*reveal permission/);
+  const search = await send('GET', `/api/v1/configs?search=${PIN}`, undefined, viewerKey);
+  expect(search).toMatch(/^ok/);
+  expect(search).not.toContain(`"${namespace}"`);
+  expect(await send('GET', entry)).toContain(PIN);
+}
+
+async function expectHeld(protection: Protection, way: Way, place: Place): Promise<void> {
+  if (protection === 'restricted') {
+    expect(await way.write(place)).toMatch(/^ok/);
+    return expectHidden(place);
+  }
+  const stored = async (): Promise<string> => send('GET', `${at(place.namespace)}/config`);
+  const before = await stored();
+  const answers = [
+    ...(protection === 'protected' ? [] : [await way.write(place)]),
+    ...(protection === 'schema' ? [] : [await way.remove(place)]),
+  ];
+  for (const answer of answers) expect(answer, place.namespace).toMatch(new RegExp(`^refused [^]*${PROTECTIONS[protection].refusal}`));
+  expect(await stored()).toBe(before);
+}
+
+async function backUpAndRestore(): Promise<void> {
+  expect(await run('backup', 'all.confman-backup')).toMatch(/^ok/);
+  clusters.push(await RealCluster.prepare({ nodes: 1, adminKey: cluster().adminKey }));
+  expect((await confman(['restore-backup', join(bed.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
+  node().start();
+  await cluster().ready();
+  await until('every group has a leader', async () => (await cluster().status(node())).groups.every(({ leader }) => leader !== null));
+}
+
+beforeAll(async () => {
+  clusters.push(await RealCluster.start({ nodes: 1 }));
+  viewerKey = String((await cluster().api(node(), '/keys', { method: 'POST', body: { name: 'viewer', role: 'viewer' } })).json['secret']);
+});
+afterAll(async () => {
+  await Promise.all(clusters.map(async (each) => each.stop()));
+  bed.remove();
+});
+
+describe.each(Object.entries(WAYS))('through %s', (_, way) => {
+  test.each(protections)('%s holds', async (protection) => {
+    expect.hasAssertions();
+    for (const place of await prepare(protection)) await expectHeld(protection, way, place);
+  });
+});
+
+describe.each([
+  [
+    'a move to another group',
+    'moved',
+    async (): Promise<void> => {
+      await changeRegistry(cluster(), '/groups', 'POST', { id: 'second' });
+      await changeRegistry(cluster(), '/routes', 'PUT', { prefix: 'moved', group: 'second' });
+      await movesEnd(cluster(), node());
+    },
+  ],
+  ['a backup and its restore', 'moved/saved', backUpAndRestore],
+])('after %s', (_, parent, relocate) => {
+  const places = new Map<Protection, readonly Place[]>();
+  beforeAll(async () => {
+    for (const protection of protections) places.set(protection, await prepare(protection, `${parent}/`));
+    await relocate();
+  });
+
+  test.each(protections)('%s holds', async (protection) => {
+    expect(places.get(protection)).toHaveLength(3);
+    for (const place of places.get(protection) ?? []) await expectHeld(protection, rest, place);
+  });
+});
+
+test.each(protections.filter((one) => one !== 'protected'))(
+  '%s holds for a Consul write before the namespace exists',
+  async (protection) => {
+    const service = `new-${protection}`;
+    const policy = protection === 'schema' ? { schemas: [{ keys: 'db/pin', schema: { maxLength: 3 } }] } : PROTECTIONS[protection].policy;
+    expect(await send('PUT', `${at(`${service}/prod`)}/policy?confirm=true`, policy)).toMatch(/^ok/);
+    const answer = await send('PUT', `/v1/kv/${service}/prod/db/pin`, Number(PIN));
+    expect(await send('PUT', `/v1/kv/${service}/dev/db/pin`, 1)).toBe('ok true');
+    if (protection === 'restricted') await expectHidden({ service, namespace: service, prefix: 'prod/db/' });
+    else expect(answer).toMatch(new RegExp(`^refused .*policy of ${service}/prod`));
+  },
+);
