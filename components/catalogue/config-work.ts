@@ -103,7 +103,8 @@ export const workText = {
     protected: 'Protect against deletions',
     protectedHint: 'To delete anything, people have to type the name of the namespace.',
     own: 'Environment-specific keys',
-    ownHint: 'One per line. * stands for any text without a slash, ** for any text. Their values may differ between environments.',
+    ownHint:
+      'Separated by lines or commas. * stands for any text without a slash, ** for any text. Their values may differ between environments.',
     secret: 'Secret keys',
     secretHint: 'Masked in addition to detected passwords, tokens and API keys. Start a pattern with ! to unmask keys.',
     saved: 'Settings saved',
