@@ -160,5 +160,6 @@ test.each(SEEDS)('the cluster converges on the last commit, seed %i', async (see
   await p.start(filesOf(model.head), 'review.approvals=1 restricted=pin');
   for (let step = 0; step < STEPS; step += 1) await model.step();
   await model.converge();
-  expect(model.obsolete.size, 'superseded requests').toBeGreaterThan(0);
+  const published = (await p.requests('&state=published')).map(idOf);
+  expect(published.filter((id) => model.obsolete.has(id))).toEqual([]);
 });
