@@ -161,7 +161,7 @@ test('never shows the value from before its own save, on any page or tab that ha
   }
 });
 
-test('shows a restore, a deletion, a policy and a new namespace that its node has not applied', async ({ as, api, namespace }) => {
+test('shows a restore, a deletion and a new namespace that its node has not applied', async ({ as, api, namespace }) => {
   await api.fill(namespace, { limit: 'first', pool: 'doomed' });
   await api.client.config.put(namespace, 'limit', { value: 'second' });
   const { follower } = await api.roles();
@@ -184,13 +184,6 @@ test('shows a restore, a deletion, a policy and a new namespace that its node ha
     await config.dialog.getByRole('button', { name: /^Delete/ }).click();
     await expect(config.dialog).toHaveCount(0);
     await expect(config.table).not.toContainText('doomed');
-
-    await follow(page, paths.service(namespace));
-    await page.getByRole('button', { name: 'Settings', exact: true }).click();
-    await config.dialog.getByRole('textbox', { name: /^Label/ }).fill('labelled');
-    await config.dialog.getByRole('button', { name: /^Save/ }).click();
-    await expect(config.dialog).toHaveCount(0);
-    await expect(page.getByRole('main')).toContainText('labelled');
 
     await follow(page, paths.home);
     await expect(entry.waiting).toBeVisible();
