@@ -105,11 +105,11 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
       await close();
       const after = session.export();
       if (after.token === before.token && after.clock === before.clock && lost.size === 0) return;
-      // Long-running readers have state of their own, and warn about that.
-      if (state.path === null && reader !== null) return;
       try {
         await state.save(after, met, lost);
       } catch (error) {
+        // Long-running readers have state of their own, and warn about that.
+        if (reader !== null) return;
         const reason = error instanceof Error ? error.message : String(error);
         const advice = error instanceof Error && 'code' in error ? '; set XDG_STATE_HOME to a writable directory' : '';
         await io.stderr.write(`confman: the version token could not be saved: ${reason}${advice}\n`);

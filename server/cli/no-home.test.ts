@@ -65,6 +65,14 @@ test.each([
   expect(readFileSync(cli.path('app.conf'), 'utf8')).toBe('rendered');
 });
 
+test('run warns once if the home directory cannot be written', async () => {
+  cli.write({ home: 'a file' });
+  const { code, stderr } = await cli.confman('run -n shop/prod --once -- /bin/sh -c true', {
+    env: { HOME: cli.path('home'), XDG_STATE_HOME: '' },
+  });
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/^confman: [^\n]*--state[^\n]*\n$/)]);
+});
+
 test('the Node.js client needs none either', async () => {
   const node = createNodeClient({ endpoints: [cli.api.url], key: apiKey, lastKnownGoodFile: cli.path('kept.json') });
   expect((await node.client.config.get('shop/prod', 'db/pool')).data.value).toBe('10');

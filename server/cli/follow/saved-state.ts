@@ -107,7 +107,8 @@ export class SavedState implements AnswerCache {
   }
 
   #failed(path: string, error: unknown): void {
-    if (!this.#hasFailed) this.#options.onNotice(`the state file ${path} cannot be used: ${explain(error)}; --state names another`);
+    if (!this.#hasFailed)
+      this.#options.onNotice(`the state file ${path} cannot be used: ${explain(error)}; name another with --state, or use --no-state`);
     this.#hasFailed = true;
   }
 }

@@ -65,7 +65,13 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
   async ({ name, kind, examples }) => {
     for (const value of ['10', '20']) cli.api.put('shop/prod', 'db/pool', value, 'number');
     cli.api.put('shop/staging', 'db/pool', '40', 'number');
-    cli.write({ 'config/eu/prod.env': 'A=1', 'app.liquid': 'x', 'cluster-secret': 'secret', credential: 'from-a-file' });
+    cli.write({
+      'config/eu/prod.env': 'A=1',
+      'app.liquid': 'x',
+      'cluster-secret': 'secret',
+      credential: 'from-a-file',
+      'leaked.txt': 'Hunter-leaked-1',
+    });
     if (kind === 'file') await cli.confman('backup saved');
     const silent: string[] = [];
     for (const [option, [value, hasEffect]] of Object.entries(OPTIONS)) {
@@ -101,8 +107,8 @@ test.each<[string, number, string]>([
   ['ls --values', 0, '--values has no effect'],
   ['ls --token-file token', 0, '--token-file has no effect'],
   ['diff-env a b --yes', 0, '--yes has no effect'],
-  ['import --from env - -n a --split 1', 2, '--split'],
-  ['import --from consul - -n a --prefix p', 2, '--prefix'],
+  ['import --from env - -n a --split 1 --delete', 2, '--split'],
+  ['apply --from consul - -n a --prefix p --prune', 2, '--prefix'],
   ['import --from consul - --flatten', 2, '--flatten'],
   ['import . --exit-code', 2, '--exit-code'],
   ['plan . --separator _', 2, '--separator'],
@@ -112,4 +118,9 @@ test.each<[string, number, string]>([
   const ended = await cli.confman(line);
   expect(ended.stderr).toContain(message);
   expect([ended.code, cli.stored()]).toEqual([code, ['a k=1', 'b k=1']]);
+});
+
+test.each(['--split 1', '--prefix p'])('import warns that %s has no effect on a document with a namespace', async (option) => {
+  const { code, stderr } = await cli.confman(`import --from env - -n a ${option}`, { stdin: 'k=1\n' });
+  expect([code, stderr, cli.stored()]).toEqual([0, expect.stringContaining(`${option.split(' ')[0]} has no effect`), ['a k=1']]);
 });

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { formatOfName } from '../../../lib/values/documents.ts';
 import { isFormat, SOURCES } from '../../../lib/values/moving/moving.ts';
 import { dialectOfName } from '../../../lib/values/shape.ts';
-import { flagOption, namespaceOption, numberArgument, refuseOptions, textOption } from '../arguments.ts';
+import { flagOption, namespaceOption, numberArgument, refuseOptions, textOption, warnOfOptions } from '../arguments.ts';
 import { UsageError } from '../exit.ts';
 import { readFrom } from './read-from.ts';
 import { scanDocuments, scanTree } from './scan.ts';
@@ -34,18 +34,26 @@ function openFile(run: Run, path: string): SourceReader {
   const system = SOURCES.find((known) => known === (textOption(run, 'from') ?? formatOfName(path)));
   if (system === undefined) throw new UsageError(`name the format of ${path}: --from takes one of ${SOURCES.join(', ')}`);
   refuseOptions(run, ['documents'], 'works only with a folder, and without --from');
-  if (isFormat(system) || system === 'apollo') refuseOptions(run, ['split'], `does not work with ${system}, which has no paths to split`);
   if (!isFormat(system)) refuseOptions(run, ['flatten', 'dialect', 'springProfile'], `does not work with --from ${system}`);
   const [namespace, prefix, split] = [namespaceOption(run, 'namespace'), namespaceOption(run, 'prefix'), textOption(run, 'split')];
-  if (namespace !== null)
-    refuseOptions(run, ['prefix'], `cannot be combined with --namespace here: use --namespace ${prefix}/${namespace}`);
+  const hasPaths = !isFormat(system) && system !== 'apollo';
+  const unused = [
+    ...(hasPaths ? [] : [['split', `with ${system}, which has no paths to split`] as const]),
+    ...(namespace === null ? [] : [['prefix', `beside --namespace: use --namespace ${prefix}/${namespace}`] as const]),
+  ];
+  // A deletion must not run in another namespace than the intended one.
+  if (flagOption(run, 'delete') || flagOption(run, 'prune'))
+    for (const [name, reason] of unused) refuseOptions(run, [name], `does not work ${reason}`);
   const shape = importShape(run, isFormat(system) ? system : null);
   const options = {
     ...shape,
     dialect: shape.dialect ?? (run.explicit('from') ? undefined : dialectOfName(path)),
     namespace,
-    prefix,
-    split: split === undefined ? null : numberArgument(split, '--split', 1, 8),
+    prefix: namespace === null ? prefix : null,
+    split: split === undefined || !hasPaths ? null : numberArgument(split, '--split', 1, 8),
   };
-  return (existing) => readFrom(run.io, system, path, { ...options, existing });
+  return async (existing) => {
+    for (const [name, reason] of unused) await warnOfOptions(run, [name], reason);
+    return readFrom(run.io, system, path, { ...options, existing });
+  };
 }
