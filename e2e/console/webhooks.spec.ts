@@ -42,8 +42,14 @@ test('creates a webhook, tests it, shows a failed delivery, and edits, pauses an
 
   await card.getByRole('button', { name: 'Edit' }).click();
   await dialog.getByRole('combobox', { name: 'Format' }).selectOption('Slack');
+  await dialog.getByLabel('One event per batch').check();
+  await dialog.getByLabel('Reveals and refusals').check();
+  receiver.status = 410;
   await dialog.getByRole('button', { name: 'Save' }).click();
-  await expect(card).toContainText('Slack');
+  await expect(card).toContainText(/Slack.*Reveals and refusals.*One event per batch/);
+  await expect(card).toContainText('The receiver responded with 410 Gone', { timeout: 60_000 });
+  receiver.status = 204;
+  await card.getByRole('button', { name: 'Resume' }).click();
   await card.getByRole('button', { name: 'Pause' }).click();
   await expect(card.getByRole('heading')).toContainText('Paused');
   await card.getByRole('button', { name: 'Delete' }).click();

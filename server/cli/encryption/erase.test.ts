@@ -2,14 +2,18 @@
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { EncryptionBed } from '../../http/testing/encryption-bed.ts';
 import { put } from '../../http/testing/review-bed.ts';
 import { groupRule, signInUser } from '../../http/testing/test-users.ts';
 import { type Ended, TestBed } from '../testing/test-io.ts';
 
-const bed = new TestBed();
-afterAll(() => bed.remove());
+// The CLI remembers version tokens, so each cluster needs a home of its own.
+let bed: TestBed;
+beforeEach(() => {
+  bed = new TestBed();
+  return () => bed.remove();
+});
 
 async function cli(n: EncryptionBed, line: string, key = n.bed.apis.adminKey): Promise<Ended> {
   return bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: key } });
