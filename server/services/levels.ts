@@ -19,6 +19,12 @@ export const ENCRYPTION_LEVEL = 5;
 /** Lowest level at which removals of users and the issuers of credentials are stored, and local users can be changed. */
 export const IDENTITY_LEVEL = 6;
 
+/** Lowest level at which webhooks have batches and the topic `secrets`, and are encrypted. */
+export const WEBHOOKS_LEVEL = 6;
+
+/** Lowest level at which texts can be redacted, and refused reveals are audited. */
+export const SECRETS_LEVEL = 6;
+
 /** The parts of `Services` that show whether a level is about to rise. */
 export interface Rising {
   readonly engine: {

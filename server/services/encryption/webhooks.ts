@@ -3,7 +3,7 @@ import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { EncryptionState } from '../../state/types.ts';
-import { WEBHOOKS_LEVEL } from '../../state/webhooks/types.ts';
+import { WEBHOOKS_LEVEL } from '../levels.ts';
 import type { MovePorts } from '../moves/ports.ts';
 
 /** Whether some webhook is not encrypted with the active key, and whether that has to wait for an upgrade. */

@@ -14,10 +14,10 @@ import type { Call, ReadResult, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
+import { SECRETS_LEVEL } from '../levels.ts';
 import { EnginePorts } from '../moves/engine-ports.ts';
 import { requireDocuments } from '../rules/documents.ts';
 
-const REDACTION_LEVEL = 6;
 /** Most searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing. */
 const PASSES_MAX = 5;
 /** A redaction goes on when its caller disconnects, so that it also finishes in a large cluster. */
@@ -77,9 +77,9 @@ async function readGroups(services: Services, call: Call): Promise<ReadResult<{ 
 
 async function begin(services: Services, call: Call): ReturnType<typeof readGroups> {
   requireCluster(call.principal);
-  await requireDocuments(services, call, REDACTION_LEVEL);
+  await requireDocuments(services, call, SECRETS_LEVEL);
   const read = await readGroups(services, call);
-  for (const group of read.data.groups) if (services.remote.isHere(group)) await requireDocuments(services, call, REDACTION_LEVEL, group);
+  for (const group of read.data.groups) if (services.remote.isHere(group)) await requireDocuments(services, call, SECRETS_LEVEL, group);
   return read;
 }
 

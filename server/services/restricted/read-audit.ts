@@ -9,9 +9,10 @@ import { CLUSTER_GROUP } from '../access/place.ts';
 import { maxWaitOf } from '../access/replica-reads.ts';
 import type { Call } from '../call.ts';
 import { ServiceError } from '../errors.ts';
+import { SECRETS_LEVEL } from '../levels.ts';
 import { revealRequired } from './permission.ts';
 import type { ValueName } from './redact.ts';
-import { RefusalAudit, REFUSALS_LEVEL } from './refusal-audit.ts';
+import { RefusalAudit } from './refusal-audit.ts';
 
 /** Most events that the command `audit-reads` accepts. */
 const AUDITED_READS_MAX = 200;
@@ -95,7 +96,7 @@ export class ReadAudit {
   /** Refusals have a buffer of their own, in which they wait for the end of an upgrade without holding up reads. */
   async #flushRefusals(): Promise<void> {
     const { buffer } = this.#refusals;
-    if (buffer.length > 0 && this.#engine.view(CLUSTER_GROUP).level >= REFUSALS_LEVEL) await this.#drain(buffer, '', COMMIT_MS);
+    if (buffer.length > 0 && this.#engine.view(CLUSTER_GROUP).level >= SECRETS_LEVEL) await this.#drain(buffer, '', COMMIT_MS);
   }
 
   /** Commits events and removes them from the list. @returns whether none are left */

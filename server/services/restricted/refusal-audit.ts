@@ -3,9 +3,6 @@ import { LRUCache } from 'lru-cache';
 import type { AuditedRead } from '../../state/types.ts';
 import type { Call } from '../call.ts';
 
-/** Lowest level at which refusals are audited. */
-export const REFUSALS_LEVEL = 6;
-
 const WINDOW_MS = 3_600_000;
 /** Most keys that are recorded per caller and window. */
 const KEYS_MAX = 20;

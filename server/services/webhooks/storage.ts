@@ -2,7 +2,7 @@
 import { EncryptionError } from '../../encryption/envelope.ts';
 import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
 import type { Engine } from '../../engine/types.ts';
-import { WEBHOOKS_LEVEL } from '../../state/webhooks/types.ts';
+import { WEBHOOKS_LEVEL } from '../levels.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { StoredWebhook } from './model.ts';
