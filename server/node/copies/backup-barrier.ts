@@ -1,5 +1,4 @@
 /** Lets a replica reach what its group has acknowledged, before a backup copies it. */
-import type { ReadIndexOutcome } from '../../engine/types.ts';
 import type { NodeServices } from '../node-services.ts';
 import type { Runtime } from '../runtime.ts';
 
@@ -19,10 +18,12 @@ export function backupBarrier(
   runtime: Pick<Runtime, 'nowMs' | 'after'>,
 ): BackupBarrier {
   return async (group, atLeast, signal) => {
-    const outcome = await new Promise<ReadIndexOutcome>((settle) => {
-      node.readIndex(group, { deadlineMs: runtime.nowMs() + READ_INDEX_MS, settle });
+    const index = await new Promise<number>((resolve) => {
+      node.readIndex(group, {
+        deadlineMs: runtime.nowMs() + READ_INDEX_MS,
+        settle: (outcome) => resolve(Math.max(atLeast, outcome.kind === 'ok' ? outcome.index : 0)),
+      });
     });
-    const index = Math.max(atLeast, outcome.kind === 'ok' ? outcome.index : 0);
     const untilMs = runtime.nowMs() + APPLY_MS;
     while ((applied(group) ?? index) < index && runtime.nowMs() < untilMs && !signal.aborted)
       await new Promise<void>((resolve) => {
