@@ -1,5 +1,6 @@
 import { paths } from '../../components/paths.ts';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
+import { isWithin } from '../../lib/contract/names.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
@@ -9,7 +10,7 @@ test.beforeEach(async ({ api, namespace }) => {
 
 test.afterEach(async ({ api, namespace }) => {
   const { items } = (await api.client.policies.list({ consistency: 'linearizable' })).data;
-  for (const { path } of items.filter((one) => one.path.split('/')[0] === namespace)) await api.client.policies.delete(path);
+  for (const { path } of items.filter((one) => isWithin(one.path, namespace))) await api.client.policies.delete(path);
 });
 
 test('Settings takes commas, lists what each pattern matches, and names what a removal exposes', async ({ as, api, namespace }) => {
