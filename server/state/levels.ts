@@ -6,7 +6,7 @@
  *     3  people: documents, sign-ins, the epoch by which a change was judged; numbers of changes, which moves bring with the rows
  *     4  descriptions of entries, change requests, local users; tables that move with their namespace
  *     5  encrypted values, rewrites, purges and scrubs
- *     6  what `testing/level-6.golden.txt` lists
+ *     6  removals of users, required keys, superseded and ordered requests, redactions, encrypted webhooks
  *
  * The cluster has one level, which its state contains. It begins at the lowest, and a `raise-level` entry raises it once every member runs
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.

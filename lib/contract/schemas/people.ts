@@ -90,12 +90,9 @@ export const AccessRuleDocument = z
     updatedAt: Time,
     updatedBy: z.string(),
     message: z.string(),
-    removedUser: z
-      .string()
-      .optional()
-      .meta({
-        description: 'A local user whom the rule names, and who was removed after it was saved. It grants nothing until it is saved again',
-      }),
+    removedUser: z.string().optional().meta({
+      description: 'A local user whom the rule names, and who was removed after it was saved. It grants nothing until it is saved again',
+    }),
   })
   .meta({ id: 'AccessRuleDocument' });
 export type AccessRuleDocument = z.infer<typeof AccessRuleDocument>;

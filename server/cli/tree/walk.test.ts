@@ -27,7 +27,7 @@ function expectAsGit(files: readonly string[], rules: readonly (readonly [string
   const ignored = new Set(git.stdout.split('\0'));
   const kept = files.filter((file) => !ignored.has(file));
   const walked = walkFolder(root);
-  expect(walked.paths.filter((path) => !path.endsWith('.gitignore')).toSorted()).toEqual(kept.toSorted());
+  expect(walked.paths.filter((path) => !path.endsWith('.gitignore')).toSorted(), JSON.stringify(rules)).toEqual(kept.toSorted());
   expect(files.filter((file) => !walked.ignores(file))).toEqual(kept);
   return kept;
 }
@@ -49,8 +49,5 @@ test('leaves the files that git check-ignore leaves', () => {
     .chain(([not, anchor, segments]) => fc.constantFrom('', '', '/', ' ').map((end) => not + anchor + segments.join('/') + end));
   const text = fc.tuple(fc.array(pattern, { maxLength: 4 }), fc.constantFrom('\n', '\r\n')).map(([lines, end]) => lines.join(end) + end);
   const trees = fc.tuple(...['', 'a/', 'a/b/'].map((folder) => text.map((each) => [folder, each] as const)));
-  fc.assert(
-    fc.property(trees, (rules) => void expectAsGit(files, rules)),
-    { seed: 20_261, numRuns: 100 },
-  );
+  for (const rules of fc.sample(trees, { seed: 20_261, numRuns: 100 })) expectAsGit(files, rules);
 });
