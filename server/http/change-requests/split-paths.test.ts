@@ -68,3 +68,24 @@ test('requests, comparisons and streams withhold a value that is restricted by i
   await n.act('ann', '1/publish');
   expect((await watch.next(({ event }) => event !== 'bookmark'))?.event).toBe('compacted');
 });
+
+test('a Consul write does not create a readable entry for a path that another split restricts', async () => {
+  const n = await reviewed({});
+  const { api, urls } = n.bed;
+  await n.setPolicy({ restricted: ['PIN', '*token*'] });
+  const send = async (user: 'ann' | 'vic', path: string, body?: unknown): Promise<string> => {
+    const sent = body === undefined ? {} : { method: 'PUT', body: JSON.stringify(body) };
+    return (await fetch(`${urls[0]}/v1/${path}`, { ...sent, headers: { 'x-consul-token': n.as(user).key } })).text();
+  };
+  const write = async (path: string): Promise<string> => send('ann', `kv/${n.name}/${path}`, 7654321);
+  const transact = async (Verb: string): Promise<string> =>
+    send('ann', 'txn', [{ KV: { Verb, Key: `${n.name}/qa/pin`, Value: btoa('1'), Index: 0 } }]);
+  for (const text of [await write('qa/pin'), await transact('set'), await transact('cas')])
+    expect(text).toContain(`create the namespace ${n.name}/qa first`);
+  expect(JSON.parse(await transact('check-not-exists'))).toMatchObject({ Errors: null });
+
+  await api.put(`${n.path}%2Fqa`, {});
+  await api.put(entry(n.name, 'dev%2Fpin'), { value: '1' });
+  for (const path of ['qa/pin', 'dev/pin', 'dev/port', 'token-service/port']) expect(await write(path), path).toBe('true');
+  expect(await send('vic', `kv/${n.name}/qa/pin?raw`)).toContain('reveal permission');
+});

@@ -11,7 +11,7 @@ import { requireNamespace, requireRight } from '../guards.ts';
 import { inMode } from './blocking-read.ts';
 import { type Effect, type PathFault, type PathOperation, foldOperations } from './fold-operations.ts';
 import { type PathEntry, type PathFound, readPaths } from './read-paths.ts';
-import { homeAt, unchanged } from './write-paths.ts';
+import { homeAt, homeOfValue, unchanged } from './write-paths.ts';
 import { withRestricted } from '../restricted/permission.ts';
 
 /** One entry in the answer. `withValue`: the operation reads it; writes and checks return no value. */
@@ -82,7 +82,8 @@ async function write(
   for (const [path, effect] of effects) {
     // Deleting an entry that does not exist needs no operation.
     if (effect.stored === null && !effect.guarded && effect.write?.verb !== 'set') continue;
-    const name = effect.stored ?? (await homeAt(services, call, path));
+    const findHome = effect.write !== null && 'value' in effect.write ? homeOfValue : homeAt;
+    const name = effect.stored ?? (await findHome(services, call, path));
     names.push(name);
     wanted.push(wantedOf(name.key, effect));
   }

@@ -1,6 +1,7 @@
 /** Writes by path. The present entry is read linearizably, and the write is conditional on it if the caller asks for that. */
 import { type EntryName, candidatesOf, homeOf } from '../../../lib/contract/paths.ts';
 import { keyFault } from '../../../lib/contract/names.ts';
+import { isRestricted } from '../../../lib/contract/restricted.ts';
 import type { Precondition } from '../../state/types.ts';
 import type { Call, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
@@ -45,6 +46,23 @@ export async function homeAt(services: Services, call: Call, path: string): Prom
   return home;
 }
 
+/**
+ * Like `homeAt`, for a value that is about to be stored. The pattern `PIN` of `shop` restricts `PIN` in `shop/qa`, but not `qa/PIN` in
+ * `shop`, so the value must not land there only because its namespace is missing.
+ */
+export async function homeOfValue(services: Services, call: Call, path: string): Promise<EntryName> {
+  const home = await homeAt(services, call, path);
+  requireNamespace(call.principal, 'write', home.namespace);
+  const { restrictions } = services.rules;
+  if (isRestricted(restrictions, home.namespace, home.key)) return home;
+  const safe = candidatesOf(path).find(({ namespace, key }) => key.length < home.key.length && isRestricted(restrictions, namespace, key));
+  if (safe === undefined) return home;
+  throw new ServiceError(
+    'invalid-name',
+    `a policy restricts ${safe.key} in ${safe.namespace}, but the value would be stored unrestricted, as ${home.key} in ${home.namespace}: create the namespace ${safe.namespace} first, or restrict **/${safe.key} too`,
+  );
+}
+
 /** Precondition that the entry is still at this version, so that only one of many writers wins. */
 export function unchanged({ position, group, owner }: PathEntry): Precondition {
   return { ifMatch: { ...position, group: group ?? owner } };
@@ -62,7 +80,7 @@ export async function putPath(services: Services, call: WriteCall, path: string,
     requireNamespace(call.principal, 'write', entry.namespace);
     if (entry.value === value) return NOTHING_TO_DO;
   }
-  const name = entry ?? (await homeAt(services, call, path));
+  const name = entry ?? (await homeOfValue(services, call, path));
   const precondition = cas === null ? {} : entry === null ? { ifAbsent: true } : unchanged(entry);
   return conditionally(async () => putEntry(services, call, { namespace: name.namespace, key: name.key, body: { value }, precondition }));
 }
