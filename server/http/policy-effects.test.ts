@@ -40,3 +40,27 @@ test('what nodes of the previous release do not enforce is refused or named', as
   const policy = { review: { approvals: 1, except: ['shop/dev'] } };
   expectProblem(await api.put(`${at('shop')}/policy?confirm=true`, policy, { headers: { 'x-confman-max-wait': '20ms' } }), 'level-too-low');
 });
+
+test('a stored value that is too slow to validate is named alike by a dry run and a save, and fails neither', async () => {
+  const { api, apis } = bed();
+  apis.cluster.raiseLevel();
+  await api.put(entry('shop', 'pin'), { value: '1' });
+  const policy = { restricted: ['pin'], schemas: [{ keys: 'pin', schema: { $ref: '#' } }] };
+  for (const query of ['?dryRun=true', '']) {
+    expect((await api.put(`${at('shop')}/policy${query}`, policy)).json).toMatchObject({
+      matches: { patterns: [{ count: 1 }, { count: 1 }] },
+      mismatches: { complete: false },
+      warnings: [expect.stringMatching(/^validation stopped at pin in shop/)],
+    });
+  }
+});
+
+test('the rules in force name no exempt path that the caller may not read', async () => {
+  const { api, apis } = bed();
+  apis.cluster.raiseLevel();
+  await api.put(`${at('shop')}/policy?confirm=true`, { review: { approvals: 1, except: ['shop/merger'] } });
+  const key = String((await api.post('/api/v1/keys', { name: 'app', role: 'viewer', scope: ['shop/prod'] })).json['secret']);
+  const { text } = await api.get(`${at('shop/prod')}/policy`, { key });
+  expect(text).toContain('"approvals":1');
+  expect(text).not.toContain('merger');
+});

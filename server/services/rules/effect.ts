@@ -82,27 +82,34 @@ export async function effectOf(
 ): Promise<Effect> {
   const { path, before, after } = edit;
   // A saved change must not look as if it had failed.
-  const orElse =
-    <T>(fallback: T) =>
-    (error: unknown): T => {
-      if (isDryRun || asServiceError(error) === null) throw error;
-      return fallback;
-    };
+  const unlisted = (error: unknown): readonly string[] => {
+    if (isDryRun || asServiceError(error) === null) throw error;
+    return ['the readers who lose access could not be listed'];
+  };
   const found = await findMatches(services, call, edit);
   const checksValues =
     isDryRun || (after.schemas !== undefined && !isDeepStrictEqual([before.schemas, before.except], [after.schemas, after.except]));
-  const unchecked: SchemaImpact = { items: [], count: 0, checked: 0, complete: false };
+  const stopped: string[] = [];
+  // The CLI and the console preview every change, so a slow value must not fail a dry run either.
+  const tooSlow = (error: unknown): SchemaImpact => {
+    const problem = asServiceError(error);
+    if (problem?.code !== 'schema-too-slow') throw error;
+    stopped.push(problem.message);
+    return { items: [], count: 0, checked: 0, complete: false };
+  };
+  const mismatches = checksValues ? await impactOf(services, call, path, after).catch(tooSlow) : undefined;
   const patterns = found.patterns.map(({ field, pattern, count, items }) => ({ field, pattern, count, items }));
   return {
     weaker: [...weakened(path, before, after)],
     warnings: [
       ...requestWarnings(call, released),
       ...patternWarnings(services, found),
-      ...(await accessWarnings(services, call, edit, found).catch(orElse(['the readers who lose access could not be listed']))),
+      ...(await accessWarnings(services, call, edit, found).catch(unlisted)),
       ...(await missingWarnings(services, call, edit)),
       ...ownWarnings(edit),
+      ...stopped,
     ],
     matches: patterns.length === 0 ? undefined : { patterns, complete: found.complete },
-    mismatches: checksValues ? await impactOf(services, call, path, after).catch(orElse(unchecked)) : undefined,
+    mismatches,
   };
 }

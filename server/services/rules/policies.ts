@@ -55,6 +55,7 @@ export async function getPolicy(services: Services, call: Call, path: string): P
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const required = requiredInForce(path, services.rules.policyOf);
+  const { review, emergency } = services.rules.review(path);
   const own = document === null || document.content === null ? null : revisionOf(document);
   return {
     ...read,
@@ -65,7 +66,9 @@ export async function getPolicy(services: Services, call: Call, path: string): P
         ...mutable(services.rules.inForce(path)),
         schemas: [...services.rules.schemas(path)],
         required: required.length === 0 ? undefined : required,
-        ...services.rules.review(path),
+        // Exceptions may name namespaces that the caller may not see.
+        review: review.map(({ value, from }) => ({ value: { ...value, except: undefined }, from })),
+        emergency,
       },
     },
   };
