@@ -19,8 +19,8 @@ test.each([
     return stored.toString();
   });
   onTestFinished(() => decrypt.mockRestore());
-  await n.setPolicy({});
-  await expect.poll(async () => n.entries(), { timeout: 60_000 }).toEqual(['good=1@1']);
+  for (const number of [2, 1]) await n.approve('bob', number);
+  await expect.poll(async () => n.entries()).toEqual(['good=1@1']);
   decrypt.mockRestore();
-  await expect.poll(async () => n.show('ann', 2), { timeout: 60_000 }).toMatchObject({ state, whenApproved: null });
+  await expect.poll(async () => n.show('ann', 2)).toMatchObject({ state, whenApproved: null });
 });
