@@ -12,6 +12,8 @@ test.each([
   ['password: hunter2\ndsn: app/hunter2', 'password: ********\ndsn: ********'],
   ['token: a\nenv:\n- {name: DB_PASSWORD, value: b}', 'token: ********\nenv:\n- {name: DB_PASSWORD, value: ********}'],
   ['app_key: 0f1e2d3c4b5a69788796a5b4\nsort_key: id', 'app_key: ********\nsort_key: id'],
+  ['pem:\n- "-----BEGIN PRIVATE KEY-----"\n- body\npool: 5', 'pem:\n- ********\n- ********\npool: 5'],
+  ['token: a\nargs: [--db-password, b, --pool, 5]', 'token: ********\nargs: [--db-password, ********, --pool, 5]'],
   ['shared: &pw hunter2\npassword: *pw', null],
   ['# old password: hunter1\npassword: hunter2', null],
   ['password: hunter2 # hunter2 until March', null],

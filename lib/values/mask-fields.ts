@@ -37,8 +37,15 @@ function fieldsOf(type: EntryType, value: string): readonly Field[] | null {
   const walk = (node: unknown, path: string, name: string, isInSecret: boolean): void => {
     const text = textOf(node);
     const isSecret = isInSecret || hasSecretName(name, text) || /^(?:pass|pwd|auth|authorization)$/i.test(name);
-    if (isSeq(node)) for (const [at, item] of node.items.entries()) walk(item, `${path}/${at}`, name, isSecret);
-    else if (isMap(node)) {
+    if (isSeq(node)) {
+      // A list may hold the lines of a key, or the words of a command: `[--password, …]`.
+      const words = node.items.map(textOf);
+      const holdsKey = words.some((word) => word.startsWith('-----BEGIN') && hasCredential(word));
+      for (const [at, item] of node.items.entries()) {
+        const option = /^--?([\w.-]+)$/.exec(words[at - 1] ?? '')?.[1] ?? '';
+        walk(item, `${path}/${at}`, name, isSecret || holdsKey || hasSecretName(option, words[at]));
+      }
+    } else if (isMap(node)) {
       // Lists of variables have the form `{ name: DB_PASSWORD, value: … }`.
       const label = textOf(node.get('name', true) ?? node.get('key', true));
       for (const item of node.items) {
