@@ -77,6 +77,11 @@ test('a string that a yaml entry would read as something else gets a note', asyn
   expect((await importAll('yaml', ['a: [1]', 'a: |\n  b: 2\n']))?.wanted.note).toBeUndefined();
 });
 
+test('a long string over a yaml entry is planned without backtracking', async () => {
+  const value = `"${'a: '.repeat(300_000)}"\n`;
+  expect((await importAll('yaml', ['a: [1]', `a: ${JSON.stringify(value)}`]))?.kind).toBe('changed');
+});
+
 test('a value of another type is refused with the ways to change this one type', async () => {
   const texts = ['timeout: 30', 'timeout: 30s'];
   expect((await importAll('yaml', texts))?.reason).toMatch(/# confman: \{"type":"text"\}.*--retype-key/);

@@ -34,8 +34,8 @@ export interface PlanOptions {
 }
 
 const NULL = /^(?:|~|null|Null|NULL)\n?$/;
-/** Matches one line that YAML does not read as the same text. */
-const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{]|[^\n]*(?:\s#|: ))[^\n]*$/;
+/** Matches what YAML does not read as text in a single line. */
+const YAML_SYNTAX = /^(?:[-?:] |[#'"&*!|>[{])|\s#|: /;
 const AS_SOURCE = 'the entry has the type yaml, so this string is stored as YAML source';
 const NULL_AS_TEXT = 'null is stored as an empty value, because the entry is text';
 
@@ -94,7 +94,8 @@ function valueOf({ value, isNull }: ParsedEntry, type: EntryType): string {
 function noteOf(entry: ParsedEntry, type: EntryType): string | undefined {
   if (entry.explicitType === true || entry.line === undefined) return undefined;
   if (entry.isNull === true) return type === 'text' ? NULL_AS_TEXT : undefined;
-  return type === 'yaml' && entry.type === 'text' && YAML_SYNTAX.test(entry.value) ? `${AS_SOURCE}; ${retypeAdvice(entry)}` : undefined;
+  const isMisread = type === 'yaml' && entry.type === 'text' && !entry.value.includes('\n') && YAML_SYNTAX.test(entry.value);
+  return isMisread ? `${AS_SOURCE}; ${retypeAdvice(entry)}` : undefined;
 }
 
 function retypeAdvice({ type, line }: ParsedEntry): string {
