@@ -13,7 +13,8 @@ const COMMENT = /^\ufeff?[ \t]*(?:[#;!]|\/\/)[ \t]*confman-keep[ \t]*=(.*)$/;
 /** Adds keys to an exported document; null for plain JSON, which has no place for them that other programs accept. */
 export function withKeptKeys(format: string, text: string, keys: readonly string[]): string | null {
   if (keys.length === 0) return text;
-  if (format !== 'json') return `${text}\n${keys.map((key) => `# confman-keep = ${JSON.stringify(key)}\n`).join('')}`;
+  // An empty line before the comments could become part of a block scalar in YAML.
+  if (format !== 'json') return `${text}${keys.map((key) => `# confman-keep = ${JSON.stringify(key)}\n`).join('')}`;
   return formatOfExport(text) === null ? null : `${JSON.stringify({ ...(JSON.parse(text) as object), keep: keys }, null, 2)}\n`;
 }
 

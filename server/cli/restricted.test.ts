@@ -38,7 +38,7 @@ test('commands that list mark a restricted value, and those that need it fail', 
 test('--skip-restricted leaves entries out instead of emptying them', async () => {
   const plain = await keyWith('');
   expect((await confman('export -n shop/prod --format yaml --plain --skip-restricted', plain)).stdout).toBe(
-    'host: db\n\n# confman-keep = "pin"\n',
+    'host: db\n# confman-keep = "pin"\n',
   );
   await confman('export all --skip-restricted', plain);
   expect(['host', 'pin'].map((key) => existsSync(cli.path(`all/shop/prod/${key}`)))).toEqual([true, false]);

@@ -75,6 +75,8 @@ export class TestNode {
   }
 
   #commit(body: CommandBody): void {
+    if (this.apis.cluster.engine('n1').read('default', { type: 'guard' }).data > 0)
+      throw new Error('the cluster has rules by now, and would ignore this write: use the API');
     this.apis.cluster.append({ level: 1, actor: { keyId: 'admin', name: 'tester' }, requestId: 'test', idempotency: null, body });
   }
 }

@@ -47,9 +47,15 @@ describe('restricted entries', () => {
   ])('that export %s skips are named, and outlive a prune by an administrator', async (from, to) => {
     const exported = await confman(`export ${from} --skip-restricted`, await editor());
     expect(exported.stdout).toMatch(/skipped {2}shop\/prod {2}db\/password.*\n1 written.* 1 skipped/);
-    cli.api.put('shop/prod', 'added', 'x');
+    await confman('put shop/prod added x');
     expect((await confman(`apply ${to} --prune -y`)).stdout).toContain('kept, as the files or --keep ask: db/password');
     expect(stored()).toEqual(ALL);
+  });
+
+  test('are recorded without changing a last value that ends with an empty line', async () => {
+    await confman('put shop/prod motd -', { stdin: 'hello\n\n' });
+    await confman('export e.yaml -n shop/prod --format yaml --skip-restricted', await editor());
+    expect((await confman('plan e.yaml --prune -n shop/prod')).stdout).toMatch(/kept.*db\/password\nNo changes: 2 unchanged/);
   });
 
   test('that a caller cannot read are pruned only with --prune-restricted', async () => {
