@@ -196,6 +196,7 @@ export const RequestSummary = z
       })
       .optional()
       .meta(PART),
+    superseded: z.literal(true).optional().meta({ description: 'A later run of `confman apply` has closed it, which is final' }),
     mine: z.boolean().optional().meta({
       description: 'The author is the caller, an API key of the same name, or a workload that writes by the same access rule',
     }),

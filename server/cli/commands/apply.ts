@@ -13,7 +13,7 @@ import { readPolicies } from '../read-policies.ts';
 import { groupBy } from '../tree/group-by.ts';
 import { type SourceReader, openSource } from '../tree/open-source.ts';
 import { makePlan, planReads, valueOptions } from '../tree/plan.ts';
-import { type SavedPlan, overtakenIn, readSavedPlan, resumePlan, savePlan } from '../tree/saved-plan.ts';
+import { type SavedPlan, outdatedBy, overtakenIn, readSavedPlan, resumePlan, savePlan } from '../tree/saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../tree/show-plan.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
@@ -62,16 +62,17 @@ interface Review {
 async function review(
   run: Run,
   connection: Connection,
-  { make }: Planner,
+  { make, saved }: Planner,
   mayPropose: boolean,
   known: readonly RequestName[],
 ): Promise<Review> {
-  const listed = await listOpen(connection);
+  const listed = await listOpen(connection, saved?.seen?.until);
   const made = await make(connection);
   const plan = await checked(run, connection, made, mayPropose);
   const found = await readOpen(run, connection, [...listed, ...known], made.coverage);
   const open = found.filter(({ request }) => request.state === 'open');
   const published = found.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
+  if (saved !== null) plan.refused.push(...found.flatMap((one) => outdatedBy(saved, one)));
   return { plan: { ...plan, coverage: made.coverage, notes: [...plan.notes, ...open.map(noteOf)] }, open, published };
 }
 

@@ -108,6 +108,31 @@ test('a saved plan supersedes too, and is refused if such a request was publishe
   expect([code, stderr]).toEqual([4, expect.stringContaining('change request 2 has')]);
 });
 
+test.each([
+  ['changes the same key', 'pool=99', 'pool=30'],
+  ['reverts it', 'pool=99', 'pool=10'],
+  ['follows one without changes', 'pool=10', 'pool=30'],
+])('a saved plan is refused after the run of a commit that %s', async (_kind, older, newer) => {
+  await p.start({ 'prod.env': 'pool=10' });
+  p.commit({ 'prod.env': older });
+  await p.ok('ci', `plan ${p.SOURCE} --out plan`);
+  for (const _ of ['run', 'rerun']) await p.ok('ci', 'apply plan --when-approved');
+  await p.job({ 'prod.env': newer });
+  const { code, stderr } = await p.run('ci', 'apply plan --when-approved');
+  expect([code, stderr]).toEqual([4, expect.stringContaining('a later run of apply')]);
+  await p.approveAll();
+  expect(p.stored()).toEqual([`shop/prod ${newer}`]);
+});
+
+test('a saved plan of a viewer, who sees no requests, supersedes those that were open', async () => {
+  await p.start({ 'prod.env': 'pool=10' });
+  await p.job({ 'prod.env': 'pool=99' });
+  p.commit({ 'prod.env': 'pool=10' });
+  const { secret } = JSON.parse(await p.ok('root', 'keys create planner --role viewer -o json')) as { secret: string };
+  await p.cli.confman(`plan ${p.SOURCE} --read-only --out plan`, { env: { CONFMAN_KEY: secret } });
+  expect(await p.ok('ci', 'apply plan --when-approved')).toContain('#1: superseded');
+});
+
 test('the parts of a rename are labelled, published in order, and kept by a rerun', async () => {
   await p.start({ 'prod.env': keys('old', 100) });
   await p.job({ 'prod.env': keys('new', 100) }, '--allow-split -m Rename');

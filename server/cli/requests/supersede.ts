@@ -5,7 +5,7 @@
  * and is made again. No approval can therefore slip in between.
  */
 import { isConfmanError } from '../../../lib/client/errors.ts';
-import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
+import type { ListRequestsOptions, RequestName } from '../../../lib/client/resources/change-requests.ts';
 import type { ChangeRequest, RequestReceipt, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import { flagOption, textOption } from '../arguments.ts';
@@ -22,6 +22,7 @@ const KEYS_NAMED_MAX = 5;
 
 export interface OpenRequest {
   readonly request: RequestSummary;
+  readonly changes: ChangeRequest['changes'];
   /** Its keys that the files cover, and the others. */
   readonly covered: readonly string[];
   readonly uncovered: readonly string[];
@@ -42,14 +43,26 @@ export interface Superseding {
   readonly overtaken: RequestSummary | undefined;
 }
 
-export async function listOpen(connection: Connection): Promise<readonly RequestSummary[]> {
+/** Yields the requests that the caller may see, newest first. */
+export async function* requestsOf(connection: Connection, options: ListRequestsOptions): AsyncGenerator<RequestSummary> {
   try {
-    return await connection.client.changeRequests.list({ ...planReads(connection), state: 'open' }).all();
+    yield* connection.client.changeRequests.list({ ...planReads(connection), ...options });
   } catch (error) {
     // The node has an earlier version, without requests.
-    if (isConfmanError(error, 'not-found')) return [];
-    throw error;
+    if (!isConfmanError(error, 'not-found')) throw error;
   }
+}
+
+/** Lists the open requests. @param since adds those that were opened after this time, and are superseded by now */
+export async function listOpen(connection: Connection, since?: string): Promise<readonly RequestSummary[]> {
+  const listed: RequestSummary[] = [];
+  for await (const request of requestsOf(connection, { state: 'open' })) listed.push(request);
+  if (since === undefined) return listed;
+  for await (const request of requestsOf(connection, { state: 'closed', limit: 100 })) {
+    if (request.createdAt <= since) break;
+    if (request.superseded === true) listed.push(request);
+  }
+  return listed;
 }
 
 /** Earlier releases recorded no origin. Such a request counts as one of `apply` if an API key or workload has opened it. */
@@ -57,7 +70,7 @@ function isOwnRun({ mine, origin, author, reverts }: RequestSummary): boolean {
   return mine === true && (origin === undefined ? author.kind !== 'person' && reverts === null : origin === 'apply');
 }
 
-/** Reads the listed requests that concern a plan, oldest first. They may have been published since. */
+/** Reads the listed requests that concern a plan, oldest first. They may have been published or closed since. */
 export async function readOpen(
   run: Run,
   connection: Connection,
@@ -73,7 +86,7 @@ export async function readOpen(
     const covered = keys.filter((key) => coverage.covers(name.namespace, key));
     const uncovered = keys.filter((key) => !covered.includes(key));
     const isReplaced = covered.length > 0 && isOwnRun(request) && !flagOption(run, 'keepRequests');
-    if (request.state !== 'closed' && (covered.length > 0 || isOwnRun(request))) found.push({ request, covered, uncovered, isReplaced });
+    if (covered.length > 0 || isOwnRun(request)) found.push({ request, changes, covered, uncovered, isReplaced });
   });
   return found.toSorted(({ request: a }, { request: b }) => a.namespace.localeCompare(b.namespace) || a.number - b.number);
 }

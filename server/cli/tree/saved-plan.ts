@@ -5,7 +5,9 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import { replaceFile } from '../../../lib/client/node/atomic-file.ts';
 import { NamespaceName } from '../../../lib/contract/schemas/common.ts';
 import { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
+import { covers } from '../../../lib/contract/scope.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
+import { type OpenRequest, nameOf, requestsOf } from '../requests/supersede.ts';
 import { historyOfToken } from '../state-file.ts';
 import { operationsOf } from './apply-plan.ts';
 import { STALE } from './refusals.ts';
@@ -16,8 +18,8 @@ import { readSecrecy } from './show-plan.ts';
 import { keepsValue, NAMESPACES_AT_ONCE, planReads, readNamespace } from './plan.ts';
 import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
+import type { Session } from '../../../lib/contract/schemas/access.ts';
 import type { Connection } from '../connect.ts';
-import type { OpenRequest } from '../requests/supersede.ts';
 import type { CoveringPlan, Plan } from './plan.ts';
 import type { Refused } from './source.ts';
 
@@ -41,6 +43,8 @@ const SavedPlan = z.strictObject({
   coverage: SavedCoverage.optional(),
   /** The change requests that were open for these keys. */
   requests: z.array(z.strictObject({ namespace: NamespaceName, number: z.int() })).optional(),
+  /** The planner saw the requests of `scope` (null: of all namespaces), and the newest of them was opened at `until` (empty: none). */
+  seen: z.strictObject({ until: z.string(), scope: z.array(z.string()).nullable() }).optional(),
 });
 export type SavedPlan = z.infer<typeof SavedPlan>;
 
@@ -63,6 +67,16 @@ async function deletedAmong(
     if (isConfmanError(error, 'namespace-not-found')) return new Map();
     throw error;
   }
+}
+
+async function seenRequests(connection: Connection): Promise<SavedPlan['seen']> {
+  // The earliest versions name no grants.
+  const session: Partial<Session> = (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data;
+  const scopes = (session.grants ?? []).filter(({ role }) => role !== 'viewer').map(({ scope }) => scope);
+  if (scopes.length === 0) return undefined;
+  const newest = await requestsOf(connection, { limit: 1 }).next();
+  const scope = scopes.includes(null) ? null : scopes.flatMap((one) => one ?? []);
+  return { until: newest.done === true ? '' : newest.value.createdAt, scope };
 }
 
 /** Saves a plan with mode 0600, since it contains the new values of secrets. */
@@ -91,6 +105,7 @@ export async function savePlan(connection: Connection, plan: CoveringPlan, open:
     namespaces,
     coverage: plan.coverage.saved,
     requests,
+    seen: await seenRequests(connection),
   };
   replaceFile(file, `${JSON.stringify(saved, null, 2)}\n`);
 }
@@ -144,6 +159,23 @@ export function overtakenIn(saved: SavedPlan, { request: { namespace, number }, 
   const planned = new Set(saved.namespaces.find((one) => one.namespace === namespace)?.operations.map(({ key }) => key));
   const reason = `change request ${number} has changed this entry since the plan was made: plan again`;
   return covered.filter((key) => !planned.has(key)).map((key) => ({ path: `${namespace} ${key}`, reason, exitCode: EXIT.conflict }));
+}
+
+/**
+ * Returns an error if a request shows that newer files have been applied since the plan was made: it is the plan's own and was superseded,
+ * or it proposes something else. The plan would bring an older commit back.
+ */
+export function outdatedBy({ seen, namespaces }: SavedPlan, { request, changes, isReplaced }: OpenRequest): readonly Refused[] {
+  if (!isReplaced || seen === undefined || !covers(seen.scope, request.namespace) || request.createdAt <= seen.until) return [];
+  const planned = new Map(namespaces.find((one) => one.namespace === request.namespace)?.operations.map((one) => [one.key, one]));
+  const isPlanned = changes.every(({ op, key, value }) => {
+    const operation = planned.get(key);
+    // A restricted value is null.
+    return operation?.op === op && (operation.op !== 'put' || value === null || value === operation.value);
+  });
+  const isOutdated = request.superseded === true || (request.state === 'open' && !isPlanned);
+  const reason = 'a later run of apply has proposed other changes since the plan was made: plan again';
+  return isOutdated ? [{ path: nameOf(request), reason, exitCode: EXIT.conflict }] : [];
 }
 
 function isDone(operation: BatchOperation, now: Entry | null): boolean {

@@ -98,6 +98,7 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     reverts,
     ...(row.origin === undefined ? {} : { origin: row.origin }),
     ...(row.part === undefined ? {} : { part: { ...row.part, waitsFor: row.waitsFor ?? null } }),
+    ...(row.superseded === undefined ? {} : { superseded: row.superseded }),
     mine: approvals.isAuthor(principal, row),
     waitingForMe: waitsFor(approvals, principal, row, standing, allowed),
     allowed,
