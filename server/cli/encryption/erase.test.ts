@@ -49,6 +49,17 @@ test("a purge discards other users' drafts on request, also of a user without ac
   expect((await api.get('/api/v1/audit?action=config.purged')).text).toContain('2 drafts discarded');
 });
 
+test('a purge tells the draft of a removed user from that of a new user with the same name', async () => {
+  const n = await EncryptionBed.start();
+  const { api, apis } = n.bed;
+  await n.write('leaked', 'safe');
+  await api.put('/api/v1/access-rules/team', groupRule('team', 'editor'));
+  await n.propose(signInUser(apis.cluster, 'ann', ['team']), [put('k', 'leaked')], { draft: true });
+  expect((await api.delete('/api/v1/people/person_ann')).status).toBe(200);
+  await n.propose(signInUser(apis.cluster, 'ann', ['team'], 'editor'), [put('k', 'work')], { draft: true });
+  expect((await cli(n, 'purge shop k 1 --dry-run')).stdout).toMatch(/draft #1 of ann \(removed\): .*\n.*draft #2 of ann: /);
+});
+
 test('redact previews, needs a confirmation, says what it has erased, and never prints the text', async () => {
   const n = await EncryptionBed.start();
   await cli(n, 'put shop k v -m was:hunter2');

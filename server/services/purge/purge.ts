@@ -8,6 +8,7 @@ import { EncryptionError } from '../../encryption/envelope.ts';
 import type { AnswerOf, PurgeTarget, RequestHead } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
+import { Approvals } from '../change-requests/approvals.ts';
 import type { Services } from '../context.ts';
 import { beginInDefault, requireEncryptionLevel } from '../encryption/begin.ts';
 import { ServiceError } from '../errors.ts';
@@ -25,7 +26,14 @@ export interface PurgeOrder extends PurgeTarget {
   readonly discardDrafts: boolean;
 }
 
-const listed = (drafts: readonly RequestHead[]): Purged['drafts'] => drafts.map(({ number, author }) => ({ number, author: author.name }));
+/** Marks removed authors, whose names may belong to other users by now. */
+function listed(services: Services, drafts: readonly RequestHead[]): Purged['drafts'] {
+  const approvals = new Approvals(services);
+  return drafts.map((draft) => {
+    const { id, name } = draft.author;
+    return { number: draft.number, author: approvals.isOwn(id, draft) ? name : `${name} (removed)` };
+  });
+}
 
 /** A revision that was replaced never becomes live again, so the result still holds when the purge is applied. */
 async function planPurge(services: Services, call: Call, { namespace, key, revisions: named }: PurgeTarget): Promise<ReadResult<Plan>> {
@@ -74,7 +82,7 @@ export async function dryRunPurge(services: Services, call: Call, target: PurgeO
   const discarded = target.discardDrafts ? drafts.map(({ number }) => number) : [];
   const openRequests = plan.data.openRequests.filter((number) => !discarded.includes(number));
   const finishedRequests = [...plan.data.finishedRequests, ...discarded].toSorted((a, b) => a - b);
-  return { ...plan, data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: listed(drafts), sameValue } };
+  return { ...plan, data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: listed(services, drafts), sameValue } };
 }
 
 async function latestPositions(ports: EnginePorts, groups: readonly string[]): Promise<Map<string, LogPosition>> {
@@ -117,6 +125,6 @@ export async function purge(services: Services, call: WriteCall, order: PurgeOrd
     ...written,
     position,
     also,
-    data: { ...plan, drafts: listed([...discarded, ...plan.drafts]), finishedRequests, version, pending },
+    data: { ...plan, drafts: listed(services, [...discarded, ...plan.drafts]), finishedRequests, version, pending },
   };
 }
