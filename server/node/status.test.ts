@@ -85,6 +85,13 @@ describe('the status of a cluster', () => {
       expect(assembleStatus({ ...told, store }).cluster).toMatchObject({ verdict, canLose });
   });
 
+  test('tolerates no failure while writes are stalled, although every voter responds', () => {
+    const told = input({ n1: { leads: true }, n2: {}, n3: {} });
+    const reasons = [{ code: 'writes-stalled', node: 'n1', group: 'default', text: '', help: '' }] as const;
+    const known = new Map(told.known).set('n1', { report: { ...report('n1', { leads: true }), reasons }, ageMs: 0, lastContactMs: 0 });
+    expect(assembleStatus({ ...told, known }).cluster).toMatchObject({ verdict: 'unavailable', canLose: 0 });
+  });
+
   test('keeps the last known row of a silent node, with its age, and counts it out', () => {
     const status = assembleStatus(input({ n1: { leads: true }, n2: {}, n3: { ageMs: 9000, lastContactMs: 9000, applied: 5 } }));
     expect(status.cluster).toMatchObject({ verdict: 'degraded', canLose: 0 });

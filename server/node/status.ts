@@ -97,7 +97,7 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
       level,
       verdict,
       reasons: [...reasons, ...news],
-      canLose: Number.isFinite(canLose) && (store === undefined || verdict !== 'unavailable') ? canLose : 0,
+      canLose: Number.isFinite(canLose) && verdict !== 'unavailable' ? canLose : 0,
       ...(store === undefined ? {} : { store: store.facts }),
     },
     node: input.self,
