@@ -1,7 +1,9 @@
 /** How webhooks treat their receivers: batches, Slack's rate limit, `Retry-After` and 410. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { until } from '../../e2e/cluster/until.ts';
+import { Lookups } from '../services/outbound/lookups.ts';
 import { entry } from './testing/shards-bed.ts';
+import { expectProblem } from './testing/suite-api.ts';
 import { HOOK, webhookBed } from './testing/webhook-bed.ts';
 
 const { bed, ahead, subscribe, write, recorded } = webhookBed();
@@ -87,4 +89,36 @@ test('pauses at once on 410, says so, and resumes with the refused event', async
   receiver.status = 204;
   await bed().api.put(HOOK, { url: receiver.url, paused: false });
   expect((await received(2)).map(({ data }) => data.key)).toEqual(['a', 'b']);
+});
+
+test('a delivery queues the lookup of its host', async () => {
+  const queued = vi.spyOn(Lookups.prototype, 'inTurn');
+  const { received } = await subscribe();
+  await write('shop');
+  await received(1);
+  expect(queued).toHaveBeenCalledWith('127.0.0.1', expect.any(AbortSignal));
+});
+
+test.each(['paused-after-410', 'paused-after-restore'])('an expiring key does not resume a webhook that is %s', async (state) => {
+  const { receiver } = await subscribe();
+  const { api, apis } = bed();
+  const expiresAt = new Date(Date.now() + 86_400_000).toISOString();
+  const key = String((await api.post('/api/v1/keys', { name: 'temporary', role: 'admin', expiresAt })).json['secret']);
+  expect((await api.put(HOOK, { paused: false }, { key })).status).toBe(200);
+  if (state === 'paused-after-410') {
+    receiver.status = 410;
+    await write('shop');
+  } else {
+    // A restored webhook was last saved in another lineage.
+    const engine = apis.cluster.engine('n1');
+    const stored = JSON.parse(engine.read('default', { type: 'documents', kind: 'webhook' }).data.rows[0]?.content ?? '') as object;
+    const [content, expectedEpoch] = [JSON.stringify({ ...stored, history: 'earlier' }), engine.read('default', { type: 'guard' }).data];
+    const body = { type: 'put-document', kind: 'webhook', name: 'hook', expectedEpoch, content, message: '', weakens: false } as const;
+    apis.cluster.append({ level: 5, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+  }
+  await recorded((hook) => hook.state === state);
+  receiver.status = 204;
+  expectProblem(await api.put(HOOK, { paused: false }, { key }), 'forbidden');
+  expect((await api.put(HOOK, { namespaces: ['shop'] }, { key })).status).toBe(200);
+  expect((await api.get(HOOK)).json['state']).toBe(state);
 });

@@ -136,11 +136,12 @@ async function ends({ engine, remote, sources, map }: Services, call: Call): Pro
 }
 
 /** Whether a change lets somebody receive events that they did not before. */
-function sendsMore(before: StoredWebhook, { url, state, events, namespaces }: StoredWebhook): boolean {
+function sendsMore(before: StoredWebhook, after: StoredWebhook, history: string): boolean {
+  const { url, events, namespaces } = after;
   const scope = before.namespaces.length === 0 ? null : before.namespaces;
   return (
     url !== before.url ||
-    (state === 'active' && before.state === 'paused') ||
+    (stateOf(after, history) === 'active' && stateOf(before, history) !== 'active') ||
     events.some((event) => !before.events.some((old) => old === event || old === topicOf(event))) ||
     (namespaces.length === 0 ? scope !== null : namespaces.some((pattern) => !covers(scope, pattern)))
   );
@@ -169,7 +170,7 @@ export async function putWebhook(services: Services, call: WriteCall, target: We
     const hook = current ?? create();
     const { url = hook.url, namespaces = hook.namespaces, events = hook.events, format = hook.format, batch = hook.batch } = body;
     const next: StoredWebhook = { ...hook, url, namespaces, events, format, batch, ...(state === null ? {} : { state, history }) };
-    if (current === null || sendsMore(current, next)) requireMayGrant(services, call.principal, 'a webhook keeps sending events');
+    if (current === null || sendsMore(current, next, history)) requireMayGrant(services, call.principal, 'a webhook keeps sending events');
     return next;
   });
 }
