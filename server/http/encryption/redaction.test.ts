@@ -113,3 +113,25 @@ test('refuses other callers, bad texts and moves, and reports no success while a
   expectProblem(await send(), 'move-in-progress');
   expect(await t.history()).toMatchObject([{ message: SAID }]);
 });
+
+test.each([
+  ['was removed', 'was removed'],
+  ['hunter2 was', '███████ was'],
+])('a description that is replaced by %j during the redaction ends as %j', async (description, expected) => {
+  const t = await EncryptionBed.start();
+  const { api, apis } = t.bed;
+  await api.put(t.path, { description: 'was hunter2' });
+  let isReplaced = false;
+  for (const engine of apis.cluster.engines) {
+    const propose = engine.propose.bind(engine);
+    vi.spyOn(engine, 'propose').mockImplementation(async (group, command, options) => {
+      if (command.body.type === 'redact' && command.body.rows.some(({ table }) => table === 'namespaces') && !isReplaced) {
+        isReplaced = true;
+        await api.put(t.path, { description });
+      }
+      return propose(group, command, options);
+    });
+  }
+  expect((await api.post(`${REDACT}?confirm=true`, { text: STEM })).status).toBe(200);
+  expect([(await api.get(t.path)).json['description'], t.tablesWith(STEM)]).toEqual([expected, []]);
+});

@@ -2,7 +2,7 @@
 import type { Database } from 'better-sqlite3';
 import type { Moment } from '../read/moment.ts';
 import type { AnswerOf, CommandResult, Query } from '../types.ts';
-import { spansOf, TEXT_COLUMNS } from './texts.ts';
+import { checksumOf, spansOf, TEXT_COLUMNS } from './texts.ts';
 import { TEXT_TABLES, type TextTable } from './types.ts';
 
 /** Most rows that one page examines, and most rows and occurrences from which it ends. */
@@ -64,7 +64,8 @@ export function readTextRows(sqlite: Database, { text, from }: Query<'textRows'>
   for (const found of sqlite.prepare<unknown[], Found>(selectionOf(table)).iterate(after, end ?? Number.MAX_SAFE_INTEGER, needle)) {
     const { id, content, namespace } = found;
     const spans = spansOf(table, content, text, userTextAt(found));
-    if (spans.length > 0 || hasCarried(found)) rows.push({ table, id, size: content.length, spans, namespace });
+    if (spans.length > 0 || hasCarried(found))
+      rows.push({ table, id, size: content.length, checksum: checksumOf(content), spans, namespace });
     spanCount += spans.length;
     if (rows.length === PAGE_ROWS || spanCount >= PAGE_SPANS) return { rows, next: { table, after: id } };
   }

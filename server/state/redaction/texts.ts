@@ -1,4 +1,5 @@
 /** Where rows have texts that users wrote, and how a part of one is masked. */
+import { crc32 } from 'node:zlib';
 import type { Database } from 'better-sqlite3';
 import { REDACTION_MASK } from '../../../lib/contract/redaction.ts';
 import type { TextRow, TextSpan, TextTable } from './types.ts';
@@ -53,12 +54,17 @@ export function masked(table: TextTable, content: string, spans: readonly TextSp
   });
 }
 
+/** Part of level 6. It has only 16 bits, because commands carry it, and a full hash would confirm a guess of the text. */
+export function checksumOf(content: string): number {
+  return crc32(content) % 0x1_00_00;
+}
+
 /** Rows are changed in place, so that no version changes. */
 export function prepareRedact(sqlite: Database): (row: TextRow, length: number) => void {
-  return ({ table, id, size, spans }, length) => {
+  return ({ table, id, size, checksum, spans }, length) => {
     const { name } = TEXT_COLUMNS[table];
     const content = sqlite.prepare<[number], string | null>(`SELECT "${name}" FROM ${table} WHERE rowid = ?`).pluck().get(id);
-    if (content?.length !== size) return;
+    if (content?.length !== size || checksumOf(content) !== checksum) return;
     // The hash of a request would confirm a guess of the text.
     const also = table === 'idempotency' ? ", request = ''" : '';
     sqlite.prepare(`UPDATE ${table} SET "${name}" = ?${also} WHERE rowid = ?`).run(masked(table, content, spans, length), id);

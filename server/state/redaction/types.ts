@@ -20,8 +20,8 @@ export type TextTable = (typeof TEXT_TABLES)[number];
 const span = object({ field: count, at: count });
 export type TextSpan = Infer<typeof span>;
 
-/** `size` is the length of the column when it was read. A row that has another one now is left alone. */
-const row = object({ table: oneOf(TEXT_TABLES), id: count, size: count, spans: list(span) });
+/** `size` and `checksum` are those of the column when it was read. A row that has changed since is left to the next search. */
+const row = object({ table: oneOf(TEXT_TABLES), id: count, size: count, checksum: count, spans: list(span) });
 export type TextRow = Infer<typeof row>;
 
 /** Masks `length` characters at each span, and makes a scrub due. `message` is that of the audit event; there is none if it is empty. */

@@ -27,7 +27,7 @@ export const LEVEL_6_SAMPLES: readonly CommandBody[] = [
     by: { keyId: 'key_1', name: 'ann' },
     message: 'Why',
     length: 8,
-    rows: [{ table: 'audit', id: 7, size: 20, spans: [{ field: 0, at: 3 }] }],
+    rows: [{ table: 'audit', id: 7, size: 20, checksum: 513, spans: [{ field: 0, at: 3 }] }],
   },
   { type: 'encrypt-webhooks', epoch: 9, rows: [{ name: 'deploy', revision: 2, content: 'envelope:AQ==' }] },
   {
