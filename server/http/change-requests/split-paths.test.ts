@@ -14,7 +14,7 @@ test('a request needs the approvals of the policies of its keys', async () => {
   expect((await n.show('lea')).requirements).toMatchObject([{ path: `${n.name}/prod`, required: 1 }]);
   expect(await n.act('ann', '1/publish')).toBe('not-approved');
   expect(await n.act('ada', '1/publish', { emergency: 'now' })).toBe('forbidden');
-  expect([await n.approve('bob'), await n.approve('lea', 2), await n.approve('lea')]).toEqual(['forbidden', 'forbidden', 'open']);
+  expect([await n.approve('bob'), await n.approve('lea', 2), await n.approve('lea')]).toEqual(['forbidden', 'request-not-found', 'open']);
   expect([await n.act('ann', '1/publish'), await n.act('ann', '2/publish')]).toEqual(['published', 'published']);
 });
 
@@ -88,4 +88,24 @@ test('a Consul write does not create a readable entry for a path that another sp
   await api.put(entry(n.name, 'dev%2Fpin'), { value: '1' });
   for (const path of ['qa/pin', 'dev/pin', 'dev/port', 'token-service/port']) expect(await write(path), path).toBe('true');
   expect(await send('vic', `kv/${n.name}/qa/pin?raw`)).toContain('reveal permission');
+});
+
+test('a viewer who approves for some keys sees only the requests with such a key', async () => {
+  const n = await reviewed({});
+  await n.below('prod').setPolicy({ review: { approvals: 1, approvers: ['leads'] } });
+  for (const key of ['prod/a', 'dev/a', 'dev/b']) await n.propose('ann', [put(key, 'proposed')]);
+  await n.act('ann', '3/close');
+  const seen = async (): Promise<unknown> => [
+    await n.listed('lea'),
+    await Promise.all([1, 2, 3].map(async (number) => (await n.bed.api.get(`${n.path}/change-requests/${number}`, n.as('lea'))).status)),
+  ];
+  expect(await seen()).toEqual([[1], [200, 404, 404]]);
+  expect(await n.act('lea', '2/comments', { text: 'Seen' })).toBe('request-not-found');
+  expect([await n.approve('lea'), await n.act('ann', '1/publish')]).toEqual(['open', 'published']);
+  expect(await seen()).toEqual([[1], [200, 404, 404]]);
+  await n.setPolicy({ review: { approvals: 1, approvers: ['leads'] } });
+  expect(await seen()).toEqual([
+    [3, 2, 1],
+    [200, 200, 200],
+  ]);
 });
