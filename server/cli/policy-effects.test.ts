@@ -121,6 +121,8 @@ describe('under review, with a schema', () => {
   test('a request that still needs its approvals stays automatic', async () => {
     await confman('put shop/prod pool 99 --when-approved -m Grow');
     expect((await change('policy set shop except=shop/dev')).warnings?.join()).not.toContain('automatic');
-    expect((await confman('requests show shop/prod 1 -o json')).stdout).not.toContain('"whenApproved": null');
+    expect(JSON.parse((await confman('requests show shop/prod 1 -o json')).stdout)).toMatchObject({
+      whenApproved: { name: expect.any(String) as string },
+    });
   });
 });

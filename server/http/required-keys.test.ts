@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { apiFixture, ask, codeOf } from './testing/api-fixture.ts';
+import { EncryptionBed, OLD_KEY } from './testing/encryption-bed.ts';
 
 const fixture = apiFixture();
 const at = (namespace: string) => `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
@@ -46,8 +47,8 @@ test('a recursive Consul deletion that meets a required key deletes nothing', as
   const { app, keysOf } = await start('PORT');
   await ask(app, 'PUT', `${at('shop/dev')}/config/other`, { value: '1' });
   await ask(app, 'PUT', POLICY, REQUIRED);
-  await ask(app, 'DELETE', '/v1/kv/shop/?recurse');
-  expect(await keysOf(at('shop/dev'))).toEqual(['other']);
+  expect((await ask(app, 'DELETE', '/v1/kv/shop/?recurse')).body).toContain('requires PORT');
+  expect([await keysOf(at('shop/dev')), await keysOf()]).toEqual([['other'], ['PORT']]);
 });
 
 test.each([
@@ -114,4 +115,28 @@ test('required keys are refused while a member might not enforce them', async ()
   apis.cluster.raiseLevel(5);
   expect(codeOf(await ask(app, 'PUT', POLICY, REQUIRED, { 'x-confman-max-wait': '1ms' }))).toBe('level-too-low');
   expect((await ask(app, 'PUT', POLICY, { protected: true, required: [] })).statusCode).toBe(200);
+});
+
+test('a required key is kept in an encrypted cluster, before and after a move to another group', async () => {
+  const t = await EncryptionBed.start();
+  const { api } = t.bed;
+  await t.activate(OLD_KEY);
+  await t.settle();
+  await t.write('encrypted-value');
+  await t.setPolicy({ required: ['k'] });
+  for (const group of [null, 'g']) {
+    if (group !== null) {
+      await t.bed.group(group);
+      await t.bed.routed('shop', group);
+    }
+    const refused = [
+      await api.delete(`${t.path}/config/k`),
+      await t.propose('root', [{ op: 'delete', key: 'k' }]),
+      await api.delete(t.path),
+    ];
+    expect(refused.map(({ json }) => json['code'])).toEqual(['required-key', 'required-key', 'confirmation-needed']);
+  }
+  expect([await t.entries(), t.tablesWith('encrypted-value')]).toEqual([['k=encrypted-value@1'], []]);
+  await t.setPolicy({});
+  expect((await api.delete(`${t.path}/config/k`)).status).toBe(200);
 });

@@ -67,7 +67,11 @@ test('requests show masks the secret fields of a document, and a value that cont
   write({ 'c/shop/db': '{"pool": 5000, "password": "hunter2"}', 'c/shop/MQ_LOGIN': 'app/hunter3' });
   await confman('apply c --propose --yes');
   expect((await confman('requests show shop 1')).stdout).toContain('+{"pool": 5000, "password": ******** (changed)}');
-  for (const output of ['table', 'json']) expect((await confman(`requests show shop 1 -o ${output}`)).stdout).not.toContain('hunter');
+  for (const output of ['table', 'json']) {
+    const { stdout } = await confman(`requests show shop 1 -o ${output}`);
+    expect(stdout).toContain('MQ_LOGIN');
+    expect(stdout).not.toContain('hunter');
+  }
 });
 
 test('a saved plan masks what was masked when it was made', async () => {
