@@ -29,3 +29,19 @@ test('a value that a dialect cannot hold is refused with its key', () => {
     'a/b: configparser cannot hold this value',
   );
 });
+
+test("PHP's sections for a directory are written again", () => {
+  const text = '[PATH=/www/site]\ndisplay_errors = On\n\n[path=/www/other/]\nsession.name = "a"\n';
+  expect(writeIni(readIni(text, { dialect: 'php' }), { dialect: 'php' })).toBe(text);
+});
+
+test.each<[string, IniDialect | undefined, string]>([
+  ['[app]\nweb/port = 1\n', 'python', '/'],
+  ['[mysqld-8.0]\nport = 1\n', 'mysql', '.'],
+  ['[PATH=/www]\nsession.name = a\n', 'php', '.'],
+  ['[files]\n/var/log = 1\n', undefined, '/'],
+])('%j gets a note, because an export would divide its key elsewhere', (text, dialect, separator) => {
+  const noteWith = (one: string): string => readIni(text, { dialect, separator: one })[0]?.note ?? '';
+  expect(noteWith(separator)).toContain('another --separator');
+  expect(noteWith('__')).not.toContain('another --separator');
+});

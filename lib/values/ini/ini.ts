@@ -21,8 +21,10 @@ function dialectOf({ dialect }: Shape, names: string): Dialect {
 /** @throws Error naming the first invalid line */
 export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly ParsedEntry[] {
   const dialect = dialectOf(shape, text);
-  const settings = dialect === COMMON ? withDifferences(COMMON.read(text), text, onNote) : dialect.read(text);
-  const keyOf = ({ path }: Setting): string => path.join(shape.separator ?? '/');
+  const separator = shape.separator ?? '/';
+  const read = dialect === COMMON ? withDifferences(COMMON.read(text), text, onNote) : dialect.read(text);
+  const settings = read.map((setting) => withAmbiguity(setting, dialect, separator));
+  const keyOf = ({ path }: Setting): string => path.join(separator);
   const groups = grouped(settings, keyOf);
   return settings.flatMap((setting): readonly ParsedEntry[] => {
     const { value, line, note, path } = setting;
@@ -35,6 +37,14 @@ export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly P
     }
     return [typeof value === 'string' ? { key, line, note, value, type: 'text' } : { key, line, note, ...jsonValue(String(value)) }];
   });
+}
+
+/** Adds a note if the setting's key does not show where its section ends. */
+function withAmbiguity(setting: Setting, dialect: Dialect, separator: string): Setting {
+  const { path, note } = setting;
+  if (dialect.divide(path.join(separator).split(separator), separator).join('\n') === path.join('\n')) return setting;
+  const ambiguity = `its section or name contains ${separator}, so an export would write it in another section: choose another --separator`;
+  return { ...setting, note: note === undefined ? ambiguity : `${note}; ${ambiguity}` };
 }
 
 function isList(dialect: Dialect, path: readonly string[], length: number): boolean {

@@ -56,11 +56,17 @@ function isExpression(text: string): boolean {
   return text.length <= 1000 && EXPRESSION.test(text);
 }
 
+/** A name has no equals sign, so `PATH=` begins a section for a directory, which reaches to the last separator. */
+function divide(segments: readonly string[], separator: string): readonly string[] {
+  const isDirectory = segments.length > 1 && /^PATH=/i.test(segments[0] ?? '');
+  return isDirectory ? [segments.slice(0, -1).join(separator), ...segments.slice(-1)] : afterSection(segments, separator);
+}
+
 export const PHP: Dialect = {
   title: 'PHP',
   read,
   repeats: (name) => (/^(?:zend_)?extension$|\[\]$/.test(name) ? 'always' : 'never'),
-  divide: afterSection,
+  divide,
   spellings: (name, value) => {
     if (typeof value === 'boolean') return [assignment(name, value ? 'On' : 'Off')];
     const isBare = /^(?:-?\d+(?:\.\d+)?[KMG]?)?$/i.test(value) || isExpression(value);

@@ -37,3 +37,8 @@ test.each([
 ])('YAML that JSON cannot express is refused: %j', (value, reason) => {
   expect(() => writeStructured('json', yaml(value), {})).toThrow(`k: its YAML ${reason}`);
 });
+
+test("a name in brackets, as in Spring's maps, is not divided", () => {
+  const entries: readonly ParsedEntry[] = [{ key: 'map.[a.b.c].d', type: 'text', value: 'x' }];
+  expect(JSON.parse(writeStructured('json', entries, { separator: '.', lists: 'brackets' }))).toEqual({ map: { '[a.b.c]': { d: 'x' } } });
+});

@@ -62,8 +62,19 @@ export function unflatten(entries: readonly ParsedEntry[], { separator, lists }:
 function stepsOf(key: string, separator: string, hasBrackets: boolean): readonly string[] {
   const segments = key.split(separator);
   if (segments.includes('')) return [separator + key];
-  return segments.flatMap((segment) => {
+  return (hasBrackets ? withWholeBrackets(segments, separator) : segments).flatMap((segment) => {
     const [name = '', ...indices] = hasBrackets ? segment.split(/(?=(?:\[\d+\])+$)/) : [segment];
     return [separator + name, ...indices];
   });
+}
+
+/** Joins the segments of a name in brackets, which Spring takes as one key of a map: `[a.b]`. */
+function withWholeBrackets(segments: readonly string[], separator: string): readonly string[] {
+  const joined: string[] = [];
+  let isOpen = false;
+  for (const segment of segments) {
+    joined.push(isOpen ? [joined.pop(), segment].join(separator) : segment);
+    isOpen = (isOpen || segment.startsWith('[')) && !segment.includes(']');
+  }
+  return joined;
 }
