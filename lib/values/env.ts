@@ -14,7 +14,8 @@ const LINE_END = /[^\S\n]*;?[^\S\n]*(?:\n|$)|[^\S\n]+#/y;
 /** Matches a line that has no value, and passes on what other lines have set. */
 const EXPORT = /^\s*export(?:[^\S\n]+[A-Za-z_]\w*)+[^\S\n]*;?[^\S\n]*(?:#.*)?$/;
 const UNRESOLVED = 'it refers to a variable that no line above sets, or to a shell feature: the reference is stored as written';
-const SHELL_DIFFERS = 'a shell reads this value differently: put it in single quotes if it is meant as written';
+const SHELL_DIFFERS =
+  'a shell reads this value differently: put it in single quotes if it is meant as written, or in double quotes to expand references';
 /** Matches what a shell acts on outside quotes, and we do not: escapes, quotes, operators, `~`, and white space. */
 const BARE_SYNTAX = /\\(?!\$)|\\\\|['"`;&|<>()]|(?:^|:)~|\s/;
 /** Matches a default or an alternative whose quotes we read as a shell does. */

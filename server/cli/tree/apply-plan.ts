@@ -135,10 +135,22 @@ async function sendWhole(
 function withoutRefused({ io }: Run, plan: Plan, refusals: ReadonlyMap<string, Refusals>): Plan {
   const lineOf = lineFinderIn(io.cwd);
   const result: Plan = { ...plan, changes: [], refused: [...plan.refused] };
+  const errors = [...refusals.values()].flatMap((found) => [...found.values()]);
+  const shares = new Map<ConfmanError, number>();
+  for (const error of errors) shares.set(error, (shares.get(error) ?? 0) + 1);
+  const deletions = groupBy(
+    plan.changes.filter(({ operation }) => operation.op === 'delete'),
+    ({ namespace }) => namespace,
+  );
+  // The server counts the deletions of one batch.
+  const summaryOf = ({ namespace }: Change, reason: string): string =>
+    `${namespace}: ${reason.replace(/deleting \d+ entries at once/, `deleting ${deletions.get(namespace)?.length ?? 0} entries`)}`;
   for (const change of plan.changes) {
     const error = refusals.get(change.namespace)?.get(change.operation.key);
     if (error === undefined) result.changes.push(change);
-    else result.refused.push(...refusalsOf(change, error, lineOf));
+    else
+      for (const refused of refusalsOf(change, error, lineOf))
+        result.refused.push(shares.get(error) === 1 ? refused : { ...refused, summary: summaryOf(change, refused.reason) });
   }
   return result;
 }

@@ -120,3 +120,25 @@ test('a required review is a note in a plan, and stops apply', async () => {
   expect((await confman('plan c')).stdout).toContain('note: a: changes need review');
   expect([(await confman('apply c -y')).code, stored()]).toEqual([6, []]);
 });
+
+test('changes that are refused together are one error, however many batches they fill', async () => {
+  const file = (name: string): string => Array.from({ length: 100 }, (_, at) => `${name}${at}: x\n`).join('');
+  write({ 'old.yaml': file('old'), 'new.yaml': file('new') });
+  await confman('apply old.yaml -n a -y');
+  await confman('policy set a protected=true');
+  const rename = 'apply new.yaml -n a --prune --allow-split -y';
+  const unconfirmed = await confman(rename);
+  expect(unconfirmed.code).toBe(4);
+  expect(unconfirmed.stderr).toMatch(/^a: .*deleting 100 entries needs --confirm a;.*\nconfman: nothing was applied\n$/);
+  const key = (await confman('keys create ci --role viewer')).stdout;
+  const forbidden = await confman(`${rename} --key ${key}`);
+  expect(forbidden.code).toBe(6);
+  expect(forbidden.stderr).toMatch(/^a: .*\nconfman: nothing was applied\n$/);
+});
+
+test('the note on a value that a shell reads differently names quotes that keep its references', async () => {
+  write({ 'a.env': 'HOST=db\nDSN=tcp(${HOST})\n' });
+  expect((await confman('plan a.env -n a')).stdout).toContain('double quotes');
+  write({ 'a.env': 'HOST=db\nDSN="tcp(${HOST})"\n' });
+  expect((await confman('plan a.env -n a')).stdout).toMatch(/"tcp\(db\)"\n\nPlan/);
+});

@@ -64,7 +64,9 @@ export function failureCode({ refused }: Plan): number {
 }
 
 export function errorLines({ refused }: Plan): readonly string[] {
-  return refused.map((one) => printable(`${locationOf(one)}: ${one.reason}`)).toSorted(new Intl.Collator('en', { numeric: true }).compare);
+  const summaries = new Set(refused.flatMap(({ summary }) => summary ?? []));
+  const lines = refused.filter(({ summary }) => summary === undefined).map((one) => `${locationOf(one)}: ${one.reason}`);
+  return [...summaries, ...lines].map((line) => printable(line)).toSorted(new Intl.Collator('en', { numeric: true }).compare);
 }
 
 /** Returns a plan for `--output json` and `yaml`. Secret values are left out. */

@@ -27,6 +27,8 @@ export interface Refused extends Origin {
   readonly reason: string;
   /** Exit code of `plan` and `apply`, if it is more specific than 1. */
   readonly exitCode?: number | undefined;
+  /** The error's line, if it concerns a whole batch. All changes of that batch have the same one. */
+  readonly summary?: string | undefined;
 }
 
 /** A key or pattern that the source lacks on purpose. */
