@@ -48,3 +48,8 @@ test('a document for a cloud platform and an unknown profile get notes', async (
     expect.stringContaining('cloud platform'),
   ]);
 });
+
+test('several documents are refused without backtracking over empty lines', async () => {
+  const parsed = await parseDocument('properties', `a=1${'\n'.repeat(500_000)}#---\nb=1`);
+  expect(parsed.kind === 'fault' && parsed.message).toContain('2 documents');
+});

@@ -14,7 +14,7 @@ export function sectionFault(line: number): string {
 }
 
 export function documentsFault(count: number, text: string): string {
-  const profiles = /^\s*spring[.:]/m.test(text) ? 'choose the profiles of Spring (--spring-profile), or ' : '';
+  const profiles = /^[ \t]*spring[.:]/m.test(text) ? 'choose the profiles of Spring (--spring-profile), or ' : '';
   return `it holds ${count} documents, and entries are taken from one only: ${profiles}${ADVICE}`;
 }
 

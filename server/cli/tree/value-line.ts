@@ -43,7 +43,7 @@ function documentFinder(text: string): Finder | null {
 
 /** For TOML: the next lines that open the tables of the path, and assign its last name. */
 function tableFinder(text: string): Finder {
-  const names = text.split('\n').map((line) => /^\s*(?:\[+([^\]]*)\]|([^=#]*)=)/.exec(line) ?? []);
+  const names = text.split('\n').map((line) => /^(?:\[{1,2}([^\]]*)\]|([^=#]*)=)/.exec(line.trimStart()) ?? []);
   const lastNames = names.map(([, table, name]) =>
     (table ?? name)
       ?.split('.')
