@@ -21,10 +21,10 @@ export const clusterText = {
   unknownTitle: 'The status is not available yet',
   unknownBody: 'It will appear here as soon as the node reports it.',
   canLoseTitle: (n: number) => `Tolerates ${nodeFailures(n)}`,
-  canLoseMeaning: (n: number, nodes: number) =>
+  canLoseMeaning: (n: number, nodes: number, isAvailable: boolean) =>
     n === 0 && nodes === 1
       ? 'This cluster has a single node. While it is down, nothing works.'
-      : n === 0
+      : n === 0 && isAvailable
         ? 'If another node stops, there is no majority: you can still read, but not save.'
         : 'Saving needs a majority of the nodes.',
   needsKey: 'Reading and saving values needs a node that has the encryption key.',

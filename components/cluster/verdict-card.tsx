@@ -55,7 +55,7 @@ export function VerdictCard({ status, live }: { readonly status: ClusterStatus; 
           {canLose === 0 && keylessNodes(reasons).size > 0
             ? clusterText.needsKey
             : store === undefined
-              ? clusterText.canLoseMeaning(canLose, status.nodes.length)
+              ? clusterText.canLoseMeaning(canLose, status.nodes.length, verdict !== 'unavailable')
               : `${logStoreText.needs(store)} ${logStoreText.safety(store)}`}
         </p>
         <p className="mt-1.5 font-mono text-2xs text-ink-soft">{clusterText.identity(id, lineage, level)}</p>
