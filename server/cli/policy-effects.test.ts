@@ -71,6 +71,7 @@ describe.each(['policy set shop/prod restricted=tls/key', 'policy rm shop/prod']
     await confman('policy set shop/prod restricted=**password**');
     await confman('policy set shop restricted=smtp/*');
     const declined = await confman(line, { terminal: true, typed: ['n'] });
+    expect(declined.stderr).toMatch(/no longer restricted[^\n]*\nwarnings:\n/);
     expect(declined.stderr).toMatch(/no longer restricted[^]*1 entry becomes readable[^\n]*shop\/prod db\/password\n[^]*\[y\/N\]/);
     expect([declined.code, await policyOf('shop/prod')]).toEqual([1, expect.stringContaining('**password**')]);
     expect((await confman(line, { terminal: true, typed: ['y'] })).code).toBe(0);

@@ -66,12 +66,16 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
   });
 }
 
-const indented = ({ weaker, warnings = [] }: PolicyChange): string => [...weaker, ...warnings].map((line) => `  ${line}\n`).join('');
+const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
+
+/** Lists what gets weaker. Warnings have their own heading, because some are about rules that get stricter. */
+const effectText = ({ weaker, warnings = [] }: PolicyChange): string =>
+  indented(weaker) + (warnings.length === 0 ? '' : `warnings:\n${indented(warnings)}`);
 
 /** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. */
 async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<void> {
   if (change.weaker.length === 0) return;
-  const warning = `${isFile ? 'the file replaces the whole policy, and weakens it' : 'this weakens the policy'}:\n${indented(change)}`;
+  const warning = `${isFile ? 'the file replaces the whole policy, and weakens it' : 'this weakens the policy'}:\n${effectText(change)}`;
   const canAsk = io.stdin.isTerminal && io.stderr.isTerminal;
   if (!canAsk && !isFile) return io.stderr.write(`warning: ${warning}`);
   if (await confirm(io, `${warning}Save it?`)) return;
@@ -84,7 +88,7 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
   if (asks && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
   await withClient(run, async ({ client, write, output }) => {
     if (asks) {
-      const effect = indented((await client.policies.delete(path, { ...write, dryRun: true })).data);
+      const effect = effectText((await client.policies.delete(path, { ...write, dryRun: true })).data);
       if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
     }
     const { data } = await client.policies.delete(path, { ...write, dryRun });
