@@ -174,4 +174,8 @@ test('a saved plan of the previous format is applied', async () => {
   const namespaces = [{ namespace: 'a', operations: [{ op: 'put', key: 'k', value: '1', type: 'text', ifNoneMatch: '*' }] }];
   write({ plan: JSON.stringify({ format: 'confman-plan-1', cluster, unchanged: 0, namespaces }) });
   expect([(await confman('apply plan')).code, stored()]).toEqual([0, ['a k=1']]);
+  await confman('rm a k');
+  const again = await confman('apply plan');
+  expect(again.stdout).toContain('note: a k: it was deleted');
+  expect(again.code).toBe(0);
 });

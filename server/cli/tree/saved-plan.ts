@@ -24,6 +24,7 @@ import type { CoveringPlan, Plan } from './plan.ts';
 import type { Refused } from './source.ts';
 
 const FORMAT = 'confman-plan-2';
+const MAYBE_STALE = 'it was deleted, perhaps after the plan was made: a plan of an earlier release cannot tell, and adds it again';
 /** The optional fields are those that format 1 lacks. */
 const SavedPlan = z.strictObject({
   format: z.enum(['confman-plan-1', FORMAT]),
@@ -140,8 +141,10 @@ export async function resumePlan(connection: Connection, saved: SavedPlan): Prom
       hasSource: true,
       demands: () => false,
     });
-    const deletedThen = new Map(deleted);
-    const deletedNow = deleted === undefined ? deletedThen : await deletedAmong(connection, namespace, operations);
+    const deletedNow = await deletedAmong(connection, namespace, operations);
+    const deletedThen = new Map(deleted ?? deletedNow);
+    if (deleted === undefined)
+      plan.notes.push(...Array.from(deletedNow.keys(), (key) => ({ path: `${namespace} ${key}`, text: MAYBE_STALE })));
     for (const operation of operations) {
       const [path, now] = [`${namespace} ${operation.key}`, current.get(operation.key) ?? null];
       const wasDeleted = deletedNow.has(operation.key) && deletedNow.get(operation.key) !== deletedThen.get(operation.key);
