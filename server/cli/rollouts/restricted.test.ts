@@ -1,5 +1,6 @@
 /** An editor without the reveal permission may replace a restricted value, so no command that does so may read it back. */
 import { afterAll, expect, test } from 'vitest';
+import { until } from '../../../e2e/cluster/until.ts';
 import { type RolloutBed, rolloutBed } from '../../http/testing/rollout-bed.ts';
 import { type Ended, TestBed } from '../testing/test-io.ts';
 
@@ -33,6 +34,22 @@ test.each(['put NS pin Hunter-2 --rollout', 'rm NS pin --rollout', 'apply - --fr
   },
 );
 
+test('waiting for a rollout that is published succeeds', async () => {
+  const r = await restricted();
+  const instance = await r.connect('root');
+  const ended = cli(r, 'put NS pin Hunter-2 --rollout --bake manual');
+  expect(await Promise.race([r.next(instance), ended])).toHaveProperty('changes');
+  const body = { namespace: r.n.name, version: '0:0', rollout: (await r.n.show('root', 2)).rollout?.id, status: 'accepted' };
+  await until('it is published', async () => {
+    await r.n.bed.apis.apps[1]?.inject({ method: 'POST', url: '/api/v1/readers', headers: r.headers(instance, 'root'), body });
+    await cli(r, 'rollout advance NS');
+    return (await r.n.show('root', 2)).state === 'published';
+  });
+  for (const { code, stdout, stderr } of [await ended, await cli(r, 'rollout status NS --watch')])
+    expect([code, `${stdout}${stderr}`]).toEqual([0, expect.not.stringMatching(/reveal-required|Hunter/)]);
+  expect(await r.n.entries()).toContain('pin=Hunter-2@2');
+});
+
 test('other commands that write a restricted value succeed, and print none', async () => {
   const r = await restricted();
   for (const line of [
@@ -55,6 +72,6 @@ test('other commands that write a restricted value succeed, and print none', asy
     'audit NS',
   ]) {
     const { code, stdout, stderr } = await cli(r, line);
-    expect([code, `${stdout}${stderr}`], line).toEqual([0, expect.not.stringMatching(/reveal-required|Hunter-[1245]/)]);
+    expect([code, `${stdout}${stderr}`], line).toEqual([0, expect.not.stringMatching(/reveal-required|Hunter/)]);
   }
 });
