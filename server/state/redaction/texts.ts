@@ -1,5 +1,5 @@
 /** Where rows have texts that users wrote, and how a part of one is masked. */
-import { crc32 } from 'node:zlib';
+import { crc32c } from '@node-rs/crc32';
 import type { Database } from 'better-sqlite3';
 import { REDACTION_MASK } from '../../../lib/contract/redaction.ts';
 import type { TextRow, TextSpan, TextTable } from './types.ts';
@@ -56,7 +56,7 @@ export function masked(table: TextTable, content: string, spans: readonly TextSp
 
 /** Part of level 6. It has only 16 bits, because commands carry it, and a full hash would confirm a guess of the text. */
 export function checksumOf(content: string): number {
-  return crc32(content) % 0x1_00_00;
+  return crc32c(content) % 0x1_00_00;
 }
 
 /** Rows are changed in place, so that no version changes. */
