@@ -42,3 +42,13 @@ test("a name in brackets, as in Spring's maps, is not divided", () => {
   const entries: readonly ParsedEntry[] = [{ key: 'map.[a.b.c].d', type: 'text', value: 'x' }];
   expect(JSON.parse(writeStructured('json', entries, { separator: '.', lists: 'brackets' }))).toEqual({ map: { '[a.b.c]': { d: 'x' } } });
 });
+
+test.each<[Shape, readonly string[], unknown]>([
+  [{ separator: '.' }, ['a.b', 'a.c.0'], { a: { b: 'v', c: { 0: 'v' } } }],
+  [{ separator: '.' }, ['a.b', 'a.b.c'], { a: { b: 'v', 'b.c': 'v' } }],
+  [{ separator: '.', lists: 'index' }, ['a.0', 'a.1.b', 'gap.1'], { a: ['v', { b: 'v' }], gap: { 1: 'v' } }],
+  [{ separator: '.', lists: 'brackets' }, ['a[0]', 'a[1].b'], { a: ['v', { b: 'v' }] }],
+])('unflattening by %j nests %j', (shape, keys, nested) => {
+  const entries = keys.map((key): ParsedEntry => ({ key, type: 'text', value: 'v' }));
+  expect(JSON.parse(writeStructured('json', entries, shape))).toEqual(nested);
+});

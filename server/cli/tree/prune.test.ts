@@ -29,9 +29,9 @@ describe('an empty file', () => {
 
   test('is accepted where it deletes nothing, and a comment empties a namespace on purpose', async () => {
     write({ 'zero.env': '', 'none.env': '# no entries\n' });
-    for (const line of ['zero.env -n shop/prod', 'zero.env -n shop/new --prune', 'none.env -n shop/prod --prune'])
-      expect((await confman(`apply ${line} -y`)).code, line).toBe(0);
-    expect(stored()).toEqual([]);
+    for (const line of ['zero.env -n shop/prod', 'zero.env -n shop/new --prune'])
+      expect([(await confman(`apply ${line} -y`)).code, stored()], line).toEqual([0, ALL]);
+    expect([(await confman('apply none.env -n shop/prod --prune -y')).code, stored()]).toEqual([0, []]);
   });
 });
 
