@@ -14,7 +14,7 @@ test('creates a key whose secret is shown once and works, and revokes it by name
   await expectNothingMoved(page);
 
   await page.getByRole('button', { name: 'New API key' }).click();
-  const dialog = page.getByRole('dialog');
+  const dialog = page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
   await dialog.getByRole('button', { name: 'Create key' }).click();
   await expect(dialog.getByText('Enter a name.')).toBeVisible();
   await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
@@ -64,7 +64,7 @@ test('saves no access rule over the change of somebody else unless told so, and 
   const rule: PutAccessRuleRequest = { issuer: 'https://issuer.example', when: [{ claim: 'sub', is: 'a' }], role: 'viewer' };
   const page = await as('admin');
   await page.goto(paths.accessRules);
-  const dialog = page.getByRole('dialog');
+  const dialog = page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
   const conditions = dialog.getByLabel('Conditions');
   const save = dialog.getByRole('button', { name: 'Save rule' });
 

@@ -18,7 +18,7 @@ test('creates a webhook, tests it, shows a failed delivery, and edits, pauses an
   const page = await as('admin');
   await page.goto('/webhooks');
   await page.getByRole('button', { name: 'New webhook' }).click();
-  const dialog = page.getByRole('dialog');
+  const dialog = page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
   await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
   await dialog.getByRole('textbox', { name: 'URL' }).fill(receiver.url.replace('http', 'ftp'));
   await dialog.getByRole('textbox', { name: 'Namespaces' }).fill(name);

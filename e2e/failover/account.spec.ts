@@ -112,7 +112,9 @@ test('people sign in with their account, and stay while their provider is down',
   // One click takes nothing away.
   await page.getByRole('button', { name: 'Edit platform' }).click();
   await page.getByRole('button', { name: 'Delete rule' }).click();
-  await expect(page.getByRole('dialog')).toContainText('Whoever has access only through this rule loses it');
+  await expect(page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'))).toContainText(
+    'Whoever has access only through this rule loses it',
+  );
   await page.getByRole('button', { name: 'Cancel' }).click();
 
   const people = await browser.newContext();

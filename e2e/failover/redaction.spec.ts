@@ -14,7 +14,7 @@ test("an administrator discards another user's draft, and redacts the password f
   await config.put(namespace, 'dsn', { value: password, message: `Now ${password}` });
   await config.put(namespace, 'dsn', { value: 'safe' });
   await changeRequests.create(namespace, { title: 'Draft', draft: true, operations: [{ op: 'put', key: 'dsn', value: password }] });
-  const dialog = page.getByRole('dialog');
+  const dialog = page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
   await audit.open(`?namespace=${encodeURIComponent(namespace)}`);
   await expect(audit.table).toContainText(password);
   await page.getByRole('button', { name: 'Redact' }).click();
