@@ -102,7 +102,7 @@ function compared(format: ImportFormat, data: object): ReadonlyMap<string, unkno
 }
 
 describe('a text is read as its own parser reads it, or gets a note or an error with a line', () => {
-  test.each<[string, ImportFormat, Shape, fc.Arbitrary<string>, number, Parser]>([
+  describe.each<[string, ImportFormat, Shape, fc.Arbitrary<string>, number, Parser]>([
     ['bash', 'env', {}, ENV, 400, bash],
     ['Properties', 'properties', {}, PROPERTIES, 1000, javaProperties],
     ['PyYAML', 'yaml', { separator: '/', lists: 'index' }, YAML, 400, pyYaml],
@@ -115,27 +115,29 @@ describe('a text is read as its own parser reads it, or gets a note or an error 
     ['MySQL, without a dialect', 'ini', {}, INI, 150, mysqlOptions],
     ['PHP', 'ini', { dialect: 'php' }, INI, 400, phpIni],
     ['PHP, without a dialect', 'ini', {}, INI_OF_PHP, 400, phpIni],
-  ])('%s', async (_, format, shape, arbitrary, count, parser) => {
-    const texts = sample(arbitrary, count);
-    const readings = await parser(texts);
-    const misread: unknown[] = [];
-    let agreed = 0;
-    for (const [at, text] of texts.entries()) {
-      const theirs = readings[at] ?? null;
-      if (theirs === null) continue;
-      const parsed = await parseDocument(format, text, shape);
-      if (parsed.kind === 'fault') {
-        if (!/\bline \d/.test(parsed.message)) misread.push({ text, error: parsed.message });
-        continue;
+  ])('%s', (_, format, shape, arbitrary, count, parser) => {
+    test.runIf(parser.isInstalled)('on generated texts', async () => {
+      const texts = sample(arbitrary, count);
+      const readings = parser.read(texts);
+      const misread: unknown[] = [];
+      let agreed = 0;
+      for (const [at, text] of texts.entries()) {
+        const theirs = readings[at] ?? null;
+        if (theirs === null) continue;
+        const parsed = await parseDocument(format, text, shape);
+        if (parsed.kind === 'fault') {
+          if (!/\bline \d/.test(parsed.message)) misread.push({ text, error: parsed.message });
+          continue;
+        }
+        if (parsed.notes !== undefined || parsed.entries.some(({ note, line }) => note !== undefined && line !== undefined)) continue;
+        const ours = Object.fromEntries(parsed.entries.map((entry) => [entry.key, dataOf(entry)]));
+        if (isDeepStrictEqual(compared(format, ours), compared(format, theirs))) agreed += 1;
+        else misread.push({ text, ours, theirs });
       }
-      if (parsed.notes !== undefined || parsed.entries.some(({ note, line }) => note !== undefined && line !== undefined)) continue;
-      const ours = Object.fromEntries(parsed.entries.map((entry) => [entry.key, dataOf(entry)]));
-      if (isDeepStrictEqual(compared(format, ours), compared(format, theirs))) agreed += 1;
-      else misread.push({ text, ours, theirs });
-    }
-    expect(misread).toEqual([]);
-    // Notes and errors on everything would pass the comparison too.
-    expect(agreed).toBeGreaterThan(count / 30);
+      expect(misread).toEqual([]);
+      // Notes and errors on everything would pass the comparison too.
+      expect(agreed).toBeGreaterThan(count / 30);
+    });
   });
 });
 
@@ -146,33 +148,35 @@ describe('a written text is read by its own parser as the same values', () => {
   );
   const text = (key: string, value: string): ParsedEntry => ({ key, type: 'text', value });
 
-  test.each<[IniDialect, Parser]>([
+  describe.each<[IniDialect, Parser]>([
     ['python', configparser],
     ['git', gitConfig],
     ['mysql', mysqlOptions],
     ['php', phpIni],
-  ])('INI for %s, unless it is refused', async (dialect, parser) => {
-    // PHP is meant to expand `${`.
-    const values = sample(string, 300).filter((value) => !value.includes('${') && !value.includes('\n--'));
-    const entries = values
-      .map((value, at) => text(`s/k${at}`, value))
-      .filter((entry) => {
-        try {
-          return writeStructured('ini', [entry], { dialect }) !== '';
-        } catch {
-          return false;
-        }
-      });
-    expect(await parser([writeStructured('ini', entries, { dialect })])).toEqual([
-      Object.fromEntries(entries.map(({ key, value }) => [key, value])),
-    ]);
-    expect(entries.length).toBeGreaterThan(values.length * (dialect === 'python' ? 0.8 : 0.98));
+  ])('INI for %s', (dialect, parser) => {
+    test.runIf(parser.isInstalled)('unless it is refused', () => {
+      // PHP is meant to expand `${`.
+      const values = sample(string, 300).filter((value) => !value.includes('${') && !value.includes('\n--'));
+      const entries = values
+        .map((value, at) => text(`s/k${at}`, value))
+        .filter((entry) => {
+          try {
+            return writeStructured('ini', [entry], { dialect }) !== '';
+          } catch {
+            return false;
+          }
+        });
+      expect(parser.read([writeStructured('ini', entries, { dialect })])).toEqual([
+        Object.fromEntries(entries.map(({ key, value }) => [key, value])),
+      ]);
+      expect(entries.length).toBeGreaterThan(values.length * (dialect === 'python' ? 0.8 : 0.98));
+    });
   });
 
-  test('properties', async () => {
+  test.runIf(javaProperties.isInstalled)('properties', () => {
     const pairs = new Map(sample(fc.tuple(string, string), 300).filter(([key]) => key !== ''));
     const entries = Array.from(pairs, ([key, value]) => ({ ...text(key, value), type: 'json' as const, description: value }));
-    expect(await javaProperties([writeDocument('properties', 'a', entries)])).toEqual([Object.fromEntries(pairs)]);
+    expect(javaProperties.read([writeDocument('properties', 'a', entries)])).toEqual([Object.fromEntries(pairs)]);
   });
 
   const name = oneOf('a', 'b', 'no', '1', 'x y', 'c.d', '"', 'é');
@@ -185,18 +189,20 @@ describe('a written text is read by its own parser as the same values', () => {
     ),
   }));
 
-  test.each<['yaml' | 'toml', Parser]>([
+  describe.each<['yaml' | 'toml', Parser]>([
     ['yaml', pyYaml],
     ['toml', tomllib],
-  ])('%s, in every shape', async (format, parser) => {
-    const shapes: readonly Shape[] = [{}, { separator: '/' }, { separator: '__', lists: 'index' }, { separator: ':', lists: 'brackets' }];
-    const documents = sample(fc.dictionary(name, data, { minKeys: 1, maxKeys: 3, noNullPrototype: true }), 300);
-    const texts: string[] = [];
-    for (const [at, document] of documents.entries()) {
-      const shape = shapes[at % shapes.length] ?? {};
-      const parsed = await parseDocument('json', JSON.stringify(document), shape);
-      texts.push(parsed.kind === 'fault' ? '' : writeStructured(format, parsed.entries.toReversed(), shape));
-    }
-    expect(await parser(texts)).toEqual(documents);
+  ])('%s', (format, parser) => {
+    test.runIf(parser.isInstalled)('in every shape', async () => {
+      const shapes: readonly Shape[] = [{}, { separator: '/' }, { separator: '__', lists: 'index' }, { separator: ':', lists: 'brackets' }];
+      const documents = sample(fc.dictionary(name, data, { minKeys: 1, maxKeys: 3, noNullPrototype: true }), 300);
+      const texts: string[] = [];
+      for (const [at, document] of documents.entries()) {
+        const shape = shapes[at % shapes.length] ?? {};
+        const parsed = await parseDocument('json', JSON.stringify(document), shape);
+        texts.push(parsed.kind === 'fault' ? '' : writeStructured(format, parsed.entries.toReversed(), shape));
+      }
+      expect(parser.read(texts)).toEqual(documents);
+    });
   });
 });

@@ -4,25 +4,28 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PARSERS } from '../../../scripts/parsers.mjs';
-import { ensureTool } from '../../../scripts/tools.mjs';
+import { programsOf } from '../../../scripts/tools.mjs';
 
 /** The data of a text, with `/` between a section and a name. */
 export type Reading = Readonly<Record<string, unknown>> | null;
-export type Parser = (texts: readonly string[]) => Promise<readonly Reading[]>;
+export interface Parser {
+  readonly isInstalled: boolean;
+  readonly read: (texts: readonly string[]) => readonly Reading[];
+}
 
 /** Writes the texts to the files `0`, `1`, … of a temporary folder, and calls `read` with the path of the program. */
 function parser(name: keyof typeof PARSERS, read: (program: string, files: readonly string[], cwd: string) => readonly Reading[]): Parser {
-  return async (texts) => {
-    const programs = await ensureTool(PARSERS[name]);
-    if (programs === null) throw new Error(`${PARSERS[name].title} is missing: ${PARSERS[name].advice}`);
+  const programs = programsOf(PARSERS[name]);
+  const readAll = (texts: readonly string[]): readonly Reading[] => {
     const cwd = mkdtempSync(join(tmpdir(), 'confman-parser-'));
     try {
       for (const [at, text] of texts.entries()) writeFileSync(join(cwd, String(at)), text);
-      return read(join(programs, PARSERS[name].program), Object.keys(texts), cwd);
+      return read(join(programs ?? '', PARSERS[name].program), Object.keys(texts), cwd);
     } finally {
       rmSync(cwd, { recursive: true });
     }
   };
+  return { isInstalled: programs !== null, read: readAll };
 }
 
 /** Runs a program that prints one line of JSON for each file. */
