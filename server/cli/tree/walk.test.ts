@@ -49,5 +49,7 @@ test('leaves the files that git check-ignore leaves', () => {
     .chain(([not, anchor, segments]) => fc.constantFrom('', '', '/', ' ').map((end) => not + anchor + segments.join('/') + end));
   const text = fc.tuple(fc.array(pattern, { maxLength: 4 }), fc.constantFrom('\n', '\r\n')).map(([lines, end]) => lines.join(end) + end);
   const trees = fc.tuple(...['', 'a/', 'a/b/'].map((folder) => text.map((each) => [folder, each] as const)));
-  for (const rules of fc.sample(trees, { seed: 20_261, numRuns: 100 })) expectAsGit(files, rules);
+  const kept = fc.sample(trees, { seed: 20_261, numRuns: 100 }).map((rules) => expectAsGit(files, rules).length);
+  // Rules that exclude everything or nothing would prove little.
+  expect(kept.filter((count) => count > 0 && count < files.length).length).toBeGreaterThan(30);
 });
