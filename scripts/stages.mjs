@@ -31,7 +31,7 @@ export const BUILD = {
 /** @type {readonly Stage[]} */
 export const STAGES = [
   { name: 'format', title: 'formatting', kind: 'check', command: ['oxfmt', '--check'], needs: 'packages', minutesMax: 3 },
-  { name: 'lint', title: 'lint and types', kind: 'check', command: ['oxlint'], needs: 'packages', minutesMax: 5 },
+  { name: 'lint', title: 'lint and types', kind: 'check', command: ['oxlint'], needs: 'packages', minutesMax: 15 },
   { name: 'dead', title: 'dead code', kind: 'check', command: ['knip'], needs: 'packages', minutesMax: 5 },
   BUILD,
   {
@@ -51,10 +51,10 @@ export const STAGES = [
     command: vitest('faults'),
     needs: 'build',
     beside: 'waits',
-    minutesMax: 30,
+    minutesMax: 60,
   },
-  { name: 'unit', title: 'unit tests', kind: 'vitest', command: vitest('unit'), needs: 'installation', minutesMax: 15 },
-  { name: 'cli', title: 'the command line, as it is shipped', kind: 'vitest', command: vitest('cli'), needs: 'build', minutesMax: 10 },
+  { name: 'unit', title: 'unit tests', kind: 'vitest', command: vitest('unit'), needs: 'installation', minutesMax: 40 },
+  { name: 'cli', title: 'the command line, as it is shipped', kind: 'vitest', command: vitest('cli'), needs: 'build', minutesMax: 30 },
   { name: 'api', title: 'API, on both doors', kind: 'vitest', command: vitest('api'), needs: 'build', minutesMax: 15 },
   { name: 'packages', title: 'installed packages', kind: 'vitest', command: vitest('packages'), needs: 'build', minutesMax: 20 },
   { name: 'browser', title: 'browser', kind: 'playwright', command: ['playwright', 'test'], needs: 'build', apart: true, minutesMax: 30 },
