@@ -25,6 +25,7 @@ export function consolePages(
     '/requests': [paths.requests, '<title>Change requests'],
     '/requests/[...namespace]': [paths.request({ namespace, number: 1 }), '<title>Change requests'],
     '/sign-in/invitation': ['/sign-in/invitation', 'Set your password'],
+    '/sign-in/password': ['/sign-in/password', 'Change password'],
     '/compare': [paths.compare(namespace, namespace), 'Compare'],
     '/search': [paths.search(key), key],
     '/audit': [paths.audit, key],
