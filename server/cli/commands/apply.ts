@@ -15,6 +15,7 @@ import { type SourceReader, openSource } from '../tree/open-source.ts';
 import { makePlan, planReads, valueOptions } from '../tree/plan.ts';
 import { type SavedPlan, outdatedBy, overtakenIn, readSavedPlan, resumePlan, savePlan } from '../tree/saved-plan.ts';
 import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../tree/show-plan.ts';
+import { warnOfPruneOptions } from '../tree/prune.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
@@ -78,6 +79,7 @@ async function review(
 
 export async function showPlan(run: Run, [path = '']: readonly string[]): Promise<number> {
   const planner = plannerOf(run, path);
+  await warnOfPruneOptions(run, 'prune');
   const out = textOption(run, 'out');
   if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
   return withClient(run, async (connection) => {
@@ -104,6 +106,7 @@ export async function showPlan(run: Run, [path = '']: readonly string[]): Promis
 
 export async function apply(run: Run, [path = '']: readonly string[]): Promise<undefined> {
   const planner = plannerOf(run, path);
+  await warnOfPruneOptions(run, 'prune');
   await withClient(run, async (connection) => {
     const { client, output } = connection;
     const { plan, ...earlier } = await prepare(run, connection, planner);

@@ -11,6 +11,7 @@ import { openSource } from '../tree/open-source.ts';
 import { actionOf, keepsValue, makePlan, planReads, valueOptions } from '../tree/plan.ts';
 import { countsOf, errorLines, failureCode, typeText } from '../tree/show-plan.ts';
 import { validateLocally } from '../tree/validate-locally.ts';
+import { warnOfPruneOptions } from '../tree/prune.ts';
 import { withClient } from './with-client.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
@@ -32,6 +33,7 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   if (deletes) refuseOptions(run, ['skipRefused'], 'cannot be combined with --delete');
   const partial = !deletes && (flagOption(run, 'skipRefused') || (from === undefined && !flagOption(run, 'documents')));
   const source = openSource(run, path);
+  await warnOfPruneOptions(run, 'delete');
   return withClient(run, async (connection) => {
     const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
     const policyOf = await readPolicies(connection.client, planReads(connection));

@@ -103,3 +103,18 @@ test('a keep comment is no description, and a pattern that matches nothing is re
   expect(stdout).toContain('--keep *password: no entry matches');
   expect(stdout).toContain('0 to change, 1 to delete');
 });
+
+test.each([
+  ['plan', '--prune'],
+  ['apply -y', '--prune'],
+  ['import -y --from env', '--delete'],
+])('%s warns that the options of a prune have no effect without %s', async (command, flag) => {
+  write({ 'e.env': 'host=db\n' });
+  const line = `${command} e.env -n shop/prod --keep db/* --prune-restricted`;
+  const { code, stderr } = await confman(line);
+  expect([code, stderr]).toEqual([
+    0,
+    `confman: --keep has no effect without ${flag}\nconfman: --prune-restricted has no effect without ${flag}\n`,
+  ]);
+  expect((await confman(`${line} ${flag}`)).stderr).toBe('');
+});

@@ -1,6 +1,6 @@
 /** Decides which of the entries that a source lacks are deleted. */
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
-import { flagOption, listOption } from '../arguments.ts';
+import { flagOption, listOption, warnOfOptions } from '../arguments.ts';
 import { groupBy } from './group-by.ts';
 import { originOf } from './source.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
@@ -25,6 +25,11 @@ const EMPTY_FILE = 'the file is empty, as a failed step leaves it: to delete its
 
 export function pruneOptions(run: Run): PruneOptions {
   return { keep: listOption(run, 'keep'), pruneRestricted: flagOption(run, 'pruneRestricted') };
+}
+
+/** @param flag the option that turns deletions on */
+export async function warnOfPruneOptions(run: Run, flag: 'prune' | 'delete'): Promise<void> {
+  if (!flagOption(run, flag)) await warnOfOptions(run, ['keep', 'pruneRestricted'], `without --${flag}`);
 }
 
 export class Pruner {
