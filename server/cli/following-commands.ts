@@ -1,12 +1,7 @@
 /** Commands that give values to programs and follow changes while these run. */
 import { COMMAND } from '../config/command-name.ts';
-import { Option } from 'commander';
+import { repeated } from './shared-options.ts';
 import type { Register } from './program.ts';
-
-/** Returns an option that may be given several times. */
-function repeated(flags: string, description: string): Option {
-  return new Option(flags, description).argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text]);
-}
 
 export function addFollowingCommands(command: Register): void {
   const common = [

@@ -8,10 +8,13 @@ export const yesOption = ['-y, --yes', 'do not ask for confirmation'] as const;
 export const revealOption = ['--reveal', 'show secrets, which are otherwise masked on a terminal'] as const;
 export const exitCodeOption = ['--exit-code', 'exit with 8 if there are differences'] as const;
 
+/** Returns an option that may be given several times. */
+export function repeated(flags: string, description: string): Option {
+  return new Option(flags, description).argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text]);
+}
+
 export function confirmOption(): Option {
-  return new Option('--confirm <namespace>', 'confirm a mass deletion in this protected namespace; may be given several times').argParser(
-    (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
-  );
+  return repeated('--confirm <namespace>', 'confirm a mass deletion in this protected namespace; may be given several times');
 }
 
 /** Converts the sentences that describe a setting to the style of all other options: lower case, and no full stops. */

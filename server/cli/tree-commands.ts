@@ -1,13 +1,11 @@
 import { Option } from 'commander';
 import { INI_DIALECTS, LIST_STYLES } from '../../lib/values/shape.ts';
-import { confirmOption, exitCodeOption, messageOption, yesOption } from './shared-options.ts';
+import { confirmOption, exitCodeOption, messageOption, repeated, yesOption } from './shared-options.ts';
 import type { Register } from './program.ts';
 import { proposeOptions } from './requests/options.ts';
 
 function repeatable(flags: string, description: string): Option {
-  return new Option(flags, `${description}; may be given several times`).argParser(
-    (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
-  );
+  return repeated(flags, `${description}; may be given several times`);
 }
 
 const dialectOption = new Option('--dialect <program>', 'follow the INI rules of this program').choices(INI_DIALECTS);
