@@ -56,14 +56,14 @@ export default defineConfig({
     unstubEnvs: true,
     unstubGlobals: true,
     projects: [
-      { extends: true, test: { name: 'tidy', ...shared, include: ['server/tidy/**/*.test.ts'], exclude: sourceOnly } },
+      { extends: true, test: { name: 'tidy', ...shared, include: ['server/architecture/**/*.test.ts'], exclude: sourceOnly } },
       {
         extends: true,
         test: {
           name: 'unit',
           ...shared,
           include: ['{lib,server,app,components}/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts'],
-          exclude: [...sourceOnly, 'server/tidy/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
+          exclude: [...sourceOnly, 'server/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
           testTimeout: HANGS_MS,
           hookTimeout: HANGS_MS,
         },

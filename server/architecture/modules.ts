@@ -1,12 +1,12 @@
 /** A directory, and all other directories from which its files may import. */
-export interface Room {
-  /** Prefix of the paths in this room. If several rooms match, the longest prefix counts. */
+export interface Module {
+  /** Prefix of the paths in this module. If several modules match, the longest prefix counts. */
   readonly path: string;
   /** Description of the contents. */
   readonly holds: string;
-  /** Rooms from which its files may import. `anything` is for rooms that combine or observe the whole program. */
+  /** Rooms from which its files may import. `anything` is for modules that combine or observe the whole program. */
   readonly mayImport: readonly string[] | 'anything';
-  /** Further rooms from which its files may import only types, so that they run none of that code. */
+  /** Further modules from which its files may import only types, so that they run none of that code. */
   readonly mayImportTypesOf?: readonly string[] | undefined;
   /** What to do instead of a forbidden import. */
   readonly instead: string;
@@ -16,7 +16,7 @@ const LIB = ['lib/kernel', 'lib/contract', 'lib/values'] as const;
 const PURE = ['server/raft', 'server/clock', 'server/consistency', 'server/shards'] as const;
 const PURE_ADVICE = 'Keep it pure: take the value as an argument, or put the type into lib/contract.';
 const STORE_ADVICE =
-  'Storage and transport know the pure rooms and each their own types; let server/node and server/replica bring them together.';
+  'Storage and transport know the pure modules and each their own types; let server/node and server/replica bring them together.';
 
 const NODE = [
   ...LIB,
@@ -29,7 +29,7 @@ const NODE = [
   'server/backup',
   'server/encryption',
 ] as const;
-const NODE_ADVICE = 'This room serves every engine, whatever keeps its log: take what you need as an interface.';
+const NODE_ADVICE = 'This module serves every engine, whatever keeps its log: take what you need as an interface.';
 const REPLICA = [
   ...NODE,
   'server/raft',
@@ -40,9 +40,9 @@ const REPLICA = [
   'server/node/threads',
 ] as const;
 
-/** Table of all rooms and the allowed imports between them. It is binding, and `docs/internals/architecture.md` explains it. */
-export const ROOMS: readonly Room[] = [
-  // These rooms run anywhere: browser, node, command line.
+/** Table of all modules and the allowed imports between them. It is binding, and `docs/internals/architecture.md` explains it. */
+export const MODULES: readonly Module[] = [
+  // These modules run anywhere: browser, node, command line.
   { path: 'lib/kernel', holds: 'assertions', mayImport: [], instead: 'The kernel is the bottom: what it needs belongs into it.' },
   {
     path: 'lib/contract',
@@ -64,7 +64,7 @@ export const ROOMS: readonly Room[] = [
     instead: 'Queries ask through lib/client.',
   },
 
-  // These rooms are the presentation.
+  // These modules are the presentation.
   {
     path: 'components',
     holds: 'presentation: props in, events out',
@@ -78,7 +78,7 @@ export const ROOMS: readonly Room[] = [
     instead: 'Routes use the API application, the services, or the engine port: never what is behind the port.',
   },
 
-  // These rooms are pure policies and the consensus core.
+  // These modules are pure policies and the consensus core.
   {
     path: 'server/raft',
     holds: 'the consensus core, a pure machine',
@@ -94,7 +94,7 @@ export const ROOMS: readonly Room[] = [
     instead: PURE_ADVICE,
   },
 
-  // These rooms are storage and transport.
+  // These modules are storage and transport.
   {
     path: 'server/sqlite',
     holds: 'the driver of SQLite that this Node.js can load',
@@ -129,7 +129,7 @@ export const ROOMS: readonly Room[] = [
     instead: 'This is the format of a file, for whoever writes or reads one; it knows nothing of where states live.',
   },
 
-  // These rooms are the engine's port and its implementation for tests.
+  // These modules are the engine's port and its implementation for tests.
   {
     path: 'server/engine',
     holds: 'the port between API and consensus, types only',
@@ -137,7 +137,7 @@ export const ROOMS: readonly Room[] = [
     mayImportTypesOf: ['server/state', 'server/encryption'],
     instead: 'The port speaks in terms of the contract, so that another engine can stand behind it.',
   },
-  // A node needs these rooms wherever its log is kept.
+  // A node needs these modules wherever its log is kept.
   {
     path: 'server/node',
     holds: 'what a node needs whatever keeps its log: who waits for a place in it, maintenance, status, requests between nodes, clocks',
@@ -157,7 +157,7 @@ export const ROOMS: readonly Room[] = [
     instead: NODE_ADVICE,
   },
 
-  // This room is the engine over a log in a store.
+  // This module is the engine over a log in a store.
   {
     path: 'server/shared-log',
     holds: 'nodes whose log a store keeps that somebody else operates: reading, writing, taking over, putting back what was lost',
@@ -165,7 +165,7 @@ export const ROOMS: readonly Room[] = [
     instead: 'This engine does not vote: it knows neither the Raft core nor the engine that is built on it.',
   },
 
-  // These rooms are the engine that keeps the log itself, from the bottom to the top.
+  // These modules are the engine that keeps the log itself, from the bottom to the top.
   {
     path: 'server/replica/group',
     holds: 'one Raft group: core, state machine, clock',
@@ -191,7 +191,7 @@ export const ROOMS: readonly Room[] = [
     instead: 'The engine knows nothing of who asks: pass it in through server/main, or speak through server/engine.',
   },
 
-  // These rooms are the API.
+  // These modules are the API.
   {
     path: 'server/auth',
     holds: 'keys, sessions, rights',
@@ -242,7 +242,7 @@ export const ROOMS: readonly Room[] = [
     instead: 'Routes call services; what they need from deeper down goes through one.',
   },
 
-  // This room judges histories that were recorded elsewhere.
+  // This module judges histories that were recorded elsewhere.
   {
     path: 'server/history',
     holds: 'judges of recorded operation histories: linearizability, and what sessions were promised',
@@ -251,7 +251,7 @@ export const ROOMS: readonly Room[] = [
       'The checkers know what clients saw, never how the cluster works: a judge that shares code with the accused shares its mistakes.',
   },
 
-  // These rooms combine the whole program, start it, or look at all of it.
+  // These modules combine the whole program, start it, or look at all of it.
   {
     path: 'server/main',
     holds: 'the composition root: the only one that knows both an engine and the services',
@@ -275,7 +275,12 @@ export const ROOMS: readonly Room[] = [
     instead: 'The command line speaks HTTP through lib/client; what works on a data directory offline goes through server/main.',
   },
   { path: 'server/sim', holds: 'whole clusters on virtual time, from a seed, and their checkers', mayImport: 'anything', instead: '' },
-  { path: 'server/tidy', holds: 'tests about the source tree itself', mayImport: ['scripts'], instead: 'Tidy reads the tree as text.' },
+  {
+    path: 'server/architecture',
+    holds: 'tests about the source tree itself',
+    mayImport: ['scripts'],
+    instead: 'Tidy reads the tree as text.',
+  },
   {
     path: 'scripts',
     holds: 'build and test runners on bare Node',
@@ -286,19 +291,19 @@ export const ROOMS: readonly Room[] = [
   { path: 'e2e', holds: 'faults and browsers on real clusters', mayImport: 'anything', instead: '' },
 ];
 
-const ROOT_FILES: Room = {
+const ROOT_FILES: Module = {
   path: '',
   holds: 'settings of tools, and what Next looks for at the root',
   mayImport: [...LIB, 'app', 'scripts', 'server/main', 'server/config', 'server/http', 'server/engine'],
-  instead: 'Files at the root are settings: keep code in a room.',
+  instead: 'Files at the root are settings: keep code in a module.',
 };
 
 /** Rooms whose code must depend on nothing but its arguments. */
-export const DETERMINISTIC_ROOMS: readonly string[] = ['server/state', ...PURE];
+export const DETERMINISTIC_MODULES: readonly string[] = ['server/state', ...PURE];
 
-/** Returns the room of a file; null if its directory is not in the table. */
-export function roomOf(path: string): Room | null {
-  const fitting = ROOMS.filter((room) => path.startsWith(`${room.path}/`));
+/** Returns the module of a file; null if its directory is not in the table. */
+export function moduleOf(path: string): Module | null {
+  const fitting = MODULES.filter((module) => path.startsWith(`${module.path}/`));
   const [deepest] = fitting.toSorted((a, b) => b.path.length - a.path.length);
   return deepest ?? (path.includes('/') ? null : ROOT_FILES);
 }

@@ -55,7 +55,7 @@ function* rulesWithoutText({ tree }: Subject): Iterable<Violation> {
   for (const [path, text] of tree)
     if (/^server\/.*README\.md$/.test(path)) for (const [, number = ''] of text.matchAll(/^\| ([A-Z]\d{1,2}) \|/gm)) rows.add(number);
   for (const [path, text] of tree) {
-    if (!/^(?:server|e2e)\/.*\.ts$/.test(path) || path.startsWith('server/tidy/')) continue;
+    if (!/^(?:server|e2e)\/.*\.ts$/.test(path) || path.startsWith('server/architecture/')) continue;
     for (const [at, line] of text.split('\n').entries()) {
       const cited = [...line.matchAll(CITATION)].flatMap(([, numbers = '']) => numbers.split(/, | and /));
       for (const number of cited)
@@ -106,17 +106,18 @@ export const TEXT_RULES: readonly Rule[] = [
   },
   {
     name: 'rules-have-a-text',
-    instead: 'Give the rule a row, `| E1 | text | test |`, in the README of the room that it binds.',
+    instead: 'Give the rule a row, `| E1 | text | test |`, in the README of the module that it binds.',
     check: rulesWithoutText,
   },
   {
     name: 'files-stay-readable',
-    instead: 'Split it where it has a seam. If it is one thing, enter it in LONG_FILES (server/tidy/text-rules.ts) with the reason.',
+    instead:
+      'Split it where it has a seam. If it is one thing, enter it in LONG_FILES (server/architecture/text-rules.ts) with the reason.',
     check: tooLong,
   },
   {
     name: 'exceptions-are-needed',
-    instead: 'Take it out of LONG_FILES (server/tidy/text-rules.ts).',
+    instead: 'Take it out of LONG_FILES (server/architecture/text-rules.ts).',
     check: needlessExceptions,
   },
 ];

@@ -1,6 +1,6 @@
 import { loadedWith } from './import-graph.ts';
 import type { ImportEdge } from './import-graph.ts';
-import { DETERMINISTIC_ROOMS, roomOf } from './rooms.ts';
+import { DETERMINISTIC_MODULES, moduleOf } from './modules.ts';
 import type { Rule, Subject, Violation } from './rule.ts';
 import { isTest } from './source-tree.ts';
 
@@ -25,8 +25,8 @@ function packageOf(specifier: string): string {
 function* wrongWay({ graph }: Subject): Iterable<Violation> {
   for (const edge of graph.edges) {
     if (edge.to === null || isTest(edge.from)) continue;
-    const from = roomOf(edge.from);
-    const to = roomOf(edge.to);
+    const from = moduleOf(edge.from);
+    const to = moduleOf(edge.to);
     if (from === null || to === null || from === to || from.mayImport === 'anything' || from.mayImport.includes(to.path)) continue;
     if (edge.typeOnly && from.mayImportTypesOf?.includes(to.path) === true) continue;
     yield violation(
@@ -39,7 +39,7 @@ function* wrongWay({ graph }: Subject): Iterable<Violation> {
 function* outsidePackages({ graph, runtimePackages }: Subject): Iterable<Violation> {
   for (const edge of graph.edges) {
     if (edge.to !== null || edge.typeOnly || isTest(edge.from) || !/^(?:server|lib)\//.test(edge.from)) continue;
-    if (edge.from.startsWith('server/tidy/') || edge.specifier.startsWith('node:') || edge.specifier === '(computed)') continue;
+    if (edge.from.startsWith('server/architecture/') || edge.specifier.startsWith('node:') || edge.specifier === '(computed)') continue;
     if (!runtimePackages.has(packageOf(edge.specifier)))
       yield violation(edge, `imports ${edge.specifier}, which is not a run-time dependency.`);
   }
@@ -77,7 +77,7 @@ function* secondCompositionRoots({ graph }: Subject): Iterable<Violation> {
 export const IMPORT_RULES: readonly Rule[] = [
   {
     name: 'imports-run-one-way',
-    instead: 'The table is server/tidy/rooms.ts.',
+    instead: 'The table is server/architecture/modules.ts.',
     check: wrongWay,
   },
   {
@@ -87,9 +87,9 @@ export const IMPORT_RULES: readonly Rule[] = [
   },
   {
     name: 'every-directory-is-a-room',
-    instead: 'Put it into a room, or enter a new room in server/tidy/rooms.ts with what it may import.',
+    instead: 'Put it into a module, or enter a new module in server/architecture/modules.ts with what it may import.',
     check: ({ graph }) =>
-      [...graph.files.keys()].filter((path) => roomOf(path) === null).map((path) => ({ path, line: 0, what: 'lives in no room.' })),
+      [...graph.files.keys()].filter((path) => moduleOf(path) === null).map((path) => ({ path, line: 0, what: 'lives in no module.' })),
   },
   {
     name: 'alias-for-pages-only',
@@ -128,7 +128,7 @@ export const IMPORT_RULES: readonly Rule[] = [
     check: ({ graph }) =>
       graph.edges
         .filter((edge) => edge.to === null && !isTest(edge.from))
-        .filter((edge) => DETERMINISTIC_ROOMS.some((room) => room !== 'server/state' && edge.from.startsWith(`${room}/`)))
+        .filter((edge) => DETERMINISTIC_MODULES.some((module) => module !== 'server/state' && edge.from.startsWith(`${module}/`)))
         .map((edge) => violation(edge, `imports ${edge.specifier}.`)),
   },
   {

@@ -1,5 +1,5 @@
 import type { ParsedFile } from './parse.ts';
-import { DETERMINISTIC_ROOMS } from './rooms.ts';
+import { DETERMINISTIC_MODULES } from './modules.ts';
 import type { Rule, Subject, Violation } from './rule.ts';
 import { isTest } from './source-tree.ts';
 
@@ -40,7 +40,7 @@ const FILE_NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:\.(?:api|sim|property|spec|test|c
 
 function* deterministicFiles({ graph }: Subject): Iterable<ParsedFile> {
   for (const file of graph.files.values()) {
-    if (!isTest(file.path) && DETERMINISTIC_ROOMS.some((room) => file.path.startsWith(`${room}/`))) yield file;
+    if (!isTest(file.path) && DETERMINISTIC_MODULES.some((module) => file.path.startsWith(`${module}/`))) yield file;
   }
 }
 
@@ -58,11 +58,11 @@ function* clocksAndChance(subject: Subject): Iterable<Violation> {
   }
 }
 
-function* undocumentedRooms({ tree, graph }: Subject): Iterable<Violation> {
-  const rooms = new Set([...graph.files.keys()].map((path) => /^server\/[^/]+(?=\/)/.exec(path)?.[0] ?? ''));
-  for (const room of rooms) {
-    if (room === '' || tree.has(`${room}/README.md`) || tree.get(ARCHITECTURE)?.includes(room) === true) continue;
-    yield { path: room, line: 0, what: `has no README.md and is not named in ${ARCHITECTURE}.` };
+function* undocumentedModules({ tree, graph }: Subject): Iterable<Violation> {
+  const modules = new Set([...graph.files.keys()].map((path) => /^server\/[^/]+(?=\/)/.exec(path)?.[0] ?? ''));
+  for (const module of modules) {
+    if (module === '' || tree.has(`${module}/README.md`) || tree.get(ARCHITECTURE)?.includes(module) === true) continue;
+    yield { path: module, line: 0, what: `has no README.md and is not named in ${ARCHITECTURE}.` };
   }
 }
 
@@ -91,7 +91,7 @@ export const CODE_RULES: readonly Rule[] = [
   },
   {
     name: 'rooms-introduce-themselves',
-    instead: 'Say in a page what the room is for, what it promises, and where to start reading.',
-    check: undocumentedRooms,
+    instead: 'Say in a page what the module is for, what it promises, and where to start reading.',
+    check: undocumentedModules,
   },
 ];
