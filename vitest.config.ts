@@ -56,7 +56,7 @@ export default defineConfig({
     unstubEnvs: true,
     unstubGlobals: true,
     projects: [
-      { extends: true, test: { name: 'tidy', ...shared, include: ['server/architecture/**/*.test.ts'], exclude: sourceOnly } },
+      { extends: true, test: { name: 'architecture', ...shared, include: ['server/architecture/**/*.test.ts'], exclude: sourceOnly } },
       {
         extends: true,
         test: {

@@ -42,7 +42,7 @@ export const STAGES = [
     needs: 'packages',
     minutesMax: 2,
   },
-  { name: 'tidy', title: 'tidiness and architecture', kind: 'vitest', command: vitest('tidy'), needs: 'packages', minutesMax: 5 },
+  { name: 'architecture', title: 'architecture rules', kind: 'vitest', command: vitest('architecture'), needs: 'packages', minutesMax: 5 },
   { name: 'sim', title: 'simulation', kind: 'vitest', command: vitest('sim'), needs: 'installation', beside: 'computes', minutesMax: 70 },
   {
     name: 'faults',

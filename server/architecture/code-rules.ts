@@ -69,7 +69,7 @@ function* undocumentedModules({ tree, graph }: Subject): Iterable<Violation> {
 /** Rules for the contents and names of code files. */
 export const CODE_RULES: readonly Rule[] = [
   {
-    name: 'deterministic-rooms',
+    name: 'deterministic-modules',
     instead: 'Time is a number and chance is a function, both arguments; effects are returned, not awaited.',
     check: clocksAndChance,
   },
@@ -90,7 +90,7 @@ export const CODE_RULES: readonly Rule[] = [
         .map((path) => ({ path, line: 0, what: 'is no kebab-case name.' })),
   },
   {
-    name: 'rooms-introduce-themselves',
+    name: 'modules-introduce-themselves',
     instead: 'Say in a page what the module is for, what it promises, and where to start reading.',
     check: undocumentedModules,
   },

@@ -86,7 +86,7 @@ export const IMPORT_RULES: readonly Rule[] = [
     check: ({ graph }) => graph.broken.map((edge) => violation(edge, `there is no ${edge.specifier}.`)),
   },
   {
-    name: 'every-directory-is-a-room',
+    name: 'every-directory-is-a-module',
     instead: 'Put it into a module, or enter a new module in server/architecture/modules.ts with what it may import.',
     check: ({ graph }) =>
       [...graph.files.keys()].filter((path) => moduleOf(path) === null).map((path) => ({ path, line: 0, what: 'lives in no module.' })),
@@ -123,7 +123,7 @@ export const IMPORT_RULES: readonly Rule[] = [
     check: outsidePackages,
   },
   {
-    name: 'pure-rooms-import-no-package',
+    name: 'pure-modules-import-no-package',
     instead: 'Take what it gives you as an argument.',
     check: ({ graph }) =>
       graph.edges

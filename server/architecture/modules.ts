@@ -4,7 +4,7 @@ export interface Module {
   readonly path: string;
   /** Description of the contents. */
   readonly holds: string;
-  /** Rooms from which its files may import. `anything` is for modules that combine or observe the whole program. */
+  /** Modules from which its files may import. `anything` is for modules that combine or observe the whole program. */
   readonly mayImport: readonly string[] | 'anything';
   /** Further modules from which its files may import only types, so that they run none of that code. */
   readonly mayImportTypesOf?: readonly string[] | undefined;
@@ -279,7 +279,7 @@ export const MODULES: readonly Module[] = [
     path: 'server/architecture',
     holds: 'tests about the source tree itself',
     mayImport: ['scripts'],
-    instead: 'Tidy reads the tree as text.',
+    instead: 'The architecture test reads the tree as text.',
   },
   {
     path: 'scripts',
@@ -298,7 +298,7 @@ const ROOT_FILES: Module = {
   instead: 'Files at the root are settings: keep code in a module.',
 };
 
-/** Rooms whose code must depend on nothing but its arguments. */
+/** Modules whose code must depend on nothing but its arguments. */
 export const DETERMINISTIC_MODULES: readonly string[] = ['server/state', ...PURE];
 
 /** Returns the module of a file; null if its directory is not in the table. */

@@ -42,14 +42,14 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ['server/log/a.ts:1', { ...LOG, 'server/log/a.ts': "import { x } from './log';\n" }],
     ['server/log/a.ts:1', { ...LOG, 'server/log/a.ts': "import { x } from './log.js';\n" }],
   ],
-  'every-directory-is-a-room': [['server/utils/misc.ts:0', { 'server/utils/misc.ts': X }]],
+  'every-directory-is-a-module': [['server/utils/misc.ts:0', { 'server/utils/misc.ts': X }]],
   'alias-for-pages-only': [['server/log/a.ts:1', { ...LOG, 'server/log/a.ts': "import { x } from '@/server/log/log.ts';\n" }]],
   'imports-are-literal': [['server/log/a.ts:1', { 'server/log/a.ts': 'export const load = (name: string) => import(name);\n' }]],
   'lib-runs-anywhere': [['lib/contract/a.ts:1', { 'lib/contract/a.ts': "import { readFileSync } from 'node:fs';\n" }]],
   'run-time-packages-only': [
     ['server/http/a.ts:1', { 'server/http/a.ts': "import { test } from 'vitest';\nimport { z } from 'zod/v4';\n" }],
   ],
-  'pure-rooms-import-no-package': [['server/raft/a.ts:1', { 'server/raft/a.ts': "import { z } from 'zod';\n" }]],
+  'pure-modules-import-no-package': [['server/raft/a.ts:1', { 'server/raft/a.ts': "import { z } from 'zod';\n" }]],
   'tests-serve-tests': [['server/log/log.ts:1', { 'server/log/testing/t.ts': X, 'server/log/log.ts': "import './testing/t.ts';\n" }]],
   'clients-stay-out-of-the-server': [
     [
@@ -74,7 +74,7 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ],
   ],
   'no-barrels-in-the-server': [['server/log/index.ts:0', { 'server/log/index.ts': X }]],
-  'deterministic-rooms': [
+  'deterministic-modules': [
     ['server/raft/a.ts:1', { 'server/raft/a.ts': 'export const now = () => Date.now();\n' }],
     ['server/raft/a.ts:1', { 'server/raft/a.ts': 'export const lot = () => Math.random();\n' }],
     ['server/clock/a.ts:1', { 'server/clock/a.ts': 'setTimeout(() => {}, 1);\n' }],
@@ -92,7 +92,7 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ['server/log/groupLog.ts:0', { 'server/log/groupLog.ts': X }],
     ['components/Button.tsx:0', { 'components/Button.tsx': X }],
   ],
-  'rooms-introduce-themselves': [['server/log:0', { ...LOG, 'docs/internals/architecture.md': 'server/raft' }]],
+  'modules-introduce-themselves': [['server/log:0', { ...LOG, 'docs/internals/architecture.md': 'server/raft' }]],
   'no-notes-to-self': [['docs/a.md:1', { 'docs/a.md': `${'TO'}${'DO'}: write this\n` }]],
   'no-test-left-out': [
     ['lib/a.test.ts:1', { 'lib/a.test.ts': `test.${'only'}('x', () => {});\n` }],
@@ -140,7 +140,7 @@ const INNOCENT: Record<string, Record<string, string>> = {
     'server/engine/types.ts': "import type { X } from '../state/types.ts';\n",
     'server/main/node.ts': "import { x } from '../replica/r.ts';\n",
   },
-  'deterministic-rooms': {
+  'deterministic-modules': {
     'server/raft/a.ts':
       'export class A {\n  process(message: { Date: number }) {\n    return message.Date;\n  }\n}\n// Date.now() would be wrong\n',
     'server/raft/a.test.ts': 'export const now = Date.now();\n',
@@ -154,7 +154,7 @@ const INNOCENT: Record<string, Record<string, string>> = {
     'server/raft/README.md': '| E1 | a rule | a test |\n',
   },
   'kebab-case-names': { 'app/[[...path]]/route.ts': X, 'server/log/a-b.api.test.ts': X },
-  'rooms-introduce-themselves': {
+  'modules-introduce-themselves': {
     ...LOG,
     'server/raft/a.ts': X,
     'server/log/README.md': '# log',
