@@ -2,8 +2,8 @@
 
 import { useEffect, useEffectEvent, useState } from 'react';
 import { workText } from '@/components/catalogue/config-work.ts';
-import type { Edit } from '@/components/change/edit.ts';
-import { storedOf } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
+import { storedOf } from '@/lib/changes/edit.ts';
 import { shapeOf } from '@/components/config/dialogs/import-shape.tsx';
 import type { ImportSource } from '@/components/config/dialogs/import-source.tsx';
 import { emptySource, SOURCE_MIB_MAX } from '@/components/config/dialogs/import-source.tsx';
@@ -15,8 +15,8 @@ import { policyInForce, type PolicyOf, schemasOfKey } from '@/lib/contract/polic
 import { keysExpandingSecrets, masksAmong, secrecyOf } from '@/lib/contract/secrets.ts';
 import type { Policies } from '@/components/config/environment.tsx';
 import type { Shape } from '@/lib/values/shape.ts';
-import type { ImportRow } from '@/lib/values/import/plan-import.ts';
-import { planImport } from '@/lib/values/import/plan-import.ts';
+import type { ImportRow } from '@/lib/changes/plan-import.ts';
+import { planImport } from '@/lib/changes/plan-import.ts';
 import { useConsole } from './console.tsx';
 
 /** Pause after typing before a pasted document is read. */

@@ -4,7 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRef } from 'react';
 import { settingsText } from '@/components/catalogue/settings.ts';
 import type { PolicyWork } from '@/components/config/dialogs/policy-dialog.tsx';
-import { byStage } from '@/components/config/stages.ts';
+import { byStage } from '@/lib/changes/stages.ts';
 import { isWithin } from '@/lib/contract/names.ts';
 import { matchLines } from '@/lib/contract/policy-text.ts';
 import type { Policy, PolicyChange, PolicyRevision } from '@/lib/contract/schemas/policies.ts';

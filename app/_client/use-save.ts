@@ -2,7 +2,7 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { SavedBatch, StoredContent } from '@/components/change/edit.ts';
+import type { SavedBatch, StoredContent } from '@/lib/changes/edit.ts';
 import type { SaveOutcome } from '@/components/entry/save-outcome.ts';
 import { ConfmanError, isConfmanError } from '@/lib/client/errors.ts';
 import type { EntryType } from '@/lib/contract/model.ts';

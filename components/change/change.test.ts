@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Edit } from './edit.ts';
-import { batchesOf, operationOf, undoEdits } from './edit.ts';
+import type { Edit } from '../../lib/changes/edit.ts';
+import { batchesOf, operationOf, undoEdits } from '../../lib/changes/edit.ts';
 import type { Excerpt } from './excerpt.ts';
 import { excerptsOf } from './excerpt.ts';
 

@@ -16,7 +16,7 @@ import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { useNonce } from '../ui/nonce.tsx';
 import { Notice } from '../ui/notice.tsx';
-import type { Content, Edit, EditBatch } from './edit.ts';
+import type { Content, Edit, EditBatch } from '../../lib/changes/edit.ts';
 import type { Excerpt } from './excerpt.ts';
 import { excerptsOf } from './excerpt.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';

@@ -15,8 +15,8 @@ import { Kbd } from '../ui/kbd.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { TypedName } from '../ui/typed-name.tsx';
 import { EditList } from './edit-list.tsx';
-import type { Edit, EditBatch } from './edit.ts';
-import { batchesOf, byNamespace } from './edit.ts';
+import type { Edit, EditBatch } from '../../lib/changes/edit.ts';
+import { batchesOf, byNamespace } from '../../lib/changes/edit.ts';
 import { rolloutsText } from '../catalogue/rollouts.ts';
 import { RolloutNotices, type RolloutPreviews } from '../requests/rollout-notice.tsx';
 

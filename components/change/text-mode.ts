@@ -3,13 +3,13 @@ import { Document, isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import type { Entry } from '../../lib/contract/model.ts';
 import { keyFault } from '../../lib/contract/names.ts';
 import { checkValue } from '../../lib/values/check-value.ts';
-import { suggestType } from '../../lib/values/import/suggest-type.ts';
+import { suggestType } from '../../lib/values/suggest-type.ts';
 import { changeText } from '../catalogue/change.ts';
 import { entryText } from '../catalogue/entry.ts';
 import { serviceText } from '../catalogue/service.ts';
 import { MASK } from '../config/secret.tsx';
-import type { Content, Edit } from './edit.ts';
-import { changesNothing, storedOf } from './edit.ts';
+import type { Content, Edit } from '../../lib/changes/edit.ts';
+import { changesNothing, storedOf } from '../../lib/changes/edit.ts';
 
 const words = serviceText.text;
 

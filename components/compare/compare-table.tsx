@@ -2,7 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { useRef } from 'react';
-import type { Compared } from '../../lib/contract/compare.ts';
+import type { Compared } from '../../lib/changes/compare.ts';
 import { compareText } from '../catalogue/compare.ts';
 import { EnvironmentBadge } from '../config/environment.tsx';
 import { PlainValue } from '../config/plain-value.tsx';
@@ -10,7 +10,7 @@ import { MASK } from '../config/secret.tsx';
 import { cx } from '../ui/cx.ts';
 import { tableStyle } from '../ui/table.tsx';
 import { useRowKeys } from '../ui/row-keys.ts';
-import type { ComparedRow } from './plan.ts';
+import type { ComparedRow } from '../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { isMeantByAll, stateText } from './sides.ts';
 import { StateTag } from './state-tag.tsx';

@@ -2,7 +2,7 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { useRef, useState } from 'react';
-import type { Compared } from '../../lib/contract/compare.ts';
+import type { Compared } from '../../lib/changes/compare.ts';
 import { text } from '../catalogue.ts';
 import { compareText } from '../catalogue/compare.ts';
 import { entryText } from '../catalogue/entry.ts';
@@ -15,7 +15,7 @@ import { Ago } from '../time.tsx';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Link } from '../ui/link.tsx';
-import type { ComparedRow } from './plan.ts';
+import type { ComparedRow } from '../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';

@@ -1,8 +1,8 @@
 import { compareText } from '../catalogue/compare.ts';
-import { promotedDescription } from '../../lib/contract/compare.ts';
-import type { Edit } from '../change/edit.ts';
-import type { ComparedRow } from './plan.ts';
-import { isChosenWithAll } from './plan.ts';
+import { promotedDescription } from '../../lib/changes/compare.ts';
+import type { Edit } from '../../lib/changes/edit.ts';
+import type { ComparedRow } from '../../lib/changes/promotion.ts';
+import { isChosenWithAll } from '../../lib/changes/promotion.ts';
 
 /** The two sides of a comparison. Copying selected values makes the second side equal to the first. */
 export interface Sides {

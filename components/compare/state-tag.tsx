@@ -1,7 +1,7 @@
 import { CircleMinus, CirclePlus, Equal, EqualNot, Pin, Type, Lock } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { cx } from '../ui/cx.ts';
-import type { ComparedRow } from './plan.ts';
+import type { ComparedRow } from '../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { stateText } from './sides.ts';
 

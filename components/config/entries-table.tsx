@@ -7,7 +7,7 @@ import { memo, useCallback, useEffect, useMemo, useRef } from 'react';
 import type { Entry } from '../../lib/contract/model.ts';
 import type { ListedEntry } from '../../lib/queries/entries.ts';
 import { text } from '../catalogue.ts';
-import { storedOf } from '../change/edit.ts';
+import { storedOf } from '../../lib/changes/edit.ts';
 import { paths } from '../paths.ts';
 import { Ago } from '../time.tsx';
 import { cx } from '../ui/cx.ts';

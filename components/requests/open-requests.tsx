@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
 import { requestsText } from '../catalogue/requests.ts';
-import { leafOf } from '../config/stages.ts';
+import { leafOf } from '../../lib/changes/stages.ts';
 import { paths } from '../paths.ts';
 import { Link } from '../ui/link.tsx';
 import { RequestBadges } from './request-badges.tsx';

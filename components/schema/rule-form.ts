@@ -1,6 +1,6 @@
 /** Converts between JSON Schemas and the form for common rules. */
 import type { SchemaRule } from '../../lib/contract/policy.ts';
-import { suggestType } from '../../lib/values/import/suggest-type.ts';
+import { suggestType } from '../../lib/values/suggest-type.ts';
 
 export const RULE_KINDS = ['range', 'values', 'pattern', 'url', 'json'] as const;
 

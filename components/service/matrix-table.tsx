@@ -10,7 +10,7 @@ import { text } from '../catalogue.ts';
 import { entryText } from '../catalogue/entry.ts';
 import { serviceText } from '../catalogue/service.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../config/environment.tsx';
-import { leafOf } from '../config/stages.ts';
+import { leafOf } from '../../lib/changes/stages.ts';
 import type { CellEditing, CellValue } from '../config/value-cell.tsx';
 import { SecretsAmong } from '../config/secret.tsx';
 import { ValueCell } from '../config/value-cell.tsx';

@@ -2,7 +2,7 @@ import type { ReactElement } from 'react';
 import type { Namespace } from '../../lib/contract/model.ts';
 import { text } from '../catalogue.ts';
 import { EnvironmentDot } from '../config/environment.tsx';
-import { environmentsOf, leafOf, serviceOf } from '../config/stages.ts';
+import { environmentsOf, leafOf, serviceOf } from '../../lib/changes/stages.ts';
 import { paths } from '../paths.ts';
 import { buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';

@@ -1,8 +1,8 @@
 'use client';
 
 import { useMemo, useSyncExternalStore } from 'react';
-import type { Edit } from '@/components/change/edit.ts';
-import { changesNothing, editId } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
+import { changesNothing, editId } from '@/lib/changes/edit.ts';
 import { useConsole } from '../console.tsx';
 
 type Edits = ReadonlyMap<string, Edit>;

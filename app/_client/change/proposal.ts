@@ -1,4 +1,4 @@
-import type { Edit } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
 
 /** A change that waits for its review. */
 export interface Proposal {

@@ -1,5 +1,5 @@
 import { restrictedText } from '@/components/catalogue/restricted.ts';
-import type { Edit } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
 import type { ConfmanClient } from '@/lib/client/create-client.ts';
 
 /** Fetches the restricted values that edits copy. It runs before the first write, so that nothing is saved without the permission. */

@@ -1,6 +1,6 @@
 import { changeText } from '@/components/catalogue/change.ts';
-import type { SavedBatch } from '@/components/change/edit.ts';
-import { undoEdits } from '@/components/change/edit.ts';
+import type { SavedBatch } from '@/lib/changes/edit.ts';
+import { undoEdits } from '@/lib/changes/edit.ts';
 import { toast } from '@/components/ui/toast.ts';
 import { openReview } from './proposal.ts';
 

@@ -2,9 +2,9 @@
 
 import type { ReactElement } from 'react';
 import { useEffect, useState } from 'react';
-import type { Content } from '@/components/change/edit.ts';
+import type { Content } from '@/lib/changes/edit.ts';
 import { useSchemas } from '@/components/config/environment.tsx';
-import { leafOf } from '@/components/config/stages.ts';
+import { leafOf } from '@/lib/changes/stages.ts';
 import { isConfmanError } from '@/lib/client/errors.ts';
 import type { ValueFault } from '@/lib/values/fault.ts';
 import { useConsole } from '../console.tsx';

@@ -3,12 +3,12 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useMemo, useRef, useState } from 'react';
 import { changeText } from '@/components/catalogue/change.ts';
-import type { Edit, SavedBatch } from '@/components/change/edit.ts';
-import { batchesOf, editId, operationOf, storedOf } from '@/components/change/edit.ts';
+import type { Edit, SavedBatch } from '@/lib/changes/edit.ts';
+import { batchesOf, editId, operationOf, storedOf } from '@/lib/changes/edit.ts';
 import type { ReviewChoices } from '@/components/change/review-dialog.tsx';
 import type { SaveOutcome } from '@/components/entry/save-outcome.ts';
 import { isConfmanError } from '@/lib/client/errors.ts';
-import { culpritOf } from '@/lib/client/validate-batches.ts';
+import { failedOperationOf } from '@/lib/changes/validate-batches.ts';
 import { currentEntries } from '@/lib/queries/change.ts';
 import { useConsole } from '../console.tsx';
 import { outcomeOf } from '../use-save.ts';
@@ -66,7 +66,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
 
   const fail = async (error: unknown, edits: readonly Edit[]): Promise<void> => {
     const named = isConfmanError(error)
-      ? (culpritOf(error, edits.map(operationOf)) ?? edits.find(({ key }) => key === error.problem?.errors?.[0]?.key))
+      ? (failedOperationOf(error, edits.map(operationOf)) ?? edits.find(({ key }) => key === error.problem?.errors?.[0]?.key))
       : undefined;
     const failed: SaveOutcome =
       isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'out-of-date')

@@ -2,10 +2,10 @@
 
 import { useEffect, useMemo, useState } from 'react';
 import { changeText } from '@/components/catalogue/change.ts';
-import type { Edit } from '@/components/change/edit.ts';
-import { byNamespace, editId } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
+import { byNamespace, editId } from '@/lib/changes/edit.ts';
 import { usePolicies } from '@/components/config/environment.tsx';
-import { validateOperations } from '@/lib/client/validate-batches.ts';
+import { validateOperations } from '@/lib/changes/validate-batches.ts';
 import { requiredBy } from '@/lib/contract/required.ts';
 import { useConsole } from '../console.tsx';
 

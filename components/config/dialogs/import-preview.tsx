@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import type { DocumentNote } from '../../../lib/values/entry.ts';
-import type { ImportKind, ImportRow } from '../../../lib/values/import/plan-import.ts';
+import type { ImportKind, ImportRow } from '../../../lib/changes/plan-import.ts';
 import { workText } from '../../catalogue/config-work.ts';
 import type { Tone } from '../../ui/badge.tsx';
 import { Badge } from '../../ui/badge.tsx';

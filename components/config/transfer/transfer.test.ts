@@ -1,9 +1,9 @@
 import { strToU8, zipSync } from 'fflate';
 import { describe, expect, test } from 'vitest';
 import type { Entry } from '@/lib/contract/model.ts';
-import { inBatches } from '@/lib/values/import/batches.ts';
+import { inBatches } from '../../../lib/changes/batches.ts';
 import { decodeText, fileEntries, readTextFile } from './file-entries.ts';
-import { importOperations, planImport } from '@/lib/values/import/plan-import.ts';
+import { importOperations, planImport } from '../../../lib/changes/plan-import.ts';
 
 const entry = (key: string, value: string, type: Entry['type'] = 'text'): Entry => ({
   namespace: 'shop',

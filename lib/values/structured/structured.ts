@@ -1,6 +1,6 @@
 /** Writes entries as the file that a program reads: without types and descriptions, and in the shape that an import takes. */
 import { parseDocument } from '../documents.ts';
-import { planImport } from '../import/plan-import.ts';
+import { planImport } from '../../changes/plan-import.ts';
 import { writeIni } from '../ini/ini.ts';
 import { writeJson } from './json.ts';
 import { writeToml } from './toml.ts';

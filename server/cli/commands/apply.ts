@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
 import type { RequestReceipt } from '../../../lib/contract/schemas/change-requests.ts';
-import { inBatches } from '../../../lib/values/import/batches.ts';
+import { inBatches } from '../../../lib/changes/batches.ts';
 import { flagOption, refuseOptions, textOption } from '../arguments.ts';
 import { CommandError, EXIT, UsageError } from '../exit.ts';
 import { confirm, print } from '../print.ts';
@@ -10,7 +10,7 @@ import { applyPlan, operationsOf, validatePlan } from '../tree/apply-plan.ts';
 import { checkFiles } from '../tree/check-files.ts';
 import { validateLocally } from '../tree/validate-locally.ts';
 import { readPolicies } from '../read-policies.ts';
-import { groupBy } from '../tree/group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { type SourceReader, openSource } from '../tree/open-source.ts';
 import { makePlan, planReads, valueOptions } from '../tree/plan.ts';
 import { type SavedPlan, outdatedBy, overtakenIn, readSavedPlan, resumePlan, savePlan } from '../tree/saved-plan.ts';

@@ -8,7 +8,7 @@ import { CommandError, EXIT } from '../exit.ts';
 import { print } from '../print.ts';
 import type { Run } from '../program.ts';
 import { readPolicies } from '../read-policies.ts';
-import { mapConcurrently } from '../tree/concurrently.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { withClient } from './with-client.ts';
 
 /** A node validates on up to four threads. */

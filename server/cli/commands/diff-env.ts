@@ -1,5 +1,5 @@
-import { bringOperations, compareEntries, differsInValueOnly, secrecyAmong } from '../../../lib/contract/compare.ts';
-import type { Compared, ComparedKey } from '../../../lib/contract/compare.ts';
+import { promotionOperations, compareEntries, differsInValueOnly, secrecyAmong } from '../../../lib/changes/compare.ts';
+import type { Compared, ComparedKey } from '../../../lib/changes/compare.ts';
 import { isOwnKey, policyInForce } from '../../../lib/contract/policy.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../lib/contract/schemas/common.ts';
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, warnOfOptions } from '../arguments.ts';
@@ -101,7 +101,7 @@ async function revealed(client: Connection['client'], from: string, row: Row): P
 
 async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly Row[]): Promise<void> {
   const { client, write, output } = connection;
-  const operations = bringOperations(await Promise.all(rows.map(async (row) => revealed(client, from, row))));
+  const operations = promotionOperations(await Promise.all(rows.map(async (row) => revealed(client, from, row))));
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
     return;

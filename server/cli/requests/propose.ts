@@ -5,13 +5,13 @@ import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { NewChangeRequest, RequestReceipt, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
-import { inBatches } from '../../../lib/values/import/batches.ts';
+import { inBatches } from '../../../lib/changes/batches.ts';
 import { confirmOption, flagOption, textOption } from '../arguments.ts';
 import type { Connection } from '../connect.ts';
 import { CommandError, UsageError, exitCodeOf, explain } from '../exit.ts';
 import { print } from '../print.ts';
 import type { Run } from '../program.ts';
-import { groupBy } from '../tree/group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { Kept, Superseding } from './supersede.ts';
 
 type Changes = readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[];

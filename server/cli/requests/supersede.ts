@@ -12,9 +12,9 @@ import { flagOption, textOption } from '../arguments.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
 import { preview } from '../text-table.ts';
-import { mapConcurrently } from '../tree/concurrently.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import type { Coverage } from '../tree/coverage.ts';
-import { groupBy } from '../tree/group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { NAMESPACES_AT_ONCE, planReads } from '../tree/plan.ts';
 import type { Note } from '../tree/source.ts';
 

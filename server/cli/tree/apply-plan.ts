@@ -1,17 +1,17 @@
 /** Sends a plan to the cluster: as dry runs to validate it, and as writes. */
-import { culpritOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../lib/client/validate-batches.ts';
-import { inBatches } from '../../../lib/values/import/batches.ts';
+import { failedOperationOf, isRefusal, sendAccepted, sendBatch, validateOperations } from '../../../lib/changes/validate-batches.ts';
+import { inBatches } from '../../../lib/changes/batches.ts';
 import { confirmOption, textOption } from '../arguments.ts';
 import { explain } from '../exit.ts';
-import { mapConcurrently } from './concurrently.ts';
-import { groupBy } from './group-by.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { keepsValue, NAMESPACES_AT_ONCE } from './plan.ts';
 import { Progress } from './progress.ts';
 import { refusalsOf } from './refusals.ts';
 import { NEEDS } from './validate-locally.ts';
 import { lineFinderIn } from './value-line.ts';
 import type { ConfmanError } from '../../../lib/client/errors.ts';
-import type { BatchOptions, Refusals } from '../../../lib/client/validate-batches.ts';
+import type { BatchOptions, Refusals } from '../../../lib/changes/validate-batches.ts';
 import type { BatchOperation } from '../../../lib/contract/schemas/entries.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../program.ts';
@@ -124,7 +124,7 @@ async function sendWhole(
     return new Map();
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    const culprit = culpritOf(error, batch);
+    const culprit = failedOperationOf(error, batch);
     if (culprit !== undefined) return new Map([[culprit.key, error]]);
     if (!split || error.status !== 413 || batch.length === 1) return new Map(batch.map(({ key }) => [key, error]));
     const first = await sendWhole(batch.slice(0, batch.length >> 1), send, split);

@@ -3,7 +3,7 @@ import { schemasOfKey } from '../../../lib/contract/policy.ts';
 import { missingKeys } from '../../../lib/contract/required.ts';
 import { ambiguousScalar } from '../../../lib/values/ambiguous-yaml.ts';
 import { checkFlattened } from './flattened.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { importShape } from './shape-options.ts';
 import { originOf } from './source.ts';
 import type { PolicyOf } from '../../../lib/contract/policy.ts';

@@ -1,7 +1,7 @@
 /** With `--flatten`, a schema for `db` no longer matches the keys `db/…`. This validates the document that they make up. */
 import { isRestrictedKey, policyInForce, schemasOfKey } from '../../../lib/contract/policy.ts';
 import { instancesOf } from '../../../lib/values/schema/instances.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { mismatchText } from './refusals.ts';
 import { originOf } from './source.ts';
 import { validateValue } from './validate-locally.ts';

@@ -1,7 +1,7 @@
 /** Decides which of the entries that a source lacks are deleted. */
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { flagOption, listOption, warnOfOptions } from '../arguments.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { originOf } from './source.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
 import type { Run } from '../program.ts';

@@ -6,7 +6,7 @@ import { EXIT } from '../exit.ts';
 import { unifiedDiff } from '../line-diff.ts';
 import { readPolicies } from '../read-policies.ts';
 import { printable } from '../text-table.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { actionOf, planReads } from './plan.ts';
 import { locationOf } from './source.ts';
 import type { Connection } from '../connect.ts';

@@ -6,7 +6,7 @@ import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { matchValues } from '../../schema-match/match-job.ts';
 import { textOf, toSchemaErrors } from '../../schema-match/schema-errors.ts';
 import { confirmOption } from '../arguments.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { mismatchRefusals } from './refusals.ts';
 import { originOf } from './source.ts';
 import { lineFinderIn } from './value-line.ts';

@@ -6,7 +6,7 @@ import type { ReactElement } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
 import { useLiveEvents } from '@/app/_client/live.tsx';
 import { readersText } from '@/components/catalogue/readers.ts';
-import { leafOf } from '@/components/config/stages.ts';
+import { leafOf } from '@/lib/changes/stages.ts';
 import { ReadersCount } from '@/components/entry/readers-count.tsx';
 import { paths } from '@/components/paths.ts';
 import { Link } from '@/components/ui/link.tsx';

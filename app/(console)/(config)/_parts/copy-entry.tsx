@@ -12,7 +12,7 @@ import { useMay } from '@/app/_client/use-may.ts';
 import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
 import { workText } from '@/components/catalogue/config-work.ts';
 import { restrictedText } from '@/components/catalogue/restricted.ts';
-import type { Edit } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
 import { usePolicyOf } from '@/components/config/environment.tsx';
 import { nearNames } from '@/components/near-names.ts';
 import { paths } from '@/components/paths.ts';

@@ -9,7 +9,7 @@ import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
 import { text } from '@/components/catalogue.ts';
 import { EnvironmentBadge, EnvironmentLine } from '@/components/config/environment.tsx';
 import { NamespaceMenu } from '@/components/config/namespace-menu.tsx';
-import { leafOf, partnersOf, serviceOf } from '@/components/config/stages.ts';
+import { leafOf, partnersOf, serviceOf } from '@/lib/changes/stages.ts';
 import { paths } from '@/components/paths.ts';
 import { Button, buttonStyle } from '@/components/ui/button.tsx';
 import { LinkTabs } from '@/components/ui/link-tabs.tsx';

@@ -6,15 +6,15 @@ import { Review } from '@/app/_client/change/review.tsx';
 import { text } from '@/components/catalogue.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
 import { serviceText } from '@/components/catalogue/service.ts';
-import type { Edit } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
 import { EnvironmentBadge } from '@/components/config/environment.tsx';
-import { leafOf } from '@/components/config/stages.ts';
+import { leafOf } from '@/lib/changes/stages.ts';
 import { Field, NativeSelect, TextArea, TextInput } from '@/components/ui/field.tsx';
 import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
 import type { EntryType } from '@/lib/contract/model.ts';
 import { ENTRY_TYPES } from '@/lib/contract/model.ts';
 import { isKey, keyFault } from '@/lib/contract/names.ts';
-import { suggestType } from '@/lib/values/import/suggest-type.ts';
+import { suggestType } from '@/lib/values/suggest-type.ts';
 
 const words = serviceText.newKey;
 

@@ -15,7 +15,7 @@ import { serviceText } from '@/components/catalogue/service.ts';
 import { ImportPreview } from '@/components/config/dialogs/import-preview.tsx';
 import { usePolicies } from '@/components/config/environment.tsx';
 import { ImportSourceFields } from '@/components/config/dialogs/import-source.tsx';
-import { isProduction, leafOf } from '@/components/config/stages.ts';
+import { isProduction, leafOf } from '@/lib/changes/stages.ts';
 import { paths } from '@/components/paths.ts';
 import { CheckField, NameField } from '@/components/ui/form-fields.tsx';
 import { namespaceFault } from '@/lib/contract/names.ts';

@@ -7,7 +7,7 @@ import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
 import { text } from '@/components/catalogue.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
 import { serviceText } from '@/components/catalogue/service.ts';
-import { editId, storedOf } from '@/components/change/edit.ts';
+import { editId, storedOf } from '@/lib/changes/edit.ts';
 import { ChangesIn } from '@/components/config/environment.tsx';
 import { Secret } from '@/components/config/secret.tsx';
 import type { CellEditing, CellValue } from '@/components/config/value-cell.tsx';

@@ -9,8 +9,8 @@ import { useDeleteNamespace, useEditNamespace, useExport } from '@/app/_client/u
 import { importEdits, useImport } from '@/app/_client/use-import.ts';
 import { usePolicy } from '@/app/_client/use-policy.ts';
 import { workText } from '@/components/catalogue/config-work.ts';
-import type { Edit } from '@/components/change/edit.ts';
-import { storedOf } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
+import { storedOf } from '@/lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from '@/components/config/dialogs/delete-namespace-dialog.tsx';
 import { EditNamespaceDialog } from '@/components/config/dialogs/edit-namespace-dialog.tsx';
 import { ExportDialog } from '@/components/config/dialogs/export-dialog.tsx';

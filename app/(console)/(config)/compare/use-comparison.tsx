@@ -6,13 +6,13 @@ import { useMemo } from 'react';
 import { useConsole } from '@/app/_client/console.tsx';
 import { ReadNotices } from '@/app/_client/read-notices.tsx';
 import { readState } from '@/app/_client/read-state.ts';
-import type { ComparedRow } from '@/components/compare/plan.ts';
-import { rowsOf } from '@/components/compare/plan.ts';
+import type { ComparedRow } from '@/lib/changes/promotion.ts';
+import { comparedRows } from '@/lib/changes/promotion.ts';
 import type { Sides } from '@/components/compare/sides.ts';
 import { useEnvironment } from '@/components/config/environment.tsx';
 import { isConfmanError } from '@/lib/client/errors.ts';
 import type { AnswerMeta } from '@/lib/client/types.ts';
-import { compareEntries } from '@/lib/contract/compare.ts';
+import { compareEntries } from '@/lib/changes/compare.ts';
 import type { Entry } from '@/lib/contract/model.ts';
 import { wholeQuery } from '@/lib/queries/compare.ts';
 
@@ -39,7 +39,11 @@ export function useComparison({ kind, from, to }: Sides, at: string | null): Com
   const toPolicy = useEnvironment(to);
   const times = kind === 'times';
   const compare = (before: readonly Entry[], after: readonly Entry[]): readonly ComparedRow[] =>
-    rowsOf(compareEntries(before, after), times ? { ...fromPolicy, own: [] } : fromPolicy, times ? { ...toPolicy, own: [] } : toPolicy);
+    comparedRows(
+      compareEntries(before, after),
+      times ? { ...fromPolicy, own: [] } : fromPolicy,
+      times ? { ...toPolicy, own: [] } : toPolicy,
+    );
   // A namespace that did not exist at one of the two times had no entries then.
   const isEmpty = (error: unknown): boolean => times && isConfmanError(error, 'namespace-not-found');
   const entries = [left, right].map(({ data, error }) => (isEmpty(error) ? NONE : data?.data));

@@ -5,7 +5,7 @@ import { useRef } from 'react';
 import { useSnapshot } from '@/app/_client/change/use-snapshot.tsx';
 import { restrictedText } from '@/components/catalogue/restricted.ts';
 import { EditList } from '@/components/change/edit-list.tsx';
-import type { Edit } from '@/components/change/edit.ts';
+import type { Edit } from '@/lib/changes/edit.ts';
 import { Dialog, DialogBody } from '@/components/ui/dialog.tsx';
 import type { ChangeRequest } from '@/lib/contract/schemas/change-requests.ts';
 

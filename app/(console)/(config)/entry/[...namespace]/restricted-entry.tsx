@@ -6,8 +6,8 @@ import { RestrictedValue } from '@/app/(console)/(config)/_parts/restricted-valu
 import { openReview } from '@/app/_client/change/proposal.ts';
 import { text } from '@/components/catalogue.ts';
 import { restrictedText as words } from '@/components/catalogue/restricted.ts';
-import type { StoredContent } from '@/components/change/edit.ts';
-import { storedOf } from '@/components/change/edit.ts';
+import type { StoredContent } from '@/lib/changes/edit.ts';
+import { storedOf } from '@/lib/changes/edit.ts';
 import { Button } from '@/components/ui/button.tsx';
 import { Field, TextArea } from '@/components/ui/field.tsx';
 import { useHydrated } from '@/components/ui/use-hydrated.ts';

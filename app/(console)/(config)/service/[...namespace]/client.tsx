@@ -13,7 +13,7 @@ import { useNamespaceNames } from '@/app/_client/use-namespace-names.ts';
 import { text } from '@/components/catalogue.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
 import { EnvironmentBadge } from '@/components/config/environment.tsx';
-import { environmentsOf } from '@/components/config/stages.ts';
+import { environmentsOf } from '@/lib/changes/stages.ts';
 import { paths } from '@/components/paths.ts';
 import { ServiceCards } from '@/components/service/service-cards.tsx';
 import { Button } from '@/components/ui/button.tsx';

@@ -13,7 +13,7 @@ import { useMayIn } from '@/app/_client/use-may.ts';
 import { text } from '@/components/catalogue.ts';
 import { serviceText } from '@/components/catalogue/service.ts';
 import { EmptyState } from '@/components/config/empty-state.tsx';
-import { leafOf } from '@/components/config/stages.ts';
+import { leafOf } from '@/lib/changes/stages.ts';
 import { paths } from '@/components/paths.ts';
 import { MatrixTable } from '@/components/service/matrix-table.tsx';
 import { Button } from '@/components/ui/button.tsx';

@@ -13,7 +13,7 @@ import { useMay } from '@/app/_client/use-may.ts';
 import { changeText } from '@/components/catalogue/change.ts';
 import { entryText } from '@/components/catalogue/entry.ts';
 import { serviceText } from '@/components/catalogue/service.ts';
-import type { StoredContent } from '@/components/change/edit.ts';
+import type { StoredContent } from '@/lib/changes/edit.ts';
 import { editsOfText, toText } from '@/components/change/text-mode.ts';
 import { useEnvironment } from '@/components/config/environment.tsx';
 import { CodeEditor } from '@/components/entry/code-editor.tsx';

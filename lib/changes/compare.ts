@@ -1,9 +1,9 @@
 /** Compares the entries of two namespaces. */
-import type { Entry, EntryType } from './model.ts';
-import type { Patterns } from './policy.ts';
-import { masksAmong, type Secrecy, secrecyOf } from './secrets.ts';
-import type { BatchOperation } from './schemas/entries.ts';
-import { type Withheld, haveSameSource, withheldOf } from './restricted.ts';
+import type { Entry, EntryType } from '../contract/model.ts';
+import type { Patterns } from '../contract/policy.ts';
+import { masksAmong, type Secrecy, secrecyOf } from '../contract/secrets.ts';
+import type { BatchOperation } from '../contract/schemas/entries.ts';
+import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
 
 /** The entry of a key in one of the two namespaces. */
 export interface Compared extends Withheld {
@@ -107,7 +107,7 @@ export function promotedDescription({ left, right }: Pick<ComparedKey, 'left' | 
  * Returns the operations that make the right side equal to the left one. Each of them requires the version that was compared, so that no
  * later change is overwritten.
  */
-export function bringOperations(compared: readonly ComparedKey[]): readonly BatchOperation[] {
+export function promotionOperations(compared: readonly ComparedKey[]): readonly BatchOperation[] {
   return compared.flatMap(({ key, state, left, right }): readonly BatchOperation[] => {
     if (state === 'same') return [];
     if (left === null) return right === null ? [] : [{ op: 'delete', key, ifMatch: right.version }];

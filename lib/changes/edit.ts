@@ -1,10 +1,10 @@
 /** The model behind every change in the console: a list of edits, each bound to the version that the user saw. */
-import type { RequestName } from '../../lib/client/resources/change-requests.ts';
-import type { Entry, EntryType, Revision } from '../../lib/contract/model.ts';
-import type { BatchOperation } from '../../lib/contract/schemas/entries.ts';
-import { inBatches } from '../../lib/values/import/batches.ts';
-import { byStage } from '../config/stages.ts';
-import { type Withheld, haveSameSource, withheldOf } from '../../lib/contract/restricted.ts';
+import type { RequestName } from '../client/resources/change-requests.ts';
+import type { Entry, EntryType, Revision } from '../contract/model.ts';
+import type { BatchOperation } from '../contract/schemas/entries.ts';
+import { inBatches } from './batches.ts';
+import { byStage } from './stages.ts';
+import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
 
 export interface Content extends Withheld {
   readonly value: string;

@@ -1,7 +1,7 @@
-import type { ComparedKey, ComparedState } from '../../lib/contract/compare.ts';
-import { differsInValueOnly, secrecyAmong } from '../../lib/contract/compare.ts';
-import type { PolicyInForce } from '../../lib/contract/policy.ts';
-import { isOwnKey } from '../../lib/contract/policy.ts';
+import type { ComparedKey, ComparedState } from './compare.ts';
+import { differsInValueOnly, secrecyAmong } from './compare.ts';
+import type { PolicyInForce } from '../contract/policy.ts';
+import { isOwnKey } from '../contract/policy.ts';
 
 /** A key that was compared between two sides. */
 export interface ComparedRow extends ComparedKey {
@@ -14,7 +14,7 @@ export interface ComparedRow extends ComparedKey {
 }
 
 /** Adds to each key whether it is environment-specific or secret according to the policies of either side. */
-export function rowsOf(
+export function comparedRows(
   keys: readonly ComparedKey[],
   left: Pick<PolicyInForce, 'own' | 'secret'>,
   right: Pick<PolicyInForce, 'own' | 'secret'>,

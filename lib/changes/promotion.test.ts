@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { bringOperations, compareEntries } from '../../lib/contract/compare.ts';
-import type { Entry } from '../../lib/contract/model.ts';
-import { partnersOf } from '../config/stages.ts';
-import { countStates, isChosenWithAll, rowsOf } from './plan.ts';
+import { promotionOperations, compareEntries } from './compare.ts';
+import type { Entry } from '../contract/model.ts';
+import { partnersOf } from './stages.ts';
+import { countStates, isChosenWithAll, comparedRows } from './promotion.ts';
 
 function entry(key: string, value: string, version = '2:1'): Entry {
   return { namespace: 'n', key, value, type: 'text', revision: 1, version, createdAt: '', updatedAt: '', updatedBy: '', message: '' };
@@ -16,11 +16,15 @@ const production = [
   entry('pool', '20', '2:9'),
   entry('same', '1'),
 ];
-const rows = rowsOf(compareEntries(staging, production), { own: [], secret: [] }, { own: [{ value: 'db/url', from: 'shop' }], secret: [] });
+const rows = comparedRows(
+  compareEntries(staging, production),
+  { own: [], secret: [] },
+  { own: [{ value: 'db/url', from: 'shop' }], secret: [] },
+);
 
 describe('bringing over', () => {
   test('is bound to what was shown, and deletes what the other side does not have', () => {
-    expect(bringOperations(rows)).toEqual([
+    expect(promotionOperations(rows)).toEqual([
       { op: 'put', key: 'api/token', value: 'a', type: 'text', ifMatch: '2:6' },
       { op: 'put', key: 'db/url', value: 'staging', type: 'text', ifMatch: '2:7' },
       { op: 'put', key: 'new', value: 'x', type: 'text', ifNoneMatch: '*' },
@@ -38,7 +42,7 @@ describe('bringing over', () => {
 test('an environment-specific key still counts if it is missing or has another type', () => {
   const policy = { own: [{ value: '*/url', from: '' }], secret: [] };
   const compared = compareEntries([entry('a/url', '1'), entry('b/url', '1')], [{ ...entry('b/url', '2'), type: 'number' }]);
-  expect(rowsOf(compared, policy, policy).map(isChosenWithAll)).toEqual([true, true]);
+  expect(comparedRows(compared, policy, policy).map(isChosenWithAll)).toEqual([true, true]);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { compareEntries } from './compare.ts';
-import type { Entry, EntryType } from './model.ts';
+import type { Entry, EntryType } from '../contract/model.ts';
 
 function entry(key: string, value: string, type: EntryType = 'text'): Entry {
   return { namespace: 'n', key, value, type, revision: 1, version: '2:1', createdAt: '', updatedAt: '', updatedBy: '', message: '' };

@@ -1,12 +1,12 @@
 /** The import planner of the CLI and the console: decides what an import does to each key of one namespace. */
-import { keyFault } from '../../contract/names.ts';
-import { checkValue } from '../check-value.ts';
-import { valueOfFile } from '../file-type.ts';
-import { CONFLICT, conflictLine } from '../whole-file.ts';
-import { suggestType } from './suggest-type.ts';
-import type { Entry, EntryType } from '../../contract/model.ts';
-import type { BatchOperation } from '../../contract/schemas/entries.ts';
-import type { ParsedEntry } from '../entry.ts';
+import { keyFault } from '../contract/names.ts';
+import { checkValue } from '../values/check-value.ts';
+import { valueOfFile } from '../values/file-type.ts';
+import { CONFLICT, conflictLine } from '../values/whole-file.ts';
+import { suggestType } from '../values/suggest-type.ts';
+import type { Entry, EntryType } from '../contract/model.ts';
+import type { BatchOperation } from '../contract/schemas/entries.ts';
+import type { ParsedEntry } from '../values/entry.ts';
 
 export type ImportKind = 'added' | 'changed' | 'equal' | 'refused';
 

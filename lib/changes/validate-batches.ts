@@ -1,10 +1,10 @@
 /** Finds out which operations on a namespace the server refuses. Shared by the imports of the CLI and the console. */
-import { fitsInBatch, inBatches } from '../values/import/batches.ts';
-import { isConfmanError } from './errors.ts';
+import { fitsInBatch, inBatches } from './batches.ts';
+import { isConfmanError } from '../client/errors.ts';
 import type { BatchOperation } from '../contract/schemas/entries.ts';
-import type { ConfmanClient } from './create-client.ts';
-import type { ConfmanError } from './errors.ts';
-import type { ConfirmedWriteOptions } from './types.ts';
+import type { ConfmanClient } from '../client/create-client.ts';
+import type { ConfmanError } from '../client/errors.ts';
+import type { ConfirmedWriteOptions } from '../client/types.ts';
 
 /** Errors by key. Operations that were refused together share one error object. */
 export type Refusals = ReadonlyMap<string, ConfmanError>;
@@ -51,7 +51,7 @@ export async function sendAccepted(
     return new Map();
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    const culprit = culpritOf(error, batch);
+    const culprit = failedOperationOf(error, batch);
     const rest = batch.filter((operation) => operation !== culprit);
     if (culprit !== undefined) return new Map([[culprit.key, error], ...(await sendAccepted(rest, send))]);
     // Only errors about values are bisected: smaller batches would bypass the confirmation of mass deletions.
@@ -67,7 +67,7 @@ export function isRefusal(error: unknown): error is ConfmanError {
 }
 
 /** Returns the operation that an error names. */
-export function culpritOf({ problem }: ConfmanError, batch: readonly BatchOperation[]): BatchOperation | undefined {
+export function failedOperationOf({ problem }: ConfmanError, batch: readonly BatchOperation[]): BatchOperation | undefined {
   const pointed = /^\/operations\/(\d+)(?:\/|$)/.exec(problem?.errors?.[0]?.pointer ?? '')?.[1];
   return batch[problem?.operation ?? Number(pointed)];
 }

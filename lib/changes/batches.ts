@@ -1,4 +1,4 @@
-import type { BatchOperation } from '../../contract/schemas/entries.ts';
+import type { BatchOperation } from '../contract/schemas/entries.ts';
 
 /**
  * Limits of the API for one batch. They are the same as in `lib/contract/schemas/common.ts`, which browsers do not load because it imports
