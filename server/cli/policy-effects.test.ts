@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { PolicyChange } from '../../lib/contract/schemas/policies.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 
-const cli = new CliFixture({ drivesMoves: true });
+const cli = new CliFixture({ runsJobs: true });
 const { confman, stored } = cli;
 const change = async (line: string): Promise<PolicyChange> => JSON.parse((await confman(`${line} -o json`)).stdout) as PolicyChange;
 const policyOf = async (path: string): Promise<string> => (await confman(`policy get ${path}`)).stdout;

@@ -3,7 +3,7 @@ import { until } from '../../e2e/cluster/until.ts';
 import { WebhookReceiver } from '../http/testing/webhook-receiver.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 
-const cli = new CliFixture({ drivesMoves: true, settings: { webhookAllow: ['127.0.0.1'] } });
+const cli = new CliFixture({ runsJobs: true, settings: { webhookAllow: ['127.0.0.1'] } });
 const out = async (line: string): Promise<string> => (await cli.confman(`webhooks ${line}`)).stdout;
 
 test('manages a webhook from its creation to its deletion', async () => {

@@ -27,7 +27,7 @@ import type { Services } from '../services/context.ts';
 import { CLUSTER_GROUP } from '../services/access/place.ts';
 import { ServiceError } from '../services/errors.ts';
 import { clusterIdOf } from '../services/access-keys/session.ts';
-import { startMoves } from '../services/moves/start.ts';
+import { startJobs } from '../features/jobs.ts';
 import { PathWaits } from '../services/paths/path-waits.ts';
 import { Readers } from '../services/streams/readers.ts';
 import { StatusFeed } from '../services/streams/status-feed.ts';
@@ -54,7 +54,7 @@ import type { ApiRuntime, ApiSettings } from './runtime.ts';
 import { VersionHeaders } from './version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from '../services/users/password-sign-in.ts';
-import { EnginePorts } from '../services/moves/engine-ports.ts';
+import { EngineGroupClient } from '../jobs/engine-group-client.ts';
 import { Instances } from '../services/rollouts/instances.ts';
 import { Selections } from '../services/rollouts/selections.ts';
 import { activeStates } from '../services/rollouts/status.ts';
@@ -74,7 +74,7 @@ export interface ApiOptions {
   /** Thread that judges large values; null judges them on this one. */
   readonly valueThread?: ValueThread | null | undefined;
   /** Whether to drive the cluster's moves while this node leads it. Only one thread of a node may do so. */
-  readonly drivesMoves?: boolean | undefined;
+  readonly runsJobs?: boolean | undefined;
   /** Tells when the certificates of this node run out. */
   readonly certificateExpiries?: MetricSources['certificateExpiries'] | undefined;
 }
@@ -127,7 +127,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
   addRoutes(app, api, routes);
   addConsulRoutes(app, api);
 
-  let moves: ReturnType<typeof startMoves> | null = null;
+  let moves: ReturnType<typeof startJobs> | null = null;
   const teller = new SignInTeller(engine, api.signIns, (options.sources ?? SYSTEM_SOURCES).randomBytes);
   let writingDown: NodeJS.Timeout | null = null;
   app.addHook('onReady', (done) => {
@@ -137,8 +137,8 @@ export function createApi(options: ApiOptions): FastifyInstance {
       void api.services.readAudit.flush();
     }, WRITE_DOWN_MS);
     writingDown.unref();
-    if (options.drivesMoves === true)
-      moves = startMoves(api.services, options.logger, stop.signal, api.settings.allowedOrigins[0] ?? api.settings.advertiseUrl);
+    if (options.runsJobs === true)
+      moves = startJobs(api.services, options.logger, stop.signal, api.settings.allowedOrigins[0] ?? api.settings.advertiseUrl);
     done();
   });
   app.addHook('preClose', (done) => {
@@ -203,7 +203,7 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
   const services: Services = {
     ...access,
     instances: new Instances(engine, readers, tickMs),
-    selections: new Selections(access, new EnginePorts({ engine, remote: access.remote, tickMs, stopping })),
+    selections: new Selections(access, new EngineGroupClient({ engine, remote: access.remote, tickMs, stopping })),
     settings,
     sources,
     accessRules,

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { Passwords } from '../auth/passwords.ts';
 import { AccessBed, type Credential, PASSWORD, bearer } from './testing/access-bed.ts';
-import { MoveDriver } from './testing/drive-move.ts';
+import { ShardJob } from './testing/drive-move.ts';
 
 const REQUESTS = '/namespaces/shop/change-requests';
 const rule = (username: string, role = 'editor'): object => ({ issuer: 'local', when: [{ claim: 'sub', is: username }], role });
@@ -47,7 +47,7 @@ test.each(['before', 'after'])('a new user inherits no draft or approval, in a g
   const move = async (): Promise<void> => {
     await bed.ok('POST /cluster/groups', { id: 'shop' });
     await bed.ok('PUT /cluster/routes', { prefix: 'shop', group: 'shop' });
-    await new MoveDriver(bed.apis.cluster).driveAll();
+    await new ShardJob(bed.apis.cluster).driveAll();
   };
   if (when === 'before') await move();
   const left = await withRequests(bed, await bed.localUser('ana'));

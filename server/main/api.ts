@@ -33,7 +33,7 @@ function apiSettings(settings: NodeSettings): ApiSettings {
 /**
  * Creates the API of this node over an engine client of the calling thread. The main thread and the web thread both use it.
  *
- * @param drivesMoves whether this thread drives the cluster's moves; true in only one thread of a node
+ * @param runsJobs whether this thread drives the cluster's moves; true in only one thread of a node
  */
 export function nodeApi(
   engine: Engine,
@@ -41,7 +41,7 @@ export function nodeApi(
   secret: string,
   version: string,
   logger: pino.Logger,
-  drivesMoves: boolean,
+  runsJobs: boolean,
 ): FastifyInstance {
   return createApi({
     engine,
@@ -50,7 +50,7 @@ export function nodeApi(
     acceptedSecrets: settings.acceptedSecrets,
     logger,
     version,
-    drivesMoves,
+    runsJobs,
     certificateExpiries: () => certificateExpiries(settings),
     valueThread: { url: new URL('./value-thread.mjs', import.meta.url) },
   });

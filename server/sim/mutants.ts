@@ -189,7 +189,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'a copy that is not finished behind the fence',
     rule: 'S2',
-    file: 'server/services/moves/drive.ts',
+    file: 'server/features/shards/move-attempt.ts',
     find: 'const page = await this.#copyPage(fence.index);',
     put: 'const page = this.#taken?.cursor ? { done: true, rows: 0, cursor: this.#taken.cursor } : await this.#copyPage(fence.index);',
     alarm: /is lost|has the revisions|which was|where #\d+ had been seen/,

@@ -13,7 +13,7 @@ export type Files = Readonly<Record<string, string>>;
 
 class PipelineBed {
   readonly SOURCE = 'config --documents --prefix shop --prune';
-  readonly cli = new CliFixture({ drivesMoves: true });
+  readonly cli = new CliFixture({ runsJobs: true });
   readonly stored = this.cli.stored;
   readonly #keys = new Map([['root', apiKey]]);
 

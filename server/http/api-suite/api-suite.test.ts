@@ -3,7 +3,7 @@ import { afterAll, beforeAll } from 'vitest';
 import { startTestApis } from '../testing/test-api.ts';
 import { runApiSuite } from './run-api-suite.ts';
 
-const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], lab: true, drivesMoves: true });
+const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], lab: true, runsJobs: true });
 let urls: readonly string[] = [];
 
 beforeAll(async () => {

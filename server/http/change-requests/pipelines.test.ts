@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { type Reviewed, put, reviewBed } from '../testing/review-bed.ts';
 
-const reviewed = reviewBed({ drivesMoves: true });
+const reviewed = reviewBed({ runsJobs: true });
 const APPLY = { origin: 'apply' };
 const reason = 'A later commit';
 

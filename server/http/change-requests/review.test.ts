@@ -6,7 +6,7 @@ import { EventReader } from '../testing/sse.ts';
 import { expectProblem } from '../testing/suite-api.ts';
 import { groupRule, signInUser } from '../testing/test-users.ts';
 
-const reviewed = reviewBed({ drivesMoves: true });
+const reviewed = reviewBed({ runsJobs: true });
 const BY_LEADS = { review: { approvals: 1, approvers: ['leads'] } };
 const SOON = { timeout: 20_000 };
 

@@ -3,7 +3,7 @@ import { EncryptionError } from '../../encryption/envelope.ts';
 import { Keyring } from '../../encryption/keyring.ts';
 import { put, reviewBed } from '../testing/review-bed.ts';
 
-const reviewed = reviewBed({ drivesMoves: true });
+const reviewed = reviewBed({ runsJobs: true });
 
 test.each([
   ['decryption-failed', 'open'],

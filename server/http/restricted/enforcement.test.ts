@@ -7,7 +7,7 @@ import { groupRule, signInUser } from '../testing/test-users.ts';
 
 const VALUE = 'correct horse battery staple';
 const POLICY = { restricted: ['**password**'] };
-const make = reviewBed({ drivesMoves: true });
+const make = reviewBed({ runsJobs: true });
 
 async function start() {
   const shop = await make(POLICY);

@@ -4,7 +4,7 @@ import { entry, shardsBed } from '../testing/shards-bed.ts';
 import { EventReader } from '../testing/sse.ts';
 import { expectProblem } from '../testing/suite-api.ts';
 
-const bed = shardsBed(() => ({ drivesMoves: true }));
+const bed = shardsBed(() => ({ runsJobs: true }));
 const SHOP = '/api/v1/namespaces/shop';
 
 async function moveShop(group: string): Promise<void> {

@@ -3,10 +3,10 @@ import { must } from '../../../lib/kernel/assert.ts';
 import type { TestCluster } from '../../engine/testing/test-cluster.ts';
 import type { MoveCursor } from '../../shards/import.ts';
 import type { RegistryMove } from '../../shards/registry.ts';
-import { retire } from '../../services/moves/retire.ts';
+import { retire } from '../../features/shards/retire.ts';
 import type { CommandBody, CommandResult } from '../../state/types.ts';
 
-export class MoveDriver {
+export class ShardJob {
   readonly #cluster: TestCluster;
 
   constructor(cluster: TestCluster) {

@@ -3,9 +3,9 @@ import { expect, onTestFinished } from 'vitest';
 import type { EncryptionStatus } from '../../../lib/contract/schemas/encryption.ts';
 import { idOfKey } from '../../encryption/keyring.ts';
 import { accessTo } from '../../services/access/access.ts';
-import { EncryptionDriver } from '../../services/encryption/driver.ts';
-import { EnginePorts } from '../../services/moves/engine-ports.ts';
-import type { MovePorts } from '../../services/moves/ports.ts';
+import { EncryptionJob } from '../../features/encryption/job.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import { connectMemory } from '../../state/database.ts';
 import { Reviewed } from './review-bed.ts';
 import { ShardsBed, entry } from './shards-bed.ts';
@@ -64,16 +64,16 @@ export class EncryptionBed extends Reviewed {
   }
 
   /** Makes one round with a new driver, as after a change of leader. @param before runs between each read and its proposal */
-  async step(before?: (...proposal: Parameters<MovePorts['propose']>) => unknown): Promise<boolean> {
+  async step(before?: (...proposal: Parameters<GroupClient['propose']>) => unknown): Promise<boolean> {
     const engine = this.bed.apis.cluster.engine('n1');
     const { remote } = accessTo(engine, TEST_SETTINGS, () => 0);
-    const ports = new EnginePorts({ engine, remote, tickMs: () => 0, stopping: new AbortController().signal });
+    const ports = new EngineGroupClient({ engine, remote, tickMs: () => 0, stopping: new AbortController().signal });
     const propose = ports.propose.bind(ports);
     ports.propose = async (group, body) => {
       await before?.(group, body);
       return propose(group, body);
     };
-    return new EncryptionDriver(engine, ports).step();
+    return new EncryptionJob(engine, ports).step();
   }
 
   async settle(before?: Parameters<EncryptionBed['step']>[0]): Promise<void> {

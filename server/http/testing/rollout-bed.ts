@@ -74,7 +74,7 @@ export function rolloutBed(options: TestApiOptions = {}): (policy?: object) => P
   let skippedMs = 0;
   const reviewed = reviewBed({
     ...options,
-    drivesMoves: true,
+    runsJobs: true,
     sources: { ...SYSTEM_SOURCES, tickMs: () => performance.now() + skippedMs },
   });
   const beds: RolloutBed[] = [];

@@ -1,6 +1,6 @@
 /** Three nodes in one process with a driver of moves, for tests of groups. Each test gets new ones. */
 import { afterEach, beforeEach, expect } from 'vitest';
-import { MoveDriver } from './drive-move.ts';
+import { ShardJob } from './drive-move.ts';
 import type { Received } from './sse.ts';
 import { SuiteApi, type SuiteAnswer } from './suite-api.ts';
 import { startTestApis } from './test-api.ts';
@@ -10,13 +10,13 @@ export class ShardsBed {
   readonly apis: TestApis;
   readonly urls: readonly string[];
   readonly api: SuiteApi;
-  readonly driver: MoveDriver;
+  readonly driver: ShardJob;
 
   private constructor(apis: TestApis, urls: readonly string[]) {
     this.apis = apis;
     this.urls = urls;
     this.api = new SuiteApi({ name: 'shards', baseUrl: () => urls[0]!, adminKey: () => apis.adminKey });
-    this.driver = new MoveDriver(apis.cluster);
+    this.driver = new ShardJob(apis.cluster);
   }
 
   static async start(options: TestApiOptions = {}): Promise<ShardsBed> {

@@ -41,7 +41,7 @@ export interface TestApiOptions extends TestClusterOptions {
   readonly settings?: Partial<ApiSettings> | undefined;
   readonly sources?: Sources | undefined;
   /** Whether the leader drives moves and automatic publications by itself. */
-  readonly drivesMoves?: boolean | undefined;
+  readonly runsJobs?: boolean | undefined;
   /** Called with every line that the nodes log. */
   readonly logged?: ((line: string) => void) | undefined;
 }
@@ -60,7 +60,7 @@ export function startTestApis(options: TestApiOptions = {}): TestApis {
           : pino({ level: 'info', redact: LOG_REDACTION }, { write: options.logged }),
       version: '0.0.0-test',
       sources: options.sources,
-      drivesMoves: options.drivesMoves,
+      runsJobs: options.runsJobs,
     });
     engine.serveRelays(createRelayHandler(app));
     return app;

@@ -16,7 +16,7 @@ export function webhookBed() {
   const bed = shardsBed(() => {
     ahead.wallMs = 0;
     const sources = { ...SYSTEM_SOURCES, nowMs: () => Date.now() + ahead.wallMs, tickMs: () => performance.now() + ahead.tickMs };
-    return { drivesMoves: true, sources, settings: { webhookAllow: ['127.0.0.1'] } };
+    return { runsJobs: true, sources, settings: { webhookAllow: ['127.0.0.1'] } };
   });
 
   async function subscribe(body: PutWebhookRequest = {}, path = HOOK) {

@@ -9,7 +9,7 @@ import type { WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { type RequestName, outOfDate } from './errors.ts';
-import { systemCall } from '../moves/engine-ports.ts';
+import { systemCall } from '../../jobs/engine-group-client.ts';
 
 export type Submitted = Promise<WriteResult<RequestReceipt>>;
 

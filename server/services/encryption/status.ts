@@ -8,7 +8,7 @@ import type { AnswerOf, EncryptionState } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { requireRight } from '../guards.ts';
-import { EnginePorts } from '../moves/engine-ports.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { webhookRewrite } from './webhooks.ts';
 
 /** The encryption state of each group; null if it could not be read. */
@@ -59,7 +59,7 @@ function scrubDelay(node: NodeRow, { cluster }: ClusterStatus): string | null {
 }
 
 /** Reads the page at which a rewrite stands, as the driver does, to find a value that stops it. */
-async function rewriteDelays(ports: EnginePorts, call: Call, states: GroupStates): Promise<readonly string[]> {
+async function rewriteDelays(ports: EngineGroupClient, call: Call, states: GroupStates): Promise<readonly string[]> {
   for (const [group, state] of states) {
     try {
       if (state !== null && state.cursor !== null) await ports.read(group, { type: 'rewritePage' }, 0);
@@ -79,7 +79,7 @@ export async function encryptionStatus(services: Services, call: Call): Promise<
   const read = await reads.ofCluster({ type: 'encryption' }, call);
   const { keyId, epoch, cursor, isScrubDue } = read.data;
   const isPurging = engine.read(read.group, { type: 'purges' }).data.length > 0;
-  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
   const query = { type: 'encryption', epoch: cursor === null ? 0 : epoch } as const;
   const states: GroupStates = new Map(
     await Promise.all(

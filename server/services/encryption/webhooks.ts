@@ -4,7 +4,7 @@ import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content
 import type { Engine } from '../../engine/types.ts';
 import type { EncryptionState } from '../../state/types.ts';
 import { WEBHOOKS_LEVEL } from '../levels.ts';
-import type { MovePorts } from '../moves/ports.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Whether some webhook is not encrypted with the active key, and whether that has to wait for an upgrade. */
 export function webhookRewrite(engine: Engine, keyId: string | null): 'done' | 'due' | 'level-too-low' {
@@ -14,11 +14,11 @@ export function webhookRewrite(engine: Engine, keyId: string | null): 'done' | '
 
 export class WebhookRewriter {
   readonly #engine: Engine;
-  readonly #ports: MovePorts;
+  readonly #ports: GroupClient;
   /** Epoch of the rules at which nothing was left. Each change of a webhook or of the key begins a new one. */
   #doneAt: number | null = null;
 
-  constructor(engine: Engine, ports: MovePorts) {
+  constructor(engine: Engine, ports: GroupClient) {
     this.#engine = engine;
     this.#ports = ports;
   }

@@ -3,13 +3,13 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { UnfinishedPurge } from '../../state/purge/types.ts';
 import type { PurgeRow, ReadAnswer } from '../../state/types.ts';
-import type { MovePorts } from '../moves/ports.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Number of rows from which a command is proposed before the search goes on. */
 const COMMAND_ROWS = 500;
 
 /** @returns the position from which the group has none of the values; null if it could not be reached */
-async function purgeGroup(ports: MovePorts, group: string, { id, oldestId, target }: UnfinishedPurge): Promise<LogPosition | null> {
+async function purgeGroup(ports: GroupClient, group: string, { id, oldestId, target }: UnfinishedPurge): Promise<LogPosition | null> {
   let rows: readonly PurgeRow[] = [];
   for (let after: PurgeRow | null = null; ;) {
     const page: ReadAnswer<'purgeRows'> | null = await ports.readLatest(group, { type: 'purgeRows', target, after });
@@ -28,7 +28,7 @@ async function purgeGroup(ports: MovePorts, group: string, { id, oldestId, targe
  * @param purged called for each group that has
  */
 export async function drivePurge(
-  ports: MovePorts,
+  ports: GroupClient,
   purge: UnfinishedPurge,
   groups: readonly string[],
   purged: (group: string, position: LogPosition) => void,

@@ -13,7 +13,7 @@ import type { Services } from '../context.ts';
 import { beginInDefault, requireEncryptionLevel } from '../encryption/begin.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
-import { EnginePorts } from '../moves/engine-ports.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { withRestricted } from '../restricted/permission.ts';
 import { closeDrafts, draftsAmong } from './drafts.ts';
 import { drivePurge } from './drive.ts';
@@ -85,7 +85,7 @@ export async function dryRunPurge(services: Services, call: Call, target: PurgeO
   return { ...plan, data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: listed(services, drafts), sameValue } };
 }
 
-async function latestPositions(ports: EnginePorts, groups: readonly string[]): Promise<Map<string, LogPosition>> {
+async function latestPositions(ports: EngineGroupClient, groups: readonly string[]): Promise<Map<string, LogPosition>> {
   const reads = await Promise.all(groups.map(async (group) => ({ group, read: await ports.readLatest(group, { type: 'encryption' }) })));
   return new Map(reads.flatMap(({ group, read }) => (read === null ? [] : [[group, read.applied] as const])));
 }
@@ -107,7 +107,7 @@ export async function purge(services: Services, call: WriteCall, order: PurgeOrd
   const message = discarded.length === 0 ? reason : reason === '' ? note : `${reason} (${note})`;
   const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
   const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.restMs(written.deadlineMs))));
-  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping });
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping });
   const unfinished = (await ports.read(written.group, { type: 'purges' }, written.position.index))?.data;
   const recorded = unfinished?.find(({ id }) => id === written.position.index);
   const isFinished = unfinished !== undefined && recorded === undefined;

@@ -15,7 +15,7 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 import { SECRETS_LEVEL } from '../levels.ts';
-import { EnginePorts } from '../moves/engine-ports.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { requireDocuments } from '../rules/documents.ts';
 
 /** Most searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing. */
@@ -84,7 +84,7 @@ async function begin(services: Services, call: Call): ReturnType<typeof readGrou
 }
 
 /** Yields the pages of a group that have rows. */
-async function* search(ports: EnginePorts, group: string, text: string): AsyncGenerator<Rows> {
+async function* search(ports: EngineGroupClient, group: string, text: string): AsyncGenerator<Rows> {
   let [from, index]: [TextCursor | null, number] = [null, 0];
   do {
     const query: Query<'textRows'> = { type: 'textRows', text, from };
@@ -98,7 +98,7 @@ async function* search(ports: EnginePorts, group: string, text: string): AsyncGe
 export async function dryRunRedaction(services: Services, call: Call, text: string): Promise<ReadResult<Redaction>> {
   const { engine, remote, sources } = services;
   const read = await begin(services, call);
-  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
   const tally = new Tally();
   for (const group of read.data.groups) for await (const rows of search(ports, group, text)) tally.add(rows);
   return { ...read, data: tally.result(true) };
@@ -116,7 +116,7 @@ export async function redact(
   const { epoch, groups } = (await begin(services, call)).data;
   if (!isConfirmed)
     throw new ServiceError('confirmation-needed', 'a redaction cannot be undone: it needs ?confirm=true; nothing was redacted');
-  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: AbortSignal.timeout(REDACTION_MS) });
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: AbortSignal.timeout(REDACTION_MS) });
   const by = { keyId: call.principal.keyId, name: call.principal.name };
   const propose = async (group: string, rows: readonly TextRow[], note: string): Promise<LogPosition> => {
     const outcome = await ports.propose(group, { type: 'redact', by, message: note, length: text.length, rows });

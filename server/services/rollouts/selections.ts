@@ -4,7 +4,7 @@ import type { InstanceRow, Query, ReadAnswer, RolloutRow } from '../../state/typ
 import type { Access } from '../access/access.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { REVIEW_LEVEL } from '../levels.ts';
-import type { MovePorts } from '../moves/ports.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Most namespaces that are cached. */
 const CACHED_MAX = 10_000;
@@ -34,11 +34,11 @@ function merged(before: KnownRollout | null, row: RolloutRow): KnownRollout {
 
 export class Selections {
   readonly #access: Access;
-  readonly #ports: MovePorts;
+  readonly #ports: GroupClient;
   readonly #cached = new Map<string, Selection>();
   readonly #reading = new Map<string, Promise<Selection | null>>();
 
-  constructor(access: Access, ports: MovePorts) {
+  constructor(access: Access, ports: GroupClient) {
     this.#access = access;
     this.#ports = ports;
   }

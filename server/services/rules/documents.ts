@@ -11,7 +11,7 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { PEOPLE_LEVEL, reachesLevel } from '../levels.ts';
-import { EnginePorts } from '../moves/engine-ports.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { tellGroups } from './tell-groups.ts';
 
 /** Most attempts at a change that changes of other documents keep overtaking. */
@@ -77,7 +77,7 @@ export async function tellEpoch(
   restricts = false,
 ): Promise<readonly string[]> {
   if (map.groups.length === 1) return [];
-  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
   return tellGroups(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.tickMs()), restricts);
 }
 

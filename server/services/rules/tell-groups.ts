@@ -4,13 +4,13 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import type { MovePorts } from '../moves/ports.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 
 /**
  * @param restricts whether the rules have restricted values, so that reads of the group have to wait for them
  * @returns whether the group enforces the epoch
  */
-export async function tellGroup(ports: Pick<MovePorts, 'propose'>, group: string, epoch: number, restricts = false): Promise<boolean> {
+export async function tellGroup(ports: Pick<GroupClient, 'propose'>, group: string, epoch: number, restricts = false): Promise<boolean> {
   // `default` knows the epoch already: the change of the rules is in its own log.
   if (group === DEFAULT_GROUP) return true;
   const outcome = await ports.propose(group, { type: 'guard', epoch, ...(restricts ? { restricts } : {}) });
@@ -19,7 +19,7 @@ export async function tellGroup(ports: Pick<MovePorts, 'propose'>, group: string
 
 /** @returns the groups that did not confirm in time, in their order */
 export async function tellGroups(
-  ports: Pick<MovePorts, 'propose'>,
+  ports: Pick<GroupClient, 'propose'>,
   groups: readonly string[],
   epoch: number,
   timeoutMs: number,

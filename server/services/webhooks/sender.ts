@@ -5,7 +5,7 @@ import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { EnginePorts, systemCall } from '../moves/engine-ports.ts';
+import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
 import { timeOf } from '../rows.ts';
 import { deliver, type Message } from './message.ts';
 import { afterAttempt, DAY_MS, failureAt, type Progress, progressOf, stateOf, type StoredWebhook, withDelivery } from './model.ts';
@@ -34,7 +34,7 @@ export interface Revision {
 export class Sender {
   readonly #options: SenderOptions;
   readonly #stop = new AbortController();
-  readonly #ports: EnginePorts;
+  readonly #ports: EngineGroupClient;
   /** For each group, the state in which it last had nothing to deliver. */
   readonly #settled = new Map<string, string>();
   #current: Revision;
@@ -47,7 +47,7 @@ export class Sender {
     const { engine, remote, sources } = options.services;
     this.#options = options;
     this.#current = current;
-    this.#ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: this.#stop.signal });
+    this.#ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: this.#stop.signal });
     this.#progress = progressOf(current.hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name: current.name }).data);
   }
 

@@ -13,7 +13,7 @@ import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 import { REVIEW_LEVEL, WEBHOOKS_LEVEL } from '../levels.ts';
-import { EnginePorts } from '../moves/engine-ports.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { urlFault } from '../outbound/rules.ts';
 import { timeOf } from '../rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../rules/documents.ts';
@@ -123,7 +123,7 @@ async function change(
 
 /** The present end of every group's events, where a new webhook begins. */
 async function ends({ engine, remote, sources, map }: Services, call: Call): Promise<Cursors> {
-  const ports = new EnginePorts({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
   map.refresh();
   const all = map.registry.groups.map(async ({ id, state }) => {
     const of = state === 'retired' ? id : null;

@@ -1,9 +1,9 @@
 /** One life of a node as clients meet it, and the driver of moves that lives in it: the services' own routing, reading and driving. */
 import type { ConsensusNode } from '../../replica/consensus-node.ts';
 import { type Access, accessTo } from '../../services/access/access.ts';
-import type { MoveProgress } from '../../services/moves/drive.ts';
-import { MoveDriver } from '../../services/moves/driver.ts';
-import { EnginePorts } from '../../services/moves/engine-ports.ts';
+import type { MoveProgress } from '../../features/shards/move-attempt.ts';
+import { ShardJob } from '../../features/shards/job.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import type { RemoteGroups } from '../../services/access/remote.ts';
 import type { ShardMap } from '../../services/access/shard-map.ts';
 import type { SimNode } from '../sim-node.ts';
@@ -31,8 +31,8 @@ export class Gateway {
     // Every node comes to have a replica of every group in these worlds; until it has, its driver does not reach it.
     const remote = { isHere: () => true } as Pick<RemoteGroups, 'isHere'> as RemoteGroups;
     const stopping = new AbortController().signal;
-    const driver = new MoveDriver({
-      ports: new EnginePorts({ engine: this.engine.whole, remote, tickMs, stopping }),
+    const driver = new ShardJob({
+      ports: new EngineGroupClient({ engine: this.engine.whole, remote, tickMs, stopping }),
       onProgress: progress,
       onRetired: () => undefined,
       onFailure: (_move, error) => failed(error),

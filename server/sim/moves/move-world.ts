@@ -5,7 +5,7 @@
 import { assert } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
 import type { ConsensusNode } from '../../replica/consensus-node.ts';
-import type { MoveProgress } from '../../services/moves/drive.ts';
+import type { MoveProgress } from '../../features/shards/move-attempt.ts';
 import { planChange } from '../../shards/changes.ts';
 import type { PrefixRoute } from '../../shards/types.ts';
 import { type Registry, RegistryRouter } from '../../shards/registry.ts';

@@ -6,13 +6,13 @@
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { ArchiveRecord } from '../../shards/archive.ts';
 import type { CommandBody, CommandResult } from '../../state/types.ts';
-import type { MovePorts } from './ports.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Most bytes of events in one command, unless a single event is larger. */
 const PAGE_BYTES = 900 * 1024;
 
 /** @returns whether the group has ended; if not, the call has to be repeated later */
-export async function retire(ports: MovePorts, group: string): Promise<boolean> {
+export async function retire(ports: GroupClient, group: string): Promise<boolean> {
   const sealed = await archiveAfter(ports, group, { type: 'seal-group' });
   if (sealed === null) return false;
   const { final } = sealed;
@@ -48,12 +48,12 @@ export async function retire(ports: MovePorts, group: string): Promise<boolean> 
 }
 
 /** Copies the next page of history. Null if the group could not be reached or is not ready for it. */
-async function archiveAfter(ports: MovePorts, group: string, body: CommandBody): Promise<ArchiveRecord | null> {
+async function archiveAfter(ports: GroupClient, group: string, body: CommandBody): Promise<ArchiveRecord | null> {
   const result = await appliedOf(ports, group, body);
   return result?.kind === 'archive' ? result.record : null;
 }
 
-async function appliedOf(ports: MovePorts, group: string, body: CommandBody): Promise<CommandResult | null> {
+async function appliedOf(ports: GroupClient, group: string, body: CommandBody): Promise<CommandResult | null> {
   const outcome = await ports.propose(group, body);
   return outcome.kind === 'applied' ? outcome.applied.result : null;
 }

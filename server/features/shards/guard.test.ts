@@ -7,7 +7,7 @@ import { GroupWorld } from '../../engine/testing/group-world.ts';
 import type { Fate } from '../../engine/testing/group-world.ts';
 import { planChange } from '../../shards/changes.ts';
 import type { CommandBody } from '../../state/types.ts';
-import { MoveDriver } from './driver.ts';
+import { ShardJob } from './job.ts';
 import { resultOf } from './testing/clients.ts';
 
 let world: GroupWorld;
@@ -25,8 +25,8 @@ afterEach(() => {
   world.close();
 });
 
-const driver = (): MoveDriver =>
-  new MoveDriver({
+const driver = (): ShardJob =>
+  new ShardJob({
     ports: {
       leads: () => leads,
       propose: async (group, body) => {

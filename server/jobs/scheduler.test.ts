@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { MoveLoop } from './loop.ts';
+import { JobScheduler } from './scheduler.ts';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -21,7 +21,7 @@ function running({ isLeft = false, leads = true } = {}) {
       return isLeft;
     },
   };
-  const loop = new MoveLoop(engine, driver, (error) => expect.unreachable(String(error)));
+  const loop = new JobScheduler(engine, driver, (error) => expect.unreachable(String(error)));
   loop.start();
   return { loop, listeners, rounds: () => rounds, write: () => [...listeners].forEach((listener) => listener(1)) };
 }
@@ -76,7 +76,7 @@ test('a failure that repeats is reported once, and again after a round without o
     if (failure !== null) throw new Error(failure);
     return false;
   };
-  const loop = new MoveLoop({ onApplied: () => () => {} }, { leads: () => true, step }, (error) => void reported.push(String(error)));
+  const loop = new JobScheduler({ onApplied: () => () => {} }, { leads: () => true, step }, (error) => void reported.push(String(error)));
   loop.start();
   await vi.advanceTimersByTimeAsync(10_000);
   expect(reported).toEqual(['Error: disk full']);

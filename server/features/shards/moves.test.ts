@@ -6,9 +6,9 @@ import { describe, expect, test } from 'vitest';
 import { type Fate, GroupWorld } from '../../engine/testing/group-world.ts';
 import { planChange } from '../../shards/changes.ts';
 import type { Registry } from '../../shards/registry.ts';
-import type { MoveProgress } from './drive.ts';
-import { MoveDriver } from './driver.ts';
-import type { MovePorts } from './ports.ts';
+import type { MoveProgress } from './move-attempt.ts';
+import { ShardJob } from './job.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import { Clients, GROUPS, resultOf } from './testing/clients.ts';
 
 /** Ends the driver as if its process had died. */
@@ -26,7 +26,7 @@ function chanceOf(seed: number): (below: number) => number {
 }
 
 /** Ports on which each call may fail, or be the last one before the driver dies. */
-function portsOf(world: GroupWorld, chance: (below: number) => number, trouble: { on: boolean }, between: () => void): MovePorts {
+function portsOf(world: GroupWorld, chance: (below: number) => number, trouble: { on: boolean }, between: () => void): GroupClient {
   const attempt = async <T>(work: () => T): Promise<T> => {
     await Promise.resolve();
     between();
@@ -50,7 +50,7 @@ function portsOf(world: GroupWorld, chance: (below: number) => number, trouble: 
   };
 }
 
-async function stepped(driver: MoveDriver): Promise<'crashed' | boolean> {
+async function stepped(driver: ShardJob): Promise<'crashed' | boolean> {
   try {
     return await driver.step();
   } catch (error) {
@@ -80,8 +80,8 @@ async function run(seed: number): Promise<Run> {
     if (chance(8) === 0) clients.check();
     world.sleep(chance(400));
   };
-  const makeDriver = (): MoveDriver =>
-    new MoveDriver({
+  const makeDriver = (): ShardJob =>
+    new ShardJob({
       ports: portsOf(world, chance, trouble, between),
       onProgress: ({ move, step }) => ends.set(move, step),
       onRetired: () => undefined,

@@ -7,10 +7,10 @@ import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { Engine } from '../../engine/types.ts';
 import { isMoving } from '../../shards/changes.ts';
 import type { AnswerOf, EncryptionState } from '../../state/types.ts';
-import type { MovePorts } from '../moves/ports.ts';
-import { drivePurge } from '../purge/drive.ts';
-import { hasScrubbed, isReachable } from './status.ts';
-import { WebhookRewriter } from './webhooks.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
+import { drivePurge } from '../../services/purge/drive.ts';
+import { hasScrubbed, isReachable } from '../../services/encryption/status.ts';
+import { WebhookRewriter } from '../../services/encryption/webhooks.ts';
 import { fullNodes } from '../../../lib/contract/cluster-health.ts';
 import { missingKeyIds } from '../../encryption/keyring.ts';
 
@@ -21,15 +21,15 @@ const PAGE_PAUSE_MS = 20;
 /** Time for one attempt to hand over leadership, and between two of them. */
 const HANDOVER_MS = 2_000;
 
-export class EncryptionDriver {
+export class EncryptionJob {
   readonly #engine: Engine;
-  readonly #ports: MovePorts;
+  readonly #ports: GroupClient;
   readonly #webhooks: WebhookRewriter;
   /** Groups in which each unfinished purge is done. */
   #purged = new Map<number, Set<string>>();
   #nextHandoverMs = 0;
 
-  constructor(engine: Engine, ports: MovePorts) {
+  constructor(engine: Engine, ports: GroupClient) {
     this.#engine = engine;
     this.#ports = ports;
     this.#webhooks = new WebhookRewriter(engine, ports);

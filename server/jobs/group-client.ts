@@ -1,8 +1,8 @@
 /** Functions that the driver of moves needs from the groups, wherever their replicas are. */
-import type { ProposeOutcome } from '../../engine/types.ts';
-import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { ProposeOutcome } from '../engine/types.ts';
+import type { CommandBody, Query, QueryName, ReadAnswer } from '../state/types.ts';
 
-export interface MovePorts {
+export interface GroupClient {
   /** Whether this node leads `default`, as far as it knows. Only then it drives. Two nodes that both believe it do no harm. */
   leads(): boolean;
   /** Proposes a command to the group's leader, once and for a bounded time. */

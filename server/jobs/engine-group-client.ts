@@ -1,12 +1,12 @@
 /** Connects the driver of moves to the groups: through a replica on this node, or else on another one. */
-import { DEFAULT_GROUP, EMPTY_TOKEN } from '../../../lib/contract/token.ts';
-import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../../engine/types.ts';
-import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
-import type { Call } from '../call.ts';
-import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
-import { wholeGroup } from '../access/place.ts';
-import type { RemoteGroups } from '../access/remote.ts';
-import type { MovePorts } from './ports.ts';
+import { DEFAULT_GROUP, EMPTY_TOKEN } from '../../lib/contract/token.ts';
+import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../engine/types.ts';
+import type { CommandBody, Query, QueryName, ReadAnswer } from '../state/types.ts';
+import type { Call } from '../services/call.ts';
+import { GroupMoved, LeaderRedirect, ServiceError } from '../services/errors.ts';
+import { wholeGroup } from '../services/access/place.ts';
+import type { RemoteGroups } from '../services/access/remote.ts';
+import type { GroupClient } from './group-client.ts';
 
 const PROPOSE_MS = 5_000;
 const WAIT_MS = 2_000;
@@ -50,20 +50,20 @@ export function systemCall(stopping: AbortSignal): Call {
   };
 }
 
-export interface EnginePortsOptions {
+export interface EngineGroupClientOptions {
   readonly engine: Engine;
   readonly remote: RemoteGroups;
   readonly tickMs: () => number;
   readonly stopping: AbortSignal;
 }
 
-export class EnginePorts implements MovePorts {
+export class EngineGroupClient implements GroupClient {
   readonly #engine: Engine;
   readonly #remote: RemoteGroups;
   readonly #tickMs: () => number;
   readonly #call: Call;
 
-  constructor({ engine, remote, tickMs, stopping }: EnginePortsOptions) {
+  constructor({ engine, remote, tickMs, stopping }: EngineGroupClientOptions) {
     this.#engine = engine;
     this.#remote = remote;
     this.#tickMs = tickMs;

@@ -2,15 +2,15 @@
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/judge.ts';
-import { CLUSTER_GROUP } from '../access/place.ts';
-import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
-import type { Services } from '../context.ts';
-import { ServiceError } from '../errors.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
-import { EnginePorts, systemCall } from '../moves/engine-ports.ts';
-import { type Decision, decide, stop } from './decide.ts';
-import { HealthMonitor } from './health.ts';
-import type { KnownRollout } from './selections.ts';
+import { CLUSTER_GROUP } from '../../services/access/place.ts';
+import { driverCall, publishBody, stepBody, submit } from '../../services/change-requests/submit.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { REVIEW_LEVEL } from '../../services/levels.ts';
+import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
+import { type Decision, decide, stop } from '../../services/rollouts/decide.ts';
+import { HealthMonitor } from '../../services/rollouts/health.ts';
+import type { KnownRollout } from '../../services/rollouts/selections.ts';
 
 const OBSERVE_MS = 1_000;
 
@@ -29,11 +29,11 @@ interface Driven {
   health: HealthMonitor | null;
 }
 
-export class RolloutDriver {
+export class RolloutJob {
   readonly #services: Services;
   readonly #stopping: AbortSignal;
   readonly #onFailure: (error: unknown) => void;
-  readonly #ports: EnginePorts;
+  readonly #ports: EngineGroupClient;
   /** For each group, the state in which it was last searched for rollouts. */
   readonly #searched = new Map<string, number>();
   readonly #driven = new Map<string, Driven>();
@@ -42,7 +42,7 @@ export class RolloutDriver {
     this.#services = services;
     this.#stopping = stopping;
     this.#onFailure = onFailure;
-    this.#ports = new EnginePorts({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
+    this.#ports = new EngineGroupClient({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
   }
 
   leads(): boolean {

@@ -3,13 +3,13 @@
  */
 import type { Registry } from '../../shards/registry.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import { Drive, type MoveProgress, type Patience, tidy } from './drive.ts';
-import { tellGroup } from '../rules/tell-groups.ts';
-import type { MovePorts } from './ports.ts';
+import { MoveAttempt, type MoveProgress, type MoveTimers, cleanUpGroup } from './move-attempt.ts';
+import { tellGroup } from '../../services/rules/tell-groups.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import { retire } from './retire.ts';
 
-export interface DriverOptions {
-  readonly ports: MovePorts;
+export interface ShardJobOptions {
+  readonly ports: GroupClient;
   /** Called after every step of a move, for logs and metrics. */
   readonly onProgress: (progress: MoveProgress) => void;
   /**
@@ -23,9 +23,9 @@ export interface DriverOptions {
 /** Interval between two clean-ups until nothing is left to clean up. */
 const TIDY_EVERY_MS = 2_000;
 
-export class MoveDriver {
-  readonly #options: DriverOptions;
-  readonly #patience = new Map<string, Patience>();
+export class ShardJob {
+  readonly #options: ShardJobOptions;
+  readonly #patience = new Map<string, MoveTimers>();
   /** Epoch of the registry at which each group was last found to have nothing left to clean up. */
   readonly #tidied = new Map<string, number>();
   /** Epoch of the rules that each group was last told. */
@@ -33,7 +33,7 @@ export class MoveDriver {
   #nextTidyMs = 0;
   #led = false;
 
-  constructor(options: DriverOptions) {
+  constructor(options: ShardJobOptions) {
     this.#options = options;
   }
 
@@ -64,7 +64,7 @@ export class MoveDriver {
     if (registry === null) return true;
     if (registry.epoch === 0) return false;
     const isDriven = await this.#drive(registry);
-    const isTidy = await this.#tidy(registry);
+    const isTidy = await this.#cleanUpGroup(registry);
     const isEnded = await this.#retire(registry);
     const isTold = await this.#tellRules(registry);
     return !isDriven || !isTidy || !isEnded || !isTold;
@@ -117,7 +117,7 @@ export class MoveDriver {
       const patience = this.#patience.get(move.id) ?? { reachedMs: ports.nowMs(), fencedAtMs: null };
       this.#patience.set(move.id, patience);
       try {
-        const end = await new Drive(ports, move, patience, onProgress).advance();
+        const end = await new MoveAttempt(ports, move, patience, onProgress).advance();
         if (end === 'waiting') isOver = false;
         else this.#patience.delete(move.id);
       } catch (error) {
@@ -129,7 +129,7 @@ export class MoveDriver {
   }
 
   /** @returns whether nothing is left to clean up in any group */
-  async #tidy(registry: Registry): Promise<boolean> {
+  async #cleanUpGroup(registry: Registry): Promise<boolean> {
     const { ports } = this.#options;
     const due = registry.groups.filter(({ id, state }) => state !== 'retired' && this.#tidied.get(id) !== registry.epoch);
     if (due.length === 0) return true;
@@ -138,7 +138,7 @@ export class MoveDriver {
     let isTidy = true;
     for (const { id } of due) {
       if (!ports.leads()) return false;
-      if (await tidy(ports, id)) this.#tidied.set(id, registry.epoch);
+      if (await cleanUpGroup(ports, id)) this.#tidied.set(id, registry.epoch);
       else isTidy = false;
     }
     return isTidy;

@@ -4,15 +4,15 @@
  */
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../access/place.ts';
-import type { Services } from '../context.ts';
-import { asServiceError } from '../errors.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
-import { EnginePorts } from '../moves/engine-ports.ts';
-import { Approvals } from './approvals.ts';
-import { placeOf } from './read.ts';
-import { driverCall, publishBody, stepBody, submit } from './submit.ts';
-import { startBody } from '../rollouts/control.ts';
+import { CLUSTER_GROUP } from '../../services/access/place.ts';
+import type { Services } from '../../services/context.ts';
+import { asServiceError } from '../../services/errors.ts';
+import { REVIEW_LEVEL } from '../../services/levels.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { Approvals } from '../../services/change-requests/approvals.ts';
+import { placeOf } from '../../services/change-requests/read.ts';
+import { driverCall, publishBody, stepBody, submit } from '../../services/change-requests/submit.ts';
+import { startBody } from '../../services/rollouts/control.ts';
 
 const PAGE_ROWS = 100;
 /** Interval at which a group without a replica on this node is polled. */
@@ -33,17 +33,17 @@ const PERMANENT: ReadonlySet<ProblemCode> = new Set([
   'decryption-failed',
 ]);
 
-export class AutoPublisher {
+export class AutoPublishJob {
   readonly #services: Services;
   readonly #stopping: AbortSignal;
-  readonly #ports: EnginePorts;
+  readonly #ports: EngineGroupClient;
   /** For each group, the state in which it last had nothing to publish. */
   readonly #settled = new Map<string, string>();
 
   constructor(services: Services, stopping: AbortSignal) {
     this.#services = services;
     this.#stopping = stopping;
-    this.#ports = new EnginePorts({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
+    this.#ports = new EngineGroupClient({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
   }
 
   leads(): boolean {

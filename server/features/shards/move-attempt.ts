@@ -10,7 +10,7 @@ import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { MoveCursor, MoveRecord } from '../../shards/import.ts';
 import type { RegistryMove } from '../../shards/registry.ts';
 import type { AnswerOf, CommandBody, CommandResult } from '../../state/types.ts';
-import type { MovePorts } from './ports.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Most bytes of rows in one command, unless a single row is larger. */
 const CHUNK_BYTES = 900 * 1024;
@@ -36,25 +36,25 @@ export interface MoveProgress {
 }
 
 /** Times at which one driver has seen a move make progress. The logs do not have them. */
-export interface Patience {
+export interface MoveTimers {
   /** Time at which the receiving group was last reached. */
   reachedMs: number;
   fencedAtMs: number | null;
 }
 
-export type Advance = 'done' | 'undone' | 'waiting';
+export type MoveOutcome = 'done' | 'undone' | 'waiting';
 
 class Unreached extends Error {}
 
 /** One attempt at a move. */
-export class Drive {
-  readonly #ports: MovePorts;
+export class MoveAttempt {
+  readonly #ports: GroupClient;
   readonly #move: RegistryMove;
-  readonly #patience: Patience;
+  readonly #patience: MoveTimers;
   readonly #report: (progress: MoveProgress) => void;
   #taken: MoveRecord | null = null;
 
-  constructor(ports: MovePorts, move: RegistryMove, patience: Patience, report: (progress: MoveProgress) => void) {
+  constructor(ports: GroupClient, move: RegistryMove, patience: MoveTimers, report: (progress: MoveProgress) => void) {
     this.#ports = ports;
     this.#move = move;
     this.#patience = patience;
@@ -62,7 +62,7 @@ export class Drive {
   }
 
   /** @returns `done` or `undone` when the move is over; `waiting` if a group could not be reached, and the call has to be repeated later */
-  async advance(): Promise<Advance> {
+  async advance(): Promise<MoveOutcome> {
     try {
       return await this.#advance();
     } catch (error) {
@@ -71,7 +71,7 @@ export class Drive {
     }
   }
 
-  async #advance(): Promise<Advance> {
+  async #advance(): Promise<MoveOutcome> {
     const { id, to, abort } = this.#move;
     this.#taken = (await this.#ports.read(to, { type: 'move', move: id }, 0))?.data ?? null;
     if (this.#taken?.state === 'owned') return this.#flip(this.#taken);
@@ -95,7 +95,7 @@ export class Drive {
     return fencedAtMs === null ? nowMs - reachedMs > PATIENCE_MS : nowMs - fencedAtMs > FENCE_PATIENCE_MS;
   }
 
-  async #copyAndOwn(): Promise<Advance> {
+  async #copyAndOwn(): Promise<MoveOutcome> {
     for (let pass = 1; ; pass += 1) {
       const page = await this.#copyPage(0);
       if (page === 'lost') return this.#callOff();
@@ -133,7 +133,7 @@ export class Drive {
     return this.#taken?.state === 'owned' || this.#isVoided();
   }
 
-  #settle(): Promise<Advance> {
+  #settle(): Promise<MoveOutcome> {
     return this.#taken?.state === 'owned' ? this.#flip(this.#taken) : this.#undo();
   }
 
@@ -174,7 +174,7 @@ export class Drive {
     }
   }
 
-  async #flip(owned: MoveRecord): Promise<Advance> {
+  async #flip(owned: MoveRecord): Promise<MoveOutcome> {
     this.#tell('flipping');
     const { id: move, from } = this.#move;
     const { fromFinalIndex } = owned;
@@ -191,7 +191,7 @@ export class Drive {
    * Calls the move off by a command to the receiving group. If that group does not answer, a range that was never fenced can stay where it
    * is.
    */
-  async #callOff(): Promise<Advance> {
+  async #callOff(): Promise<MoveOutcome> {
     this.#tell('undoing');
     const { id: move, from, to, range } = this.#move;
     try {
@@ -208,7 +208,7 @@ export class Drive {
     return this.#settle();
   }
 
-  async #undo(): Promise<Advance> {
+  async #undo(): Promise<MoveOutcome> {
     this.#tell('undoing');
     const { id: move, from, to, range } = this.#move;
     const lifted = await this.#range(from, { type: 'lift-fence', move, range, unfenced: false });
@@ -247,14 +247,14 @@ export class Drive {
 }
 
 /** Result of a command. If its fate is unknown, the same command can be proposed again. */
-async function proposed(ports: MovePorts, group: string, body: CommandBody): Promise<CommandResult> {
+async function proposed(ports: GroupClient, group: string, body: CommandBody): Promise<CommandResult> {
   const outcome = await ports.propose(group, body);
   if (outcome.kind !== 'applied' || outcome.applied.result === null) throw new Unreached();
   return outcome.applied.result;
 }
 
 /** Drops all rows of a move in one group. */
-async function releaseAll(ports: MovePorts, group: string, move: string): Promise<void> {
+async function releaseAll(ports: GroupClient, group: string, move: string): Promise<void> {
   for (;;) {
     const result = await proposed(ports, group, { type: 'release-range', move, rowsMax: RELEASE_ROWS });
     if (result.kind !== 'range' || !result.more) return;
@@ -266,7 +266,7 @@ async function releaseAll(ports: MovePorts, group: string, move: string): Promis
  *
  * @returns whether nothing is left to clean up
  */
-export async function tidy(ports: MovePorts, group: string): Promise<boolean> {
+export async function cleanUpGroup(ports: GroupClient, group: string): Promise<boolean> {
   try {
     const records = (await ports.readLatest(group, { type: 'moves' }))?.data ?? null;
     if (records === null) return false;

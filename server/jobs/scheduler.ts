@@ -2,8 +2,8 @@
  * Runs the driver of moves for as long as a node's API runs: at the leader of `default` when its state has changed, and again while anything
  * is left to do.
  */
-import type { Engine } from '../../engine/types.ts';
-import type { MoveDriver } from './driver.ts';
+import type { Engine } from '../engine/types.ts';
+import type { ShardJob } from '../features/shards/job.ts';
 
 /** Shortest interval between two checks for moves: the state of `default` changes with every write to it. */
 const PAUSE_MS = 50;
@@ -12,9 +12,9 @@ const AGAIN_MS = 250;
 /** Interval between two rounds when nothing is left to do. A new leader finds unfinished moves this way, even if nothing changes. */
 const IDLE_MS = 1_000;
 
-export class MoveLoop {
+export class JobScheduler {
   readonly #engine: Pick<Engine, 'onApplied'>;
-  readonly #driver: Pick<MoveDriver, 'leads' | 'step'>;
+  readonly #driver: Pick<ShardJob, 'leads' | 'step'>;
   readonly #onFailure: (error: unknown) => void;
   #timer: NodeJS.Timeout | null = null;
   #unsubscribe: (() => void) | null = null;
@@ -24,7 +24,7 @@ export class MoveLoop {
   /** Failure of the last round; empty if it had none. A failure that repeats, as on a full disk, is reported once. */
   #failure = '';
 
-  constructor(engine: Pick<Engine, 'onApplied'>, driver: Pick<MoveDriver, 'leads' | 'step'>, onFailure: (error: unknown) => void) {
+  constructor(engine: Pick<Engine, 'onApplied'>, driver: Pick<ShardJob, 'leads' | 'step'>, onFailure: (error: unknown) => void) {
     this.#engine = engine;
     this.#driver = driver;
     this.#onFailure = onFailure;

@@ -4,8 +4,8 @@ import { GroupWorld, WORLD_START_MS } from '../../engine/testing/group-world.ts'
 import { planChange } from '../../shards/changes.ts';
 import { ALL_AUDIT, ALL_CHANGES, EXPIRE_NOTHING } from '../../state/testing/harness.ts';
 import type { CommandBody, Query } from '../../state/types.ts';
-import { MoveDriver } from './driver.ts';
-import type { MovePorts } from './ports.ts';
+import { ShardJob } from './job.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import { resultOf } from './testing/clients.ts';
 
 const AUDIT = { type: 'audit', ...ALL_AUDIT } as const satisfies Query<'audit'>;
@@ -15,7 +15,7 @@ const EXPIRE: CommandBody = { ...EXPIRE_NOTHING, revisionsPerKey: 100, rowsMax: 
 class Crash extends Error {}
 
 /** Ports of a driver that dies at a step: before it for even numbers, after it for odd ones. */
-function portsOf(world: GroupWorld, dies: { at: number }): MovePorts {
+function portsOf(world: GroupWorld, dies: { at: number }): GroupClient {
   const step = async <T>(work: () => T): Promise<T> => {
     await Promise.resolve();
     if (dies.at-- === 0) throw new Crash();
@@ -32,8 +32,8 @@ function portsOf(world: GroupWorld, dies: { at: number }): MovePorts {
   };
 }
 
-function driverOf(ports: MovePorts): MoveDriver {
-  return new MoveDriver({
+function driverOf(ports: GroupClient): ShardJob {
+  return new ShardJob({
     ports,
     onProgress: () => undefined,
     onRetired: () => undefined,

@@ -4,7 +4,7 @@ import { planChange } from '../../shards/changes.ts';
 import { decodeCommand } from '../../state/codec.ts';
 import { RANGE_SCAN_ROWS } from '../../state/read/range-rows.ts';
 import type { CommandBody } from '../../state/types.ts';
-import { MoveDriver } from './driver.ts';
+import { ShardJob } from './job.ts';
 import { resultOf } from './testing/clients.ts';
 
 const BATCH = 200;
@@ -30,7 +30,7 @@ test('a small range is taken out of a large group by few commands, however much 
   const registry = world.readLatest('default', { type: 'registry' }).data;
   const after = { routes: [{ prefix: 'small', group: 'a' }], partitions: registry.partitions };
   world.propose('default', { type: 'change-routes', expectedEpoch: registry.epoch, ...after, moves: planChange(registry, after) });
-  const driver = new MoveDriver({
+  const driver = new ShardJob({
     ports: {
       leads: () => true,
       propose: async (group, body) => world.propose(group, body),
