@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { TestBed } from '../../server/cli/testing/test-io.ts';
+import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
@@ -31,7 +31,7 @@ interface Place {
   readonly prefix: string;
 }
 
-const bed = new TestBed();
+const bed = new TestWorkspace();
 const clusters: RealCluster[] = [];
 let viewerKey: string;
 let services = 0;

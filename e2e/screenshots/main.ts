@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import type { Browser } from '@playwright/test';
 import { chromium } from '@playwright/test';
 import { systemChromium } from '../../scripts/browser.mjs';
-import { loadDemo } from '../../server/cli/up/demo.ts';
+import { loadDemo } from '../../server/cli/commands/cluster/up/demo.ts';
 import { Api } from '../support/api.ts';
 import { Cluster } from '../support/cluster.ts';
 import type { Screenshot } from './pages.ts';

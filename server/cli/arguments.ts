@@ -6,7 +6,7 @@ import { decodeText } from '../../lib/values/decode-text.ts';
 import { plainVersion } from '../config/units.ts';
 import { UsageError } from './exit.ts';
 import type { Io } from './io.ts';
-import type { Run } from './program.ts';
+import type { Run } from './declaration.ts';
 
 export function namespaceArgument(text: string | undefined): string {
   const fault = namespaceFault(text ?? '');

@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from 'vitest';
-import { createProgram } from './program.ts';
-import { captureIo, TestBed } from './testing/test-io.ts';
+import { createProgram } from './declaration.ts';
+import { captureIo, TestWorkspace } from './testing/test-io.ts';
 
-const bed = new TestBed();
+const bed = new TestWorkspace();
 afterAll(() => bed.remove());
 const groups = createProgram(captureIo('.', {}).io, { exitCode: 0 }).commands.filter(({ commands }) => commands.length > 0);
 

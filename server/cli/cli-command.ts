@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import type { ErrorOptions, ParseOptions } from 'commander';
 import { withoutValues } from './hidden-values.ts';
 import { optionHint } from './option-hint.ts';
-import { separateProgram } from './run/arguments.ts';
+import { separateProgram } from './run-arguments.ts';
 
 /** Reports the first argument of a group as an unknown command, with the parser's suggestions. Its method for that has no types. */
 export function refuseSubcommand(group: Command): never {

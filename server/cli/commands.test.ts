@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { eventText, problem } from '../../lib/client/testing/scripted-server.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
-import { TestBed } from './testing/test-io.ts';
+import { TestWorkspace } from './testing/test-io.ts';
 import type { Ended, TestProcess } from './testing/test-io.ts';
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 
 let api: TestNode;
-let bed: TestBed;
+let bed: TestWorkspace;
 beforeEach(async () => {
   api = await TestNode.start();
-  bed = new TestBed();
+  bed = new TestWorkspace();
 });
 afterEach(async () => {
   await api.stop();

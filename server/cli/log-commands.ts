@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { logTable } from '../config/log-table.ts';
-import type { Register } from './program.ts';
+import type { Register } from './declaration.ts';
 import { settingOption } from './shared-options.ts';
 
 /** Adds the commands that manage the log of a cluster in a store. */
@@ -9,7 +9,7 @@ export function addLogCommands(command: Register, program: Command): void {
   command(
     'create',
     'create the log of a cluster; nodes never create one',
-    async () => (await import('./commands/log.ts')).createLog,
+    async () => (await import('./commands/cluster/external-log.ts')).createLog,
     [
       ...(['log', 'cluster-name'] as const).map((name) => settingOption([name, logTable[name]])),
       ['--log-password-file <file>', 'file with the password of the user in --log'],

@@ -4,7 +4,7 @@ import { policyInForce } from '../../lib/contract/policy.ts';
 import { isSecretKey, type Masks, masksAmong } from '../../lib/contract/secrets.ts';
 import { flagOption } from './arguments.ts';
 import type { Connection } from './connect.ts';
-import type { Run } from './program.ts';
+import type { Run } from './declaration.ts';
 import { readPolicies } from './read-policies.ts';
 
 export const MASK = '********';

@@ -3,7 +3,7 @@ import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { Connection } from './connect.ts';
 import { CommandError, EXIT, explain } from './exit.ts';
-import type { Run } from './program.ts';
+import type { Run } from './declaration.ts';
 
 /** Time limit for asking an address which node it is. */
 const PROBE_MS = 5000;

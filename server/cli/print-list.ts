@@ -3,7 +3,7 @@ import { isConfmanError } from '../../lib/client/errors.ts';
 import { limitOption } from './arguments.ts';
 import { print } from './print.ts';
 import type { OutputFormat } from '../config/client-table.ts';
-import type { Run } from './program.ts';
+import type { Run } from './declaration.ts';
 
 const pageMax = 1000;
 /** How often a list is started again because the state of its first page is no longer available. */

@@ -1,8 +1,8 @@
 /** Tests the command line against the real API, on three replicas of the engine for tests. */
 import { afterAll, beforeAll } from 'vitest';
 import { startTestApis } from '../http/testing/test-api.ts';
-import { runCliSuite } from './cli-suite.ts';
-import { runFollowingSuite } from './testing/following-suite.ts';
+import { runCliSuite } from './testing/cli-suite.ts';
+import { runApplicationsSuite } from './commands/applications/testing/applications-suite.ts';
 import { runBuiltCli } from './testing/built-cli.ts';
 import { captureIo } from './testing/test-io.ts';
 
@@ -28,4 +28,4 @@ runCliSuite({
   },
 });
 
-runFollowingSuite({ endpoints: () => urls, adminKey: () => apis.adminKey });
+runApplicationsSuite({ endpoints: () => urls, adminKey: () => apis.adminKey });

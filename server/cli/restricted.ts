@@ -1,7 +1,7 @@
 /** How commands treat restricted values. */
 import type { ReadOptions } from '../../lib/client/types.ts';
 import { flagOption } from './arguments.ts';
-import type { Run } from './program.ts';
+import type { Run } from './declaration.ts';
 import { printable } from './text-table.ts';
 
 /** Shown in a table in place of a restricted value. */

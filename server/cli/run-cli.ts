@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
 import { hideValues } from './hidden-values.ts';
-import { createProgram } from './program.ts';
+import { createProgram } from './declaration.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { Io } from './io.ts';
 
@@ -18,19 +18,19 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
     }
     // `node` and `restore-backup` take the settings of a node, which have their own parser.
     if (argv[0] === 'node') {
-      const { describeNodeSettings, runNodeCommand } = await import('./commands/node.ts');
+      const { describeNodeSettings, runNodeCommand } = await import('./commands/cluster/node.ts');
       if (!isHelp(argv)) return await runNodeCommand(argv.slice(1), io);
       await io.stdout.write(describeNodeSettings());
       return EXIT.ok;
     }
     if (argv[0] === 'restore-backup') {
-      const { describeRestoreBackup, runRestoreBackup } = await import('./commands/restore-backup.ts');
+      const { describeRestoreBackup, runRestoreBackup } = await import('./commands/cluster/backup/restore-backup.ts');
       if (!isHelp(argv)) return await runRestoreBackup(argv.slice(1), io);
       await io.stdout.write(describeRestoreBackup());
       return EXIT.ok;
     }
     if (argv[0] === 'config' && argv[1] === 'check' && !isHelp(argv)) {
-      const { runConfigCheck } = await import('./commands/config-check.ts');
+      const { runConfigCheck } = await import('./commands/local-tools/config-check.ts');
       return await runConfigCheck(argv.slice(2), io);
     }
     await createProgram(io, outcome).parseAsync([...hideValues(argv)], { from: 'user' });

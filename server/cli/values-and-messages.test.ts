@@ -5,14 +5,14 @@ import { spawnSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { builtPrograms } from './testing/built-cli.ts';
 import { apiKey, TestNode } from './testing/test-node.ts';
-import { TestBed } from './testing/test-io.ts';
+import { TestWorkspace } from './testing/test-io.ts';
 import type { Ended, TestProcess } from './testing/test-io.ts';
 
 let api: TestNode;
-let bed: TestBed;
+let bed: TestWorkspace;
 beforeEach(async () => {
   api = await TestNode.start();
-  bed = new TestBed();
+  bed = new TestWorkspace();
 });
 afterEach(async () => {
   await api.stop();

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { problem, ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
-import { createProgram } from '../program.ts';
+import { createProgram } from '../declaration.ts';
 import { CliFixture } from '../testing/cli-fixture.ts';
 import { captureIo } from '../testing/test-io.ts';
 import { apiKey } from '../testing/test-node.ts';

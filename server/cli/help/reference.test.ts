@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createProgram } from '../program.ts';
+import { createProgram } from '../declaration.ts';
 import { runBuiltCli } from '../testing/built-cli.ts';
 import { captureIo } from '../testing/test-io.ts';
 import { commandsByName } from './add-help.ts';

@@ -2,19 +2,19 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
-import { TestBed } from './test-io.ts';
+import { TestWorkspace } from './test-io.ts';
 import { apiKey, TestNode } from './test-node.ts';
 import type { TestApiOptions } from '../../http/testing/test-api.ts';
 import type { Ended, TestProcess } from './test-io.ts';
 
 export class CliFixture {
   api!: TestNode;
-  bed!: TestBed;
+  bed!: TestWorkspace;
 
   constructor(options: TestApiOptions = {}) {
     beforeEach(async () => {
       this.api = await TestNode.start(options);
-      this.bed = new TestBed();
+      this.bed = new TestWorkspace();
     });
     afterEach(async () => {
       await this.api.stop();

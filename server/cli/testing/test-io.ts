@@ -25,7 +25,7 @@ export interface Ended {
 }
 
 /** A temporary directory for commands. It is both their working directory and their state directory. */
-export class TestBed {
+export class TestWorkspace {
   readonly cwd = mkdtempSync(join(tmpdir(), 'confman-cli-'));
   /** Directory that replaces `dist/`. */
   readonly programs = join(this.cwd, 'dist');

@@ -1,0 +1,165 @@
+/** Tests `run` and `render` against the real API when nodes lag, connections fail and values are bad. */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { createClient } from '../../../../lib/client/create-client.ts';
+import { Line } from '../../../../lib/client/testing/line.ts';
+import { shardsBed } from '../../../http/testing/shards-bed.ts';
+import { runBuiltCli } from '../../testing/built-cli.ts';
+import { captureIo, TestWorkspace } from '../../testing/test-io.ts';
+import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
+import type { Ended } from '../../testing/test-io.ts';
+
+const nodes = shardsBed();
+const running: Promise<Ended>[] = [];
+/** Keeps a shell running until its test ends. */
+const idle = 'until test -e stop; do sleep 0.1; done';
+let bed: TestWorkspace;
+let line: Line;
+let client: ConfmanClient;
+
+beforeEach(async () => {
+  bed = new TestWorkspace();
+  line = new Line(() => nodes().urls[2]!);
+  await line.start();
+  client = createClient({ endpoints: nodes().urls, key: nodes().apis.adminKey });
+  await put('v', '1');
+  write('t', '{{ config.v }}');
+});
+afterEach(async () => {
+  write('stop', '');
+  await Promise.all(running.splice(0));
+  line.stop();
+  bed.remove();
+});
+
+const write = (name: string, text: string): void => writeFileSync(join(bed.cwd, name), text);
+const read = (name: string): string | null => (existsSync(join(bed.cwd, name)) ? readFileSync(join(bed.cwd, name), 'utf8') : null);
+const put = async (key: string, value: string): Promise<string> => (await client.config.put('a', key, { value })).meta.token!;
+const eventually = async (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 30_000, interval: 30 });
+const readers = async (key: string): Promise<unknown> =>
+  Object.fromEntries((await client.readers.list('a', { key })).data.readers.map(({ name, revision }) => [name, revision]));
+
+/** Starts a command at n3. */
+function start(words: string, ...more: readonly string[]): { readonly ended: Promise<Ended>; readonly log: () => string } {
+  const env = { PATH: process.env['PATH']!, XDG_STATE_HOME: bed.cwd, CONFMAN_ENDPOINT: line.url, CONFMAN_KEY: nodes().apis.adminKey };
+  const { io, ended } = captureIo(bed.cwd, { env });
+  running.push(runBuiltCli([...words.split(' '), ...more], io).then(ended));
+  return { ended: running.at(-1)!, log: () => ended(0).stderr };
+}
+const cli = async (words: string, ...more: readonly string[]): Promise<Ended> => start(words, ...more).ended;
+
+test('the first read obeys the read options, and saved values do not stand in for it', async () => {
+  expect((await cli('render -n a t:-')).stdout).toBe('1');
+  nodes().apis.cluster.engine('n3').holdApply(true);
+  const token = await put('v', '2');
+  for (const demand of [`--min-version ${token}`, '--consistency linearizable']) {
+    expect((await cli(`run -n a ${demand} --max-wait 20ms -- true`)).code).toBe(125);
+    expect(await cli(`render -n a ${demand} --max-wait 20ms t:-`)).toMatchObject({ code: 5, stdout: '' });
+  }
+  expect((await cli('render -n a --node n1 t:-')).stdout).toBe('2');
+  expect((await cli(`run -n a --min-version ${token} --max-wait 500ms --on-timeout forward sh -c`, 'exit $V')).code).toBe(2);
+});
+
+test('an offline start uses the last values that worked for this program, with their true age', async () => {
+  const script = 'echo $V > out; test $V = 1';
+  await cli('run -n a -- sh -c', script);
+  await put('v', 'crash');
+  expect((await cli('run -n a --name crashed -- sh -c', script)).code).toBe(1);
+  expect(await readers('v')).not.toMatchObject({ crashed: 2 });
+  await cli('render -n a --once t:f');
+  line.open = false;
+  const offline = async (): Promise<string | undefined> =>
+    /values of (\S+)/.exec((await cli('run -n a --wait 50ms -- sh -c', script)).stderr)?.[1];
+  const time = await offline();
+  expect([read('out'), time, await offline()]).toEqual(['1\n', expect.stringMatching(/^\d{4}-/), time]);
+  for (const options of ['--check --timeout 50ms', '--once --wait 50ms --state-max-age 1ms', '--once --wait 50ms --no-state'])
+    expect((await cli(`render -n a ${options} t:f`)).code, options).toBe(5);
+});
+
+test('logs outages, and follows a namespace that is deleted and created again', async () => {
+  await cli('run -n a -- true');
+  await client.namespaces.delete('a');
+  line.open = false;
+  const { log } = start('run -n a --wait 50ms -- sh -c', `echo "$V,$W,$X" >> out; ${idle}`);
+  await eventually(() => expect(read('out')).toBe('1,,\n'));
+  line.open = true;
+  await eventually(() => expect(log()).toContain('a does not exist any more'));
+  await put('w', '2');
+  await eventually(() => expect(read('out')).toBe('1,,\n,2,\n'));
+  await client.namespaces.delete('a');
+  await put('x', '3');
+  await eventually(() => expect(read('out')).toBe('1,,\n,2,\n,,3\n'));
+  line.open = false;
+  await eventually(() => expect(log()).toContain('receiving no updates'));
+  line.open = true;
+  await eventually(() => expect(log()).toMatch(/receiving no updates.*\n.*receiving updates again\n$/));
+});
+
+test('--signal spares workers, and readers confirm only what they use', async () => {
+  await put('w', '1');
+  write('worker', `trap 'touch hit' HUP; touch ready; ${idle}`);
+  const signalled = start(
+    'run -n a --name signalled --min-uptime 0s --template t:f --signal HUP -- sh -c',
+    `trap 'cat f > out' HUP; sh worker & ${idle}; wait`,
+  );
+  start('run -n a --name only --min-uptime 0s --only v -- sh -c', idle);
+  await eventually(async () => expect([read('ready'), await readers('v')]).toEqual(['', { only: 1, signalled: 1 }]));
+  await put('w', '2');
+  await put('v', '2');
+  await eventually(async () => expect([read('out'), await readers('v')]).toEqual(['2', { only: 2, signalled: 2 }]));
+  expect(await readers('w')).toEqual({ signalled: 1 });
+  write('stop', '');
+  await signalled.ended;
+  expect(read('hit')).toBeNull();
+});
+
+test('an environment that is too large leaves the program running', async () => {
+  // The prefix makes the environment larger than any stack size allows, without large writes.
+  const { log, ended } = start(`run -n a --prefix ${'P'.repeat(100_000)} -- sh -c`, `echo started >> out; ${idle}`);
+  await eventually(() => expect(read('out')).toBe('started\n'));
+  await client.config.batch('a', { operations: Array.from({ length: 70 }, (_, at) => ({ op: 'put', key: `k${at}`, value: 'x' })) });
+  await eventually(() => expect(log()).toContain('more than this system allows'));
+  write('stop', '');
+  expect([(await ended).code, read('out')]).toEqual([0, 'started\n']);
+});
+
+test('an owed command survives other readers, and gets no API key', async () => {
+  const target = 't:f:test -e go && echo "key=$CONFMAN_KEY" >> out';
+  expect((await cli('render -n a --once', target)).code).toBe(1);
+  await cli('run -n a -- true');
+  await cli('render -n a --once t:g');
+  write('go', '');
+  await cli('render -n a --once', target);
+  await cli('render -n a --once', target);
+  expect(read('out')).toBe('key=\n');
+});
+
+test('migrates a state file of format 1, with its time and its owed commands', async () => {
+  const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+  const settings = [{ namespace: 'a', token: null, entries: [{ key: 'v', type: 'text', value: 'old' }] }];
+  const content = JSON.stringify({ savedAt: '2020-01-02T03:04:05.000Z', settings, pending: ['cat f >> out'] });
+  const scope = sha256(JSON.stringify([[line.url], nodes().apis.adminKey, ['a']]));
+  write('saved', JSON.stringify({ format: 1, scope, sha256: sha256(content), content }));
+  write('f', 'old');
+  line.open = false;
+  for (let runs = 0; runs < 2; runs++)
+    expect((await cli('render -n a --once --wait 50ms --state saved', 't:f:cat f >> out')).stderr).toContain('2020-01-02T03:04:05.000Z');
+  expect(read('out')).toBe('old');
+});
+
+test('--validate keeps all old files if one is invalid, and --no-state saves nothing', async () => {
+  const render = async (): Promise<Ended> => cli('render -n a --once --no-state t:f t:g --validate', 'g:grep -q 1 {}');
+  expect((await render()).code).toBe(0);
+  await put('v', '2');
+  expect([(await render()).code, read('f'), read('g')]).toEqual([1, '1', '1']);
+  expect((await cli('run -n a --template t:f --validate', 'grep -q 1 {}', 'true')).stderr).toContain('validation of');
+  expect(readdirSync(bed.cwd, { recursive: true }).filter((name) => /\.confman-|settings/.test(String(name)))).toEqual([]);
+});
+
+test('render fails at the start if a template is missing or malformed', async () => {
+  write('malformed', '{% if %}');
+  for (const name of ['absent', 'malformed'])
+    expect(await cli(`render -n a ${name}:f`)).toMatchObject({ code: 1, stderr: expect.stringContaining(name) as unknown });
+});

@@ -1,0 +1,166 @@
+/** Converts values for templates. JSON and YAML become data, and numbers keep their original digits. */
+import { Drop } from 'liquidjs';
+import { parseAllDocuments, visit } from 'yaml';
+import { JSON_NUMBER } from '../../../../../lib/values/plain-fault.ts';
+import { yamlString } from '../../../../../lib/values/yaml-text.ts';
+import { stringify } from '../../../yaml.ts';
+import type { Setting } from '../subscription/settings.ts';
+import type { Comparable } from 'liquidjs';
+import type { Scalar } from 'yaml';
+
+/** Most characters of a YAML value with its aliases written out, which could make it many times as long. */
+const writtenCharsMax = 20_000_000;
+
+/** A number that JavaScript would write differently, such as `1.10`, `12345678901234567890` or `1e400`. */
+export class WrittenNumber extends Drop implements Comparable {
+  readonly text: string;
+
+  constructor(text: string) {
+    super();
+    this.text = text;
+  }
+
+  override valueOf(): string {
+    return this.text;
+  }
+
+  override toString(): string {
+    return this.text;
+  }
+
+  equals(other: unknown): boolean {
+    return Number(this.text) === Number(other instanceof WrittenNumber ? other.text : other);
+  }
+
+  gt(other: unknown): boolean {
+    return Number(this.text) > Number(other);
+  }
+
+  geq(other: unknown): boolean {
+    return Number(this.text) >= Number(other);
+  }
+
+  lt(other: unknown): boolean {
+    return Number(this.text) < Number(other);
+  }
+
+  leq(other: unknown): boolean {
+    return Number(this.text) <= Number(other);
+  }
+}
+
+function numberOf(text: string): number | WrittenNumber {
+  return String(Number(text)) === text ? Number(text) : new WrittenNumber(text);
+}
+
+/** Converts the value of an entry. @throws Error if it is invalid for its type, which no node would have stored */
+export function dataOf({ type, value }: Setting): unknown {
+  switch (type) {
+    case 'text':
+      return value;
+    case 'number':
+      return numberOf(value);
+    case 'boolean':
+      return value === 'true';
+    case 'json':
+      return parseJson(value);
+    case 'yaml':
+      return parseYaml(value);
+  }
+}
+
+const numberMark = '\u{10fffd}number';
+
+function parseJson(text: string): unknown {
+  // The pattern also matches quoted texts, which are skipped, so that everything else that it matches is a number.
+  const marked = text.replaceAll(/"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/g, (found) =>
+    found.startsWith('"') || String(Number(found)) === found ? found : JSON.stringify({ [numberMark]: found }),
+  );
+  return JSON.parse(marked, (_, value: unknown) => {
+    if (typeof value !== 'object' || value === null || !(numberMark in value)) return value;
+    return new WrittenNumber(String(value[numberMark]));
+  }) as unknown;
+}
+
+/** Parses YAML. Documents without content are left out; if more than one is left, returns a list of them. */
+function parseYaml(text: string): unknown {
+  // Dates and other known tags would become objects of JavaScript, which are written in another way than the text.
+  const documents = parseAllDocuments(text, { merge: true, resolveKnownTags: false, uniqueKeys: false, logLevel: 'error' });
+  const contents = [...documents].map((document): unknown => {
+    visit(document, {
+      Scalar: (place, node) => {
+        if (place === 'key') node.value = keyOf(node);
+        else if (typeof node.value === 'number' && node.source !== undefined) node.value = numberOf(node.source);
+      },
+    });
+    return document.toJS({ maxAliasCount: -1 }) as unknown;
+  });
+  if (writtenLength(contents, new Map()) > writtenCharsMax) throw new Error('its aliases, written out, are more than a template can use');
+  const filled = contents.filter((content) => content !== null);
+  return filled.length > 1 ? filled : (filled[0] ?? null);
+}
+
+/** Returns the name of a member as it is written: `1.10` stays `1.10`. A merge key stays what it is. */
+function keyOf({ value, source }: Scalar): unknown {
+  return typeof value === 'string' || typeof value === 'symbol' ? value : (source ?? '');
+}
+
+/** Returns the approximate length of data as text. All aliases of an anchor are one object, which is measured once. */
+function writtenLength(value: unknown, known: Map<object, number>): number {
+  if (typeof value === 'string') return value.length + 1;
+  if (typeof value !== 'object' || value === null || value instanceof WrittenNumber) return 1;
+  const found = known.get(value);
+  if (found !== undefined) return found;
+  let length = 1;
+  for (const [name, inner] of Object.entries(value)) length += name.length + writtenLength(inner, known);
+  known.set(value, length);
+  return length;
+}
+
+/** Formats a value as JSON, on one line or indented by `indent` spaces per level. */
+export function toJson(value: unknown, indent = 0): string {
+  const numbers = new Map<string, string>();
+  const text = JSON.stringify(
+    value,
+    (_, inner: unknown) => {
+      if (!(inner instanceof WrittenNumber)) return inner;
+      const mark = `${numberMark}${numbers.size}`;
+      numbers.set(JSON.stringify(mark), jsonNumber(inner.text));
+      return mark;
+    },
+    indent,
+  ) as string | undefined;
+  if (numbers.size === 0) return text ?? 'null';
+  return (text ?? '').replaceAll(/"\u{10fffd}number\d+"/gu, (mark) => numbers.get(mark) ?? mark);
+}
+
+/**
+ * Writes a number of YAML in JSON: `+.5` as `0.5`, `0x1F` as `31`. What has no such form, or is another number for other parsers, becomes
+ * text: `.inf`, `0644`.
+ */
+function jsonNumber(text: string): string {
+  if (/^0[xo]/.test(text)) return String(BigInt(text));
+  const plain = text
+    .replace(/^\+/, '')
+    .replace(/^-?(?=\.)/, (sign) => `${sign}0`)
+    .replace(/\.(?=e|$)/i, '');
+  return JSON_NUMBER.test(plain) ? plain : JSON.stringify(text);
+}
+
+/** Formats a value as YAML without a final line end, so that parsers of every version read the same value. */
+export function toYaml(value: unknown, indent = 0): string {
+  if (typeof value === 'string' && value.includes('\n')) {
+    // The lines of a text must be further to the right than the key in front of it. Empty lines at its end would merge with the template's.
+    return yamlString(value, /(?:^|\n)\n$/.test(value) ? null : Math.max(indent, 2));
+  }
+  const text = stringify(value, [
+    {
+      identify: (inner: unknown) => inner instanceof WrittenNumber,
+      tag: 'tag:yaml.org,2002:float',
+      default: true,
+      resolve: (source: string) => source,
+      stringify: ({ value: inner }: Scalar) => (inner instanceof WrittenNumber ? inner.text : String(inner)),
+    },
+  ]);
+  return text.replace(/\n$/, '').replaceAll('\n', `\n${' '.repeat(indent)}`);
+}

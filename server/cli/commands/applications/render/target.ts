@@ -1,0 +1,62 @@
+/** Parses and renders targets, which have the form `TEMPLATE:FILE[:COMMAND]`. */
+import { resolve } from 'node:path';
+import { UsageError } from '../../../exit.ts';
+import { currentText, writeOutputFile } from '../../../output-file.ts';
+import { checkTemplate, renderTemplate, templateData } from './templates.ts';
+import type { Settings } from '../subscription/settings.ts';
+import type { OutputFileOptions } from '../../../output-file.ts';
+
+/** The `file` of a target that goes to standard output. */
+export const STDOUT = '-';
+
+export interface Target {
+  readonly template: string;
+  readonly file: string;
+  /** Command that `sh -c` runs when the file has changed. */
+  readonly command: string | null;
+}
+
+export interface RenderedFile extends Target {
+  readonly text: string;
+}
+
+export function parseTarget(text: string, cwd: string): Target {
+  const match = /^([^:]+):([^:]+)(?::([^]+))?$/.exec(text);
+  if (match === null) throw new UsageError('a template is given as TEMPLATE:FILE or TEMPLATE:FILE:COMMAND');
+  const [, template = '', file = '', command = null] = match;
+  if (file === STDOUT && command !== null) throw new UsageError('TEMPLATE:- prints to standard output and takes no command');
+  return { template: resolve(cwd, template), file: file === STDOUT ? file : resolve(cwd, file), command };
+}
+
+export function parseTargets(texts: readonly string[], cwd: string): readonly Target[] {
+  const targets = texts.map((text) => parseTarget(text, cwd));
+  const twice = targets.find(({ file }, at) => targets.findIndex((other) => other.file === file) !== at);
+  if (twice !== undefined) throw new UsageError(`${twice.file} is made by two templates`);
+  for (const { template } of targets) checkTemplate(template);
+  return targets;
+}
+
+export interface Rendered {
+  readonly files: readonly RenderedFile[];
+  /** Keys that the templates have read; `*` stands for all. */
+  readonly keys: readonly string[];
+}
+
+/** Renders all targets. @throws Error for the first template that cannot be rendered */
+export function renderTargets(targets: readonly Target[], settings: Settings): Rendered {
+  if (targets.length === 0) return { files: [], keys: [] };
+  const keys = new Set<string>();
+  const data = templateData(settings, keys);
+  const files = targets.map((target) => ({ ...target, text: renderTemplate(target.template, data) }));
+  return { files, keys: [...keys] };
+}
+
+/** Returns the files whose present content differs. */
+export function changedFiles(files: readonly RenderedFile[]): readonly RenderedFile[] {
+  return files.filter(({ file, text }) => file === STDOUT || currentText(file) !== text);
+}
+
+/** Writes the files in order. @throws Error for the first one that cannot be written; the files before it have been replaced */
+export function writeOutputFiles(files: readonly RenderedFile[], options: OutputFileOptions): void {
+  for (const { file, text } of files) writeOutputFile(file, text, options);
+}

@@ -1,0 +1,166 @@
+/**
+ * Renders templates in the Liquid language. They cannot run JavaScript, see nothing but the settings, and include only files from their own
+ * folder.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, resolve, sep } from 'node:path';
+import { Liquid, LiquidError } from 'liquidjs';
+import { readTextFile } from '../../../../config/text-file.ts';
+import { merged } from '../subscription/settings.ts';
+import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
+import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
+import type { Settings } from '../subscription/settings.ts';
+import type { FS, Template } from 'liquidjs';
+
+/** Most characters of a template, together with everything that it includes. */
+const templateCharsMax = 10_000_000;
+const renderMsMax = 5000;
+/** Most characters and items that Liquid counts itself. This does not limit the memory of the process. */
+const countedMax = 20_000_000;
+
+/** Data for templates. It is prepared once per change, for all templates together. */
+export interface TemplateData {
+  readonly config: Readonly<Record<string, unknown>>;
+  readonly entries: readonly unknown[];
+}
+
+/** @param read receives the keys that templates look up, and `*` if they enumerate them */
+export function templateData(settings: Settings, read: Set<string> = new Set()): TemplateData {
+  const all = [...merged(settings).values()].toSorted((a, b) => (a.key < b.key ? -1 : 1));
+  const config: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
+  const entries = all.map((setting) => {
+    const data = dataOf(setting);
+    printAsJson(data);
+    config[setting.key] = data;
+    const { key, namespace, type, value } = setting;
+    return { key, namespace, type, value, data };
+  });
+  const noting = <T>(key: string | symbol, result: T): T => {
+    if (typeof key === 'string') read.add(key);
+    return result;
+  };
+  return {
+    // Liquid tests whether a property is an own one before it reads it.
+    config: new Proxy(config, {
+      getOwnPropertyDescriptor: (target, key) => noting(key, Reflect.getOwnPropertyDescriptor(target, key)),
+      ownKeys: (target) => noting('*', Reflect.ownKeys(target)),
+    }),
+    entries: new Proxy(entries, { get: (target, key): unknown => noting<unknown>('*', Reflect.get(target, key)) }),
+  };
+}
+
+/** Makes filters such as `join` and `append` print the objects in a value as JSON, and not as `[object Object]`. */
+function printAsJson(value: unknown): void {
+  if (Array.isArray(value)) for (const item of value) printAsJson(item);
+  if (!isPlainObject(value) || Symbol.toPrimitive in value) return;
+  Object.defineProperty(value, Symbol.toPrimitive, { value: () => toJson(value) });
+  printAsJson(Object.values(value));
+}
+
+/** @throws Error if a template cannot be read or parsed */
+export function checkTemplate(file: string): void {
+  withTemplate(file, () => null);
+}
+
+/**
+ * Renders a template.
+ *
+ * @throws Error that names the file and the line, and the key if one is missing
+ */
+export function renderTemplate(file: string, data: TemplateData): string {
+  return withTemplate(file, (liquid, parsed) =>
+    String(liquid.renderSync(parsed, new StrictContext({ ...data }, liquid.options, { sync: true }, { liquid }))),
+  );
+}
+
+function withTemplate<T>(file: string, work: (liquid: Liquid, parsed: Template[]) => T): T {
+  const folder = dirname(resolve(file));
+  const text = readTemplate(file);
+  /** Files by their text: the template and what it includes. */
+  const files = new Map([[text, resolve(file)]]);
+  const readFileSync = (included: string): string => {
+    const part = readTemplate(included);
+    files.set(part, included);
+    return part;
+  };
+  const liquid = new Liquid({
+    fs: { ...folderOnly, readFileSync },
+    root: [folder],
+    partials: [folder],
+    layouts: [folder],
+    ownPropertyOnly: true,
+    strictVariables: true,
+    strictFilters: true,
+    // A missing variable is allowed in the condition of `if`, and before `default`.
+    lenientIf: true,
+    parseLimit: templateCharsMax,
+    renderLimit: renderMsMax,
+    memoryLimit: countedMax,
+    outputEscape: plainText,
+  });
+  registerStrictTags(liquid);
+  liquid.registerFilter('default', (value: unknown, fallback: unknown) => (isAbsent(value) ? fallback : value));
+  liquid.registerFilter('json', (value: unknown, indent?: unknown) => toJson(value, spaces(indent)));
+  liquid.registerFilter('yaml', (value: unknown, indent?: unknown) => toYaml(value, spaces(indent)));
+  liquid.registerFilter('sh', (value: unknown) => shellWord(plainText(value)));
+  try {
+    return work(liquid, liquid.parse(text, resolve(file)));
+  } catch (error) {
+    throw withFile(error, files);
+  }
+}
+
+/** Whether `default` replaces a value. Liquid would replace `false` too, and so switch on what an entry switches off. */
+function isAbsent(value: unknown): boolean {
+  return value === undefined || value === null || value === '' || (Array.isArray(value) && value.length === 0);
+}
+
+/** Reads a template without its byte order mark, which programs would find in the middle of their files, or in front of the first word. */
+function readTemplate(file: string): string {
+  return readTextFile(file).replace(/^\ufeff/, '');
+}
+
+/** Adds the file to an error of Liquid that only names the line, as for an undefined variable. */
+function withFile(error: unknown, files: ReadonlyMap<string, string>): unknown {
+  if (!LiquidError.is(error) || error.token.file !== undefined) return error;
+  const file = files.get(error.token.input);
+  return file === undefined
+    ? error
+    : new Error(
+        error.message.replace(/, line:\d+, col:\d+$/, (place) => `, file:${file}${place}`),
+        { cause: error },
+      );
+}
+
+/** Formats a value for output. Data is printed as JSON, because `[object Object]` would be useless. */
+function plainText(value: unknown): string {
+  if (typeof value === 'string') return value;
+  if (value instanceof WrittenNumber) return value.text;
+  return value === null || value === undefined ? '' : toJson(value);
+}
+
+function spaces(indent: unknown): number {
+  return typeof indent === 'number' && indent >= 0 && indent <= 40 ? Math.floor(indent) : 0;
+}
+
+/** Quotes a text, so that `sh` reads it as a single word. */
+export function shellWord(text: string): string {
+  if (text.includes('\0')) throw new Error('a word of a shell may not contain the character NUL');
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+const folderOnly: FS = {
+  sep,
+  dirname,
+  existsSync,
+  exists: (file) => Promise.resolve(existsSync(file)),
+  readFileSync: readTemplate,
+  readFile: (file) => Promise.resolve(readTemplate(file)),
+  resolve: (folder, file, extension) => resolve(folder, file.includes('.') ? file : `${file}${extension}`),
+  containsSync: isInside,
+  contains: (folder, file) => Promise.resolve(isInside(folder, file)),
+};
+
+function isInside(folder: string, file: string): boolean {
+  return existsSync(file) && realpathSync(file).startsWith(`${realpathSync(folder)}${sep}`);
+}

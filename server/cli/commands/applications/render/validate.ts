@@ -1,0 +1,42 @@
+/** Validates rendered files with the commands of `--validate`, before any of them replaces the old one. */
+import { randomBytes } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, extname, join, resolve } from 'node:path';
+import { flagOption, listOption } from '../../../arguments.ts';
+import { UsageError } from '../../../exit.ts';
+import { STDOUT } from './target.ts';
+import { shellWord } from './templates.ts';
+import type { Run } from '../../../declaration.ts';
+import type { RunCommand } from './run-command.ts';
+import type { RenderedFile, Target } from './target.ts';
+
+/** @throws Error for the first file that is invalid */
+export type Validate = (files: readonly RenderedFile[]) => Promise<void>;
+
+/** Parses the options, each `[FILE:]COMMAND`. */
+export function validatorOf(run: Run, targets: readonly Target[], runCommand: RunCommand): Validate {
+  const checks = listOption(run, 'validate').map((text) => {
+    if (targets.length === 0) throw new UsageError('--validate works only with --template');
+    if (!text.includes('{}')) throw new UsageError(`--validate needs {} in place of the new file, such as 'nginx -t -c {}'`);
+    const [name = '', ...rest] = text.split(':');
+    const only = targets.find(({ file }) => file === resolve(run.io.cwd, name))?.file;
+    return { only, command: only === undefined ? text : rest.join(':') };
+  });
+  return async (files) => {
+    for (const { file, text } of files) {
+      for (const { command } of checks.filter(({ only }) => (only ?? file) === file)) {
+        // Beside the real file, relative includes resolve as they will later.
+        const folder = file === STDOUT || flagOption(run, 'inPlace') ? tmpdir() : dirname(file);
+        const candidate = join(folder, `.confman-${randomBytes(6).toString('hex')}${extname(file).slice(0, 32)}`);
+        try {
+          writeFileSync(candidate, text, { flag: 'wx', mode: 0o600 });
+          const fault = await runCommand(command.replaceAll(/(["']?)\{\}\1/g, () => shellWord(candidate)));
+          if (fault !== null) throw new Error(`validation of ${file} failed: ${command}: ${fault}`);
+        } finally {
+          rmSync(candidate, { force: true });
+        }
+      }
+    }
+  };
+}

@@ -1,0 +1,117 @@
+/** Converts entries to environment variables. */
+import type { Settings } from '../subscription/settings.ts';
+
+export interface EnvironmentOptions {
+  readonly prefix: string;
+  /** Patterns of the keys to include, with `*` for any characters. If there are none, all keys are included. */
+  readonly only: readonly string[];
+  /** Variables with a name of their own, with the key for each. */
+  readonly map: ReadonlyMap<string, string>;
+  /** Whether variables that exist already are kept. */
+  readonly keep: boolean;
+  /** Whether names keep the case of their keys. */
+  readonly keepCase?: boolean;
+  /** Patterns of names that are set although they are in `LOADING_NAMES`. */
+  readonly allow?: readonly string[];
+}
+
+export interface Variables {
+  /** Variables, sorted by name. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Key of each variable. */
+  readonly sources: ReadonlyMap<string, string>;
+  /** Patterns of `only` that match no key. */
+  readonly unmatched: readonly string[];
+  /** Names that are left out because they change how programs are loaded. */
+  readonly leftOut: readonly string[];
+  /** Reasons why the entries cannot become environment variables; empty if they can. */
+  readonly faults: readonly string[];
+}
+
+/** Most bytes of one variable on Linux, including its name, `=` and a NUL: `MAX_ARG_STRLEN`, execve(2). */
+const variableBytesMax = 131_072;
+
+/**
+ * Variables that make a program, an interpreter or a loader run additional code. They are left out, because the right to write entries must
+ * not include the right to run code.
+ */
+export const LOADING_NAMES: readonly string[] = `
+  PATH HOME SHELL IFS ENV BASH_ENV BASHOPTS SHELLOPTS PS4 PROMPT_COMMAND ZDOTDIR LD_* DYLD_* GCONV_PATH GLIBC_TUNABLES
+  OPENSSL_CONF OPENSSL_ENGINES OPENSSL_MODULES NODE_OPTIONS NODE_PATH NPM_CONFIG_* BUN_* DENO_* PYTHON* PERL* RUBYOPT
+  RUBYLIB GEM_* BUNDLE_* JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JAVA_OPTS CLASSPATH DOTNET_STARTUP_HOOKS
+  CORECLR_* COR_* PHPRC PHP_INI_SCAN_DIR LUA_* ERL_* R_PROFILE* R_ENVIRON* GIT_* EDITOR VISUAL PAGER BROWSER
+`
+  .trim()
+  .split(/\s+/);
+
+/** Common names of build metadata. They match a pattern above, but neither Git nor Bundler reads them. */
+const harmlessNames = ['GIT_SHA', 'GIT_COMMIT', 'GIT_BRANCH', 'GIT_TAG', 'GIT_REF', 'GIT_REVISION', 'BUNDLE_ID'];
+
+/** Returns the variable name for a key: `DB_POOL` for `db/pool`. */
+export function variableOf(key: string, prefix: string, keepCase = false): string {
+  const word = key.replaceAll(/[^A-Za-z0-9_]/gu, '_');
+  const name = `${prefix}${keepCase ? word : word.toUpperCase()}`;
+  return /^\d/.test(name) ? `_${name}` : name;
+}
+
+/** Converts settings to variables. @param base the existing environment */
+export function variablesOf(
+  settings: Settings,
+  options: EnvironmentOptions,
+  base: Readonly<Record<string, string | undefined>>,
+): Variables {
+  const found = new Map<string, { readonly key: string; readonly value: string }>();
+  const leftOut = new Set<string>();
+  const faults: string[] = [];
+  const mapped = new Set(options.map.values());
+  const only = options.only.map(patternOf);
+  const allowed = (options.allow ?? []).map(patternOf);
+  const values = new Map<string, string>();
+  for (const { namespace, entries } of settings) {
+    const own = new Map<string, string>();
+    for (const { key, value } of entries.values()) {
+      values.set(key, value);
+      if (mapped.has(key) || (only.length > 0 && !only.some((pattern) => pattern.test(key)))) continue;
+      const name = variableOf(key, options.prefix, options.keepCase);
+      const other = own.get(name);
+      if (other !== undefined) faults.push(`${namespace}: the keys ${other} and ${key} are both ${name}: name one of them with --map`);
+      own.set(name, key);
+      if (changesLoading(options.keepCase === true ? name.toUpperCase() : name) && !allowed.some((pattern) => pattern.test(name)))
+        leftOut.add(name);
+      else found.set(name, { key, value });
+    }
+  }
+  for (const [name, key] of options.map) {
+    const value = values.get(key);
+    if (value === undefined) faults.push(`--map ${name}: there is no key ${key}`);
+    else found.set(name, { key, value });
+  }
+  const variables = new Map<string, string>();
+  for (const name of [...found.keys()].toSorted()) {
+    const { key, value } = found.get(name) ?? { key: '', value: '' };
+    if (options.keep && typeof base[name] === 'string') continue;
+    const fault = faultOf(name, value);
+    if (fault === null) variables.set(name, value);
+    else faults.push(`${key}: ${fault}; a file made by --template can hold it`);
+  }
+  const keys = [...values.keys()];
+  const unmatched = options.only.filter((_, at) => !keys.some((key) => only[at]?.test(key) === true));
+  const sources = new Map([...found].map(([name, { key }]) => [name, key]));
+  return { variables: Object.fromEntries(variables), sources, unmatched, leftOut: [...leftOut].toSorted(), faults };
+}
+
+function faultOf(name: string, value: string): string | null {
+  if (value.includes('\0')) return 'a variable may not contain the character NUL';
+  const bytes = Buffer.byteLength(name) + Buffer.byteLength(value) + 2;
+  return bytes > variableBytesMax ? `a variable may have at most 128 KiB with its name, and ${name} has ${bytes} bytes` : null;
+}
+
+const loading = LOADING_NAMES.map(patternOf);
+
+function changesLoading(name: string): boolean {
+  return !harmlessNames.includes(name) && loading.some((pattern) => pattern.test(name));
+}
+
+function patternOf(pattern: string): RegExp {
+  return new RegExp(`^${pattern.replaceAll(/[\\^$.+?()[\]{}|]/g, String.raw`\$&`).replaceAll(/\*+/g, '.*')}$`, 'su');
+}

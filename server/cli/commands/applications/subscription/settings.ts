@@ -1,0 +1,25 @@
+/** Entries of several namespaces, in the form in which programs get them. */
+import type { EntryType } from '../../../../../lib/contract/model.ts';
+
+export interface Setting {
+  readonly key: string;
+  readonly type: EntryType;
+  readonly value: string;
+}
+
+export interface NamespaceSettings {
+  readonly namespace: string;
+  /** Version token of the state that was read; null if no answer had one. */
+  readonly token: string | null;
+  readonly entries: ReadonlyMap<string, Setting>;
+}
+
+/** Settings of all namespaces, in the order in which they were asked for. */
+export type Settings = readonly NamespaceSettings[];
+
+/** Merges the settings of all namespaces. If several have the same key, the last namespace wins. */
+export function merged(settings: Settings): ReadonlyMap<string, Setting & { readonly namespace: string }> {
+  return new Map(
+    settings.flatMap(({ namespace, entries }) => [...entries.values()].map((setting) => [setting.key, { ...setting, namespace }] as const)),
+  );
+}

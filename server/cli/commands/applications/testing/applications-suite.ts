@@ -1,0 +1,264 @@
+/** Tests `run` and `render` as users start them: the built program, a cluster, and programs that know nothing of Confman. */
+import { spawn } from 'node:child_process';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { Line } from '../../../../../lib/client/testing/line.ts';
+import { entryPath } from '../../../../../lib/contract/api-paths.ts';
+import { builtPrograms } from '../../../testing/built-cli.ts';
+import type { ChildProcess } from 'node:child_process';
+
+export interface ApplicationsTarget {
+  readonly endpoints: () => readonly string[];
+  readonly adminKey: () => string;
+}
+
+interface Started {
+  readonly child: ChildProcess;
+  readonly said: () => string;
+  readonly status: Promise<number>;
+}
+
+let drawn = 0;
+
+export function runApplicationsSuite(target: ApplicationsTarget): void {
+  const folder = mkdtempSync(join(tmpdir(), 'confman-following-'));
+  const line = new Line(() => target.endpoints()[0] ?? '');
+  const started: Started[] = [];
+  let namespace = '';
+
+  beforeAll(async () => {
+    await line.start();
+  });
+  afterEach(async () => {
+    for (const { child } of started) child.kill('SIGTERM');
+    await Promise.all(started.map(async ({ status }) => status));
+    started.length = 0;
+    line.open = true;
+  });
+  afterAll(() => {
+    line.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  const path = (name: string): string => join(folder, name);
+  const read = (name: string): string => (existsSync(path(name)) ? readFileSync(path(name), 'utf8') : '');
+
+  function start(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Started {
+    const all = {
+      PATH: process.env['PATH'],
+      HOME: folder,
+      CONFMAN_ENDPOINT: line.url,
+      CONFMAN_KEY: target.adminKey(),
+      FOLDER: folder,
+      ...env,
+    };
+    const child = spawn(process.execPath, [join(builtPrograms, 'cli.mjs'), ...argv], {
+      cwd: folder,
+      env: all as unknown as NodeJS.ProcessEnv,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    const said: Buffer[] = [];
+    child.stdout.on('data', (chunk: Buffer) => said.push(chunk));
+    child.stderr.on('data', (chunk: Buffer) => said.push(chunk));
+    const status = new Promise<number>((resolve) => {
+      child.once('close', (code) => {
+        resolve(code ?? -1);
+      });
+    });
+    const run = { child, said: () => Buffer.concat(said).toString('utf8'), status };
+    started.push(run);
+    return run;
+  }
+
+  async function ask(method: 'PUT' | 'DELETE', key: string, value?: string): Promise<void> {
+    const answer = await fetch(`${target.endpoints()[0] ?? ''}${entryPath(namespace, key)}`, {
+      method,
+      headers: { authorization: `Bearer ${target.adminKey()}`, 'content-type': 'application/json' },
+      ...(value === undefined ? {} : { body: JSON.stringify({ value }) }),
+    });
+    expect(answer.ok, await answer.text()).toBe(true);
+  }
+
+  const eventually = async (look: () => void): Promise<void> => vi.waitFor(look, { timeout: 60_000, interval: 20 });
+
+  async function settings(values: Readonly<Record<string, string>>): Promise<void> {
+    namespace = `following-${process.pid.toString(36)}-${drawn++}`;
+    for (const [key, value] of Object.entries(values)) await ask('PUT', key, value);
+  }
+
+  describe('run', () => {
+    test('gives programs in any language their settings, and starts them anew when these change', async () => {
+      await settings({ greeting: 'hello world' });
+      // Each program runs below a shell. The third one holds a port, which the next program needs.
+      writeFileSync(path('shell'), 'echo "$GREETING" >> "$FOLDER/sh.out"; while :; do sleep 0.1; done');
+      writeFileSync(
+        path('python'),
+        'import os, time\nopen(os.environ["FOLDER"] + "/py.out", "a").write(os.environ["GREETING"] + "\\n")\ntime.sleep(600)',
+      );
+      writeFileSync(
+        path('node.mjs'),
+        `import { createServer } from 'node:http'; import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+         const file = process.env.FOLDER + '/port', port = existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
+         const server = createServer().listen(port, '127.0.0.1', () => {
+           writeFileSync(file, String(server.address().port)); appendFileSync(process.env.FOLDER + '/node.out', process.env.GREETING + '\\n'); });`,
+      );
+      const runs = [
+        ['/bin/sh', path('shell')],
+        ['python3', path('python')],
+        ['/bin/sh', '-c', `'${process.execPath}' '${path('node.mjs')}'; exit 3`],
+      ].map((program) => start(['run', '-n', namespace, '--', ...program]));
+      const outputs = ['sh.out', 'py.out', 'node.out'];
+      await eventually(() => {
+        expect(outputs.map(read), runs.map(({ said }) => said()).join('')).toEqual(outputs.map(() => 'hello world\n'));
+      });
+      await ask('PUT', 'greeting', 'grüße "2"');
+      await eventually(() => {
+        expect(outputs.map(read), runs.map(({ said }) => said()).join('')).toEqual(outputs.map(() => 'hello world\ngrüße "2"\n'));
+      });
+    });
+
+    test('starts with the last settings while the cluster is down, and goes on with the new ones', async () => {
+      await settings({ mode: 'one' });
+      const argv = [
+        'run',
+        '-n',
+        namespace,
+        '--min-uptime',
+        '0s',
+        '--',
+        '/bin/sh',
+        '-c',
+        'trap "exit 0" TERM; echo "$MODE" >> "$FOLDER/lkg.out"; while :; do sleep 0.1; done',
+      ];
+      const first = start(argv);
+      await eventually(() => {
+        expect(read('lkg.out')).toBe('one\n');
+      });
+      first.child.kill('SIGTERM');
+      expect(await first.status).toBe(0);
+      await ask('PUT', 'mode', 'two');
+      line.open = false;
+      const second = start(argv);
+      await eventually(() => {
+        expect(read('lkg.out'), second.said()).toBe('one\none\n');
+      });
+      expect(second.said()).toContain('using the last known good values of ');
+      line.open = true;
+      await eventually(() => {
+        expect(read('lkg.out'), second.said()).toBe('one\none\ntwo\n');
+      });
+      const other = start(['run', '-n', namespace, '-n', 'x', '--wait', '1s', '--', 'true'], { CONFMAN_ENDPOINT: 'http://127.0.0.1:1' });
+      expect(await other.status).toBe(125);
+    });
+
+    test('ends the whole tree of its program with it, and ends as it does', async () => {
+      await settings({ a: '1' });
+      const tree = start(['run', '-n', namespace, '--', '/bin/sh', '-c', 'sleep 600 & echo $! > "$FOLDER/pid"; wait']);
+      await eventually(() => {
+        expect(read('pid')).toMatch(/\d\n/);
+      });
+      tree.child.kill('SIGTERM');
+      expect(await tree.status).toBe(143);
+      await eventually(() => {
+        expect(() => process.kill(Number(read('pid')), 0)).toThrow('ESRCH');
+      });
+      writeFileSync(path('no-program'), 'x');
+      const statuses: readonly (readonly [number, ...string[]])[] = [
+        [7, '-n', namespace, '--', '/bin/sh', '-c', 'exit 7'],
+        [137, '-n', namespace, '--', '/bin/sh', '-c', 'kill -9 $$'],
+        [126, '-n', namespace, '--', path('no-program')],
+        [127, '-n', namespace, '--', 'no-such-program'],
+        [125, '-n', `${namespace}-absent`, '--', 'true'],
+        [125, '-n', namespace, '--bad-option', '--', 'true'],
+        [125, '-n', namespace, '--map', 'X=absent', '--', 'true'],
+        [125, '--', 'true'],
+      ];
+      const runs = statuses.map(([, ...argv]) => start(['run', ...argv]));
+      expect(await Promise.all(runs.map(async ({ status }) => status))).toEqual(statuses.map(([status]) => status));
+    });
+
+    test('hands on what it should, and nothing else', async () => {
+      await settings({ path: '/evil', 'ld/preload': '/evil.so', 'db/url': 'postgres://', user: 'confman', big: 'x' });
+      const { status, said } = start(
+        ['run', '-n', namespace, '--keep', '--prefix', '', '--map', 'DATABASE_URL=db/url', '--only', '*', '--', '/usr/bin/env'],
+        { USER: 'me' },
+      );
+      expect(await status).toBe(0);
+      expect(said()).toContain('DATABASE_URL=postgres://\n');
+      expect(said()).toContain('USER=me\n');
+      expect(said()).toContain('left out, because they change how programs are loaded (override with --allow NAME): LD_PRELOAD, PATH');
+      expect(said()).not.toMatch(/evil|CONFMAN_KEY|DB_URL/);
+    });
+
+    test('renders files for its program, and tells it by a signal when they change', async () => {
+      await settings({ port: '1' });
+      writeFileSync(path('run.liquid'), 'port={{ config.port }}');
+      const script = `trap 'cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"' HUP; cat "$FOLDER/run.conf" >> "$FOLDER/hup.out"; while :; do sleep 0.05; done`;
+      const run = start(['run', '-n', namespace, '--template', 'run.liquid:run.conf', '--signal', 'HUP', '--', '/bin/sh', '-c', script]);
+      await eventually(() => {
+        expect(read('hup.out'), run.said()).toBe('port=1');
+      });
+      await ask('PUT', 'port', '2');
+      await eventually(() => {
+        expect(read('hup.out'), run.said()).toBe('port=1port=2');
+      });
+    });
+  });
+
+  describe('render', () => {
+    test('keeps a file as its template says, runs a command after each change, and leaves the file when the template is wrong', async () => {
+      await settings({ port: '1', name: 'a' });
+      mkdirSync(path('etc'));
+      writeFileSync(path('etc/real.conf'), 'old');
+      chmodSync(path('etc/real.conf'), 0o640);
+      symlinkSync('real.conf', path('etc/app.conf'));
+      writeFileSync(path('app.liquid'), '{{ config.port }}{% if config.name == "b" %}{{ config.absent }}{% endif %}');
+      writeFileSync(path('new.liquid'), '{{ config.port }}');
+      // The command fails the first time it is run.
+      const command = 'test -e "$FOLDER/tried" || { touch "$FOLDER/tried"; exit 1; }; cat etc/app.conf etc/new.conf >> rendered.out';
+      const run = start(['render', '-n', namespace, `app.liquid:etc/app.conf:${command}`, `new.liquid:etc/new.conf:${command}`]);
+      await eventually(() => {
+        expect(read('rendered.out'), run.said()).toBe('11');
+      });
+      expect([statSync(path('etc/real.conf')).mode & 0o777, statSync(path('etc/new.conf')).mode & 0o777]).toEqual([0o640, 0o600]);
+      await ask('PUT', 'name', 'b');
+      await eventually(() => {
+        expect(run.said()).toMatch(/undefined variable: .*absent.*line:1/);
+      });
+      expect(read('etc/real.conf')).toBe('1');
+      await ask('DELETE', 'name');
+      await ask('PUT', 'port', '2');
+      await eventually(() => {
+        expect(read('rendered.out'), run.said()).toBe('1122');
+      });
+      for (const expected of ['112222', '11222222']) {
+        rmSync(path('etc/new.conf'));
+        run.child.kill('SIGHUP');
+        await eventually(() => expect(read('rendered.out'), run.said()).toBe(expected));
+      }
+      await ask('PUT', 'port', '3');
+      await eventually(() => expect(read('etc/new.conf'), run.said()).toBe('3'));
+      run.child.kill('SIGTERM');
+      expect(await run.status).toBe(0);
+    });
+
+    test('shows what it would change, writes once, and finishes a command that an end has cut off', async () => {
+      await settings({ port: '1' });
+      writeFileSync(path('once.liquid'), 'port {{ config.port }}\n');
+      const check = start(['render', '-n', namespace, '--check', 'once.liquid:once.conf']);
+      expect(await check.status).toBe(1);
+      expect(check.said()).toContain('+port 1');
+      expect(existsSync(path('once.conf'))).toBe(false);
+      const rendered = 'once.liquid:once.conf:test -e go && echo done >> cut.out';
+      expect(await start(['render', '-n', namespace, '--once', rendered]).status).toBe(1);
+      expect(read('once.conf')).toBe('port 1\n');
+      writeFileSync(path('go'), '');
+      expect(await start(['render', '-n', namespace, '--once', rendered]).status).toBe(0);
+      expect(await start(['render', '-n', namespace, '--once', rendered]).status).toBe(0);
+      expect(read('cut.out')).toBe('done\n');
+      expect(await start(['render', '-n', namespace, '--check', 'once.liquid:once.conf']).status).toBe(0);
+    });
+  });
+}

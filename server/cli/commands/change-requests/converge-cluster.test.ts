@@ -1,0 +1,63 @@
+/** Superseding together with rollouts, encryption, moves and rolling upgrades. */
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { EncryptionBed, OLD_KEY } from '../../../http/testing/encryption-bed.ts';
+import { Reviewed } from '../../../http/testing/review-bed.ts';
+import { rolloutBed } from '../../../http/testing/rollout-bed.ts';
+import { ShardsBed } from '../../../http/testing/shards-bed.ts';
+import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+
+const prepared = rolloutBed();
+const MANY = Array.from({ length: 130 }, (_, at) => `k${at}=1\n`).join('');
+const beds = new Map<Reviewed, TestWorkspace>();
+afterAll(() => beds.forEach((bed) => bed.remove()));
+
+async function apply(n: Reviewed, stdin: string, options: string): Promise<Ended> {
+  const bed = beds.get(n) ?? new TestWorkspace();
+  beds.set(n, bed);
+  const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('root').key };
+  const ended = await bed.run(`apply - --from env -n ${n.name} --yes --prune --allow-split ${options}`.split(' '), { env, stdin });
+  expect(ended.code, ended.stderr).toBe(0);
+  return ended;
+}
+
+test('a rerun leaves a rollout running, the next commit takes its place, and a revert rolls it back', async () => {
+  const r = await prepared();
+  const instance = await r.connect();
+  const rollouts = async (): Promise<unknown> => Promise.all([2, 3].map(async (number) => (await r.n.show('ann', number)).rollout?.state));
+  const options = '--rollout --bake manual --detach';
+  await apply(r.n, 'a=2', options);
+  expect(await r.next(instance)).toHaveProperty('changes');
+  const { rollout } = await r.n.show('ann', 2);
+  for (const again of [options, '--when-approved']) await apply(r.n, 'a=2', again);
+  expect((await r.n.show('ann', 2)).rollout).toEqual({ id: rollout?.id, state: 'running' });
+  await apply(r.n, 'a=3', options);
+  expect(await rollouts()).toEqual(['rolled-back', 'running']);
+  await apply(r.n, 'a=0', options);
+  expect([await rollouts(), await r.n.entries()]).toEqual([['rolled-back', 'rolled-back'], ['a=0@1']]);
+});
+
+test('encrypted parts keep their order, and are recognised, after a move to another group', async () => {
+  const n = await EncryptionBed.start();
+  await n.activate(OLD_KEY);
+  await n.settle();
+  await apply(n, MANY, '--propose');
+  await n.bed.group('g');
+  await n.bed.routed('shop', 'g');
+  expect(await n.act('root', '2/publish')).toBe('request-state');
+  expect((await apply(n, MANY, '--propose')).stdout.match(/still open/g)).toHaveLength(2);
+  expect((await apply(n, 'k=1', '--propose')).stdout.match(/superseded/g)).toHaveLength(2);
+  expect(await n.act('root', '1/reopen')).toBe('request-state');
+});
+
+test('during a rolling upgrade, requests are superseded, and parts are opened with a warning', async () => {
+  const bed = await ShardsBed.start({ nodes: ['n1'] });
+  onTestFinished(async () => bed.apis.close());
+  const body = { type: 'raise-level', level: 5 } as const;
+  bed.apis.cluster.append({ level: 1, actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body });
+  const n = new Reviewed(bed, new Map([['root', bed.apis.adminKey]]), 'shop');
+  await apply(n, 'a=1', '--propose');
+  expect((await apply(n, 'a=1', '--propose')).stdout).toContain('#1: change request is still open');
+  const { stdout, stderr } = await apply(n, MANY, '--propose');
+  expect([stdout, stderr]).toEqual([expect.stringContaining('#1: superseded'), expect.stringContaining('order of parts is not enforced')]);
+  expect(await n.listed('root', '?state=open')).toEqual([3, 2]);
+});

@@ -1,0 +1,181 @@
+/** Sends the changes of a writing command as change requests: `--propose`, `--when-approved`, `--rollout` and `--emergency`. */
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { type RequestOrigin, TITLE_CHARS_MAX } from '../../../../lib/contract/change-requests.ts';
+import { isActive } from '../../../../lib/contract/rollouts.ts';
+import type { NewChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
+import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
+import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
+import { inBatches } from '../../../../lib/changes/batches.ts';
+import { confirmOption, flagOption, textOption } from '../../arguments.ts';
+import type { Connection } from '../../connect.ts';
+import { CommandError, UsageError, exitCodeOf, explain } from '../../exit.ts';
+import { print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import type { Kept, Superseding } from './supersede.ts';
+
+type Changes = readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[];
+type Opened = RequestReceipt & { readonly kept?: boolean; readonly part?: { readonly index: number; readonly count: number } };
+
+interface Proposal {
+  readonly operations: readonly BatchOperation[];
+  readonly title?: string | undefined;
+  readonly origin?: RequestOrigin | undefined;
+  readonly part?: NewChangeRequest['part'];
+  /** An open request that already has these operations. */
+  readonly kept?: Kept | undefined;
+}
+
+const VERBS = { put: 'Set', delete: 'Delete', describe: 'Describe' } as const;
+
+export function isProposing(run: Run): boolean {
+  return (
+    flagOption(run, 'propose') ||
+    flagOption(run, 'rollout') ||
+    flagOption(run, 'whenApproved') ||
+    textOption(run, 'emergency') !== undefined
+  );
+}
+
+/** The first line of a message is the title. A message that does not fit in it becomes the description. */
+function textsOf(message: string, label: string): { readonly title: string; readonly description?: string } {
+  const title = Array.from(message.split(/\r?\n/)[0] ?? '')
+    .slice(0, TITLE_CHARS_MAX - label.length)
+    .join('');
+  return { title: title + label, ...(title === message ? {} : { description: message }) };
+}
+
+function defaultTitle([first, ...others]: readonly BatchOperation[]): string {
+  return first !== undefined && others.length === 0 ? `${VERBS[first.op]} ${first.key}` : `Change ${others.length + 1} entries`;
+}
+
+export function receiptText(run: Run, { namespace, number, state, version, kept, part }: Opened): string {
+  const name = `${namespace} #${number}${part === undefined ? '' : ` (part ${part.index} of ${part.count})`}`;
+  if (state === 'published') return `${name}: published, version ${version}\n`;
+  const is = kept === true ? 'is still open, with the same changes and its reviews' : 'is open';
+  return `${name}: change request ${is}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}\n`;
+}
+
+/** Opens a request. While the cluster is being upgraded it may know neither origins nor parts, and then the request has none. */
+async function create(run: Run, { client, write }: Connection, namespace: string, proposal: Proposal): Promise<RequestReceipt> {
+  const { operations, origin = 'manual', part, title = defaultTitle(operations) } = proposal;
+  const label = part === undefined ? '' : ` (part ${part.index} of ${part.count})`;
+  const body = { ...textsOf(textOption(run, 'message')?.trim() || title, label), operations: [...operations] };
+  try {
+    return (await client.changeRequests.create(namespace, { ...body, origin, part }, write)).data;
+  } catch (error) {
+    const isUnknown = isConfmanError(error, 'invalid-body') && /\borigin\b/.test(explain(error));
+    if (!isUnknown && !(part !== undefined && (isConfmanError(error, 'level-too-low') || isConfmanError(error, 'request-state'))))
+      throw error;
+  }
+  const { data } = await client.changeRequests.create(namespace, body, write);
+  if (part !== undefined)
+    await run.io.stderr.write(`confman: ${namespace} #${data.number}: until all nodes are upgraded, the order of parts is not enforced\n`);
+  return data;
+}
+
+/** Whether a request that an earlier run has opened is already on the way that this run asks for. */
+function isUnderWay(run: Run, { whenApproved, rollout }: RequestSummary): boolean {
+  if (textOption(run, 'emergency') !== undefined) return false;
+  return isActive(rollout?.state) || (whenApproved !== null && !flagOption(run, 'rollout'));
+}
+
+async function open(run: Run, connection: Connection, namespace: string, proposal: Proposal): Promise<Opened> {
+  const { client, write } = connection;
+  const { kept } = proposal;
+  const rollout = await rolloutOf(run);
+  const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
+  const data = kept?.receipt ?? (await create(run, connection, namespace, proposal));
+  const facts = kept === undefined ? {} : { kept: true };
+  if ((emergency === undefined && !whenApproved) || (kept !== undefined && isUnderWay(run, kept.request))) return { ...data, ...facts };
+  try {
+    const options = { ...write, confirm: confirmOption(run, namespace) };
+    const body = { iteration: data.iteration, emergency, whenApproved, rollout };
+    return { ...(await client.changeRequests.publish(data, body, options)).data, ...facts };
+  } catch (cause) {
+    // Every attempt opens a request of its own, so one whose rollout was refused would only pile up.
+    if (rollout !== undefined && kept === undefined && isConfmanError(cause) && cause.status >= 400 && cause.status < 500) {
+      const closed = await client.changeRequests.close(data, {}, write).catch(() => null);
+      if (closed !== null) throw cause;
+    }
+    const next = `change request ${data.number} was opened: see confman requests show ${namespace} ${data.number}`;
+    throw new CommandError(`${explain(cause)}\n${next}`, exitCodeOf(cause), { cause });
+  }
+}
+
+async function rolloutOf(run: Run): Promise<RolloutPlan | undefined> {
+  if (textOption(run, 'emergency')?.trim() === '') throw new UsageError('--emergency needs a reason');
+  return flagOption(run, 'rollout') ? (await import('../rollouts/wait.ts')).planOf(run) : undefined;
+}
+
+/** Opens one request and prints it. With `--dry-run` it is only validated. */
+export async function propose(
+  run: Run,
+  connection: Connection,
+  namespace: string,
+  operations: readonly BatchOperation[],
+  title?: string,
+): Promise<void> {
+  const { client, write, output } = connection;
+  if (!flagOption(run, 'dryRun')) {
+    const receipt = await open(run, connection, namespace, { operations, title });
+    if (flagOption(run, 'rollout')) return (await import('../rollouts/wait.ts')).afterStart(run, connection, receipt);
+    return print(run.io, output, receipt, () => receiptText(run, receipt));
+  }
+  await allowingReview(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
+  return print(run.io, output, { dryRun: true, namespace }, () => `${namespace}: a change request would be opened\n`);
+}
+
+/** Awaits a dry run. It reports `review-required` only for valid values, which is no error for a command that proposes them. */
+export async function allowingReview(run: Run, dryRun: Promise<unknown>): Promise<void> {
+  await dryRun.catch((error: unknown) => {
+    if (!isProposing(run) || !(isConfmanError(error, 'review-required') || isConfmanError(error, 'rollout-required'))) throw error;
+  });
+}
+
+/** Divides changes into the batches of their requests. @throws UsageError if they cannot be proposed with the given options */
+export async function batchesOf(run: Run, changes: Changes): Promise<ReadonlyMap<string, readonly (readonly BatchOperation[])[]>> {
+  const batches = new Map(changes.map(([namespace, operations]) => [namespace, inBatches(operations)]));
+  const { length } = [...batches.values()].flat();
+  if (length > 0 && (await rolloutOf(run)) !== undefined && length !== 1)
+    throw new UsageError(`a rollout takes one batch in one namespace, but these changes need ${length}: roll them out one at a time`);
+  return batches;
+}
+
+/**
+ * Opens a request for each batch of each namespace. Those that were opened are printed even if a later one fails.
+ *
+ * @param earlier for `apply`: what has become of the requests of its earlier runs
+ */
+export async function proposeAll(
+  run: Run,
+  connection: Connection,
+  changes: Changes,
+  earlier?: Omit<Superseding, 'overtaken'>,
+): Promise<void> {
+  const all = await batchesOf(run, changes);
+  const keptIn = groupBy(earlier?.kept ?? [], ({ request }) => request.namespace);
+  const requests: Opened[] = [];
+  const text = (): string => requests.map((one) => receiptText(run, one)).join('') || 'No change request was opened.\n';
+  const report = async (): Promise<void> => print(run.io, connection.output, { requests, superseded: earlier?.superseded }, text);
+  try {
+    for (const [namespace, batches] of all) {
+      const kept = keptIn.get(namespace) ?? [];
+      // Parts that were published since the last run keep their numbers.
+      const first = kept[0]?.request.part?.index ?? 1;
+      const count = first + batches.length - 1;
+      for (const [at, operations] of batches.entries()) {
+        const part = count === 1 ? undefined : { index: first + at, count, follows: at === 0 ? undefined : requests.at(-1)?.number };
+        const opened = await open(run, connection, namespace, { operations, part, kept: kept[at], origin: earlier && 'apply' });
+        requests.push(part === undefined ? opened : { ...opened, part: { index: part.index, count } });
+      }
+    }
+  } catch (error) {
+    if (!flagOption(run, 'rollout')) await report();
+    throw error;
+  }
+  const [only] = requests;
+  return only !== undefined && flagOption(run, 'rollout')
+    ? (await import('../rollouts/wait.ts')).afterStart(run, connection, only)
+    : report();
+}

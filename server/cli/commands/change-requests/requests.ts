@@ -1,0 +1,123 @@
+/** The `requests` commands that list and change requests. */
+import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import type { Answer } from '../../../../lib/client/types.ts';
+import type { RequestState } from '../../../../lib/contract/change-requests.ts';
+import type { ChangeRequest, RequestReceipt, RequestReview } from '../../../../lib/contract/schemas/change-requests.ts';
+import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
+import { withClient } from '../../with-client.ts';
+import type { Connection } from '../../connect.ts';
+import { CommandError, EXIT } from '../../exit.ts';
+import { printList } from '../../print-list.ts';
+import { print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { preview, printable } from '../../text-table.ts';
+import { receiptText } from './propose.ts';
+
+type Action = (run: Run, args: readonly string[]) => Promise<undefined>;
+
+const DONE = {
+  approve: 'approved',
+  'request-changes': 'changes requested',
+  withdraw: 'review withdrawn',
+  close: 'closed',
+  reopen: 'reopened',
+  acknowledge: 'acknowledged',
+  revert: null,
+} as const;
+
+export function requestArguments([namespace, number = '']: readonly string[]): RequestName {
+  return { namespace: namespaceArgument(namespace), number: numberArgument(number.replace(/^#/, ''), 'the number of the request', 1) };
+}
+
+export async function list(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
+  const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
+  const waitingFor = flagOption(run, 'waiting') ? 'me' : undefined;
+  // The parser has checked the state. An unacknowledged emergency waits although it is published.
+  const wanted = (textOption(run, 'state') ?? (waitingFor === undefined ? 'open' : 'all')) as RequestState | 'all';
+  await withClient(run, async ({ client, read, output }) =>
+    printList(run, output, {
+      open: (limit) => client.changeRequests.list({ ...read, namespace, state: wanted === 'all' ? undefined : wanted, waitingFor, limit }),
+      header: ['NAMESPACE', 'NUMBER', 'TITLE', 'AUTHOR', 'STATUS'],
+      row: (one) => [one.namespace, String(one.number), preview(one.title, 50), one.author.name, one.status],
+    }),
+  );
+}
+
+export async function readRequest({ client, write }: Connection, name: RequestName): Promise<ChangeRequest> {
+  return (await client.changeRequests.get(name, { ...write, restricted: 'omit', consistency: 'linearizable' })).data;
+}
+
+/** Reads a request, sends a step and prints the result. @param done what happened, in words; null prints the state */
+async function send(
+  run: Run,
+  args: readonly string[],
+  done: string | null,
+  step: (connection: Connection, request: ChangeRequest) => Promise<Answer<RequestReceipt>>,
+): Promise<undefined> {
+  const name = requestArguments(args);
+  await withClient(run, async (connection) => {
+    const { data } = await step(connection, await readRequest(connection, name));
+    await print(run.io, connection.output, data, () =>
+      done === null ? receiptText(run, data) : `${data.namespace} #${data.number}: ${done}\n`,
+    );
+  });
+}
+
+/** @param vouches whether the caller answers for the content, so that an edit which they may not have read must not pass silently */
+export function iterationOf(run: Run, { namespace, number, iteration }: ChangeRequest, vouches: boolean): number {
+  const given = textOption(run, 'iteration');
+  if (given !== undefined) return numberArgument(given, '--iteration', 1);
+  if (iteration === 1 || !vouches) return iteration;
+  throw new CommandError(
+    `the request was edited: read it with "confman requests show ${namespace} ${number}", then add --iteration ${iteration}`,
+    EXIT.conflict,
+  );
+}
+
+/** Says why approvals alone will not get a request published; null if they will. */
+function obstacleOf({ namespace, number, outOfDate, schemaErrors, status, part }: ChangeRequest): string | null {
+  const command = (name: string): string => `confman requests ${name} ${namespace} ${number}`;
+  if (schemaErrors.length > 0)
+    return `cannot be published: a value does not match its schema. It needs "${command('edit')}", and new approvals`;
+  if (outOfDate.length > 0) return `cannot be published. ${status} It needs "${command('update')}", and new approvals`;
+  return typeof part?.waitsFor === 'number' ? `can be published only after #${part.waitsFor}` : null;
+}
+
+export function review(verdict: RequestReview['verdict']): Action {
+  return async (run, args) =>
+    send(run, args, DONE[verdict], async ({ client, write }, request) => {
+      const iteration = iterationOf(run, request, verdict === 'approve');
+      const response = await client.changeRequests.review(request, { iteration, verdict, text: textOption(run, 'message') }, write);
+      const obstacle = verdict === 'approve' ? obstacleOf(request) : null;
+      if (obstacle !== null)
+        await run.io.stderr.write(`confman: warning: ${request.namespace} #${request.number} ${printable(obstacle)}\n`);
+      return response;
+    });
+}
+
+export function act(action: 'close' | 'reopen' | 'revert' | 'acknowledge'): Action {
+  return async (run, args) =>
+    send(run, args, DONE[action], async ({ client, write }, request) => client.changeRequests[action](request, {}, write));
+}
+
+export async function comment(run: Run, args: readonly string[]): Promise<undefined> {
+  return send(run, args, 'comment added', async ({ client, write }, request) =>
+    client.changeRequests.comment(request, { iteration: request.iteration, text: args[2] ?? '' }, write),
+  );
+}
+
+export async function dismiss(run: Run, args: readonly string[]): Promise<undefined> {
+  const [user = '', reason = ''] = args.slice(2);
+  return send(run, args, 'review dismissed', async ({ client, write }, request) => {
+    const named = request.reviews.find(({ reviewer, verdict }) => verdict === 'request-changes' && reviewer.name === user);
+    return client.changeRequests.dismiss(request, { iteration: request.iteration, reviewer: named?.reviewer.id ?? user, reason }, write);
+  });
+}
+
+export async function publish(run: Run, args: readonly string[]): Promise<undefined> {
+  const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved')];
+  return send(run, args, null, async ({ client, write }, request) => {
+    const body = { iteration: iterationOf(run, request, emergency !== undefined), emergency, whenApproved };
+    return client.changeRequests.publish(request, body, { ...write, confirm: confirmOption(run, request.namespace) });
+  });
+}

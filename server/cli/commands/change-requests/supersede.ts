@@ -1,0 +1,171 @@
+/**
+ * Finds the open requests for the keys of a plan, and supersedes those that earlier runs of `apply` have opened.
+ *
+ * Requests are listed before the entries are read. Each one is then either closed, or found published, in which case the plan may be stale
+ * and is made again. No approval can therefore slip in between.
+ */
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import type { ListRequestsOptions, RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import type { ChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
+import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
+import { flagOption, textOption } from '../../arguments.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import { preview } from '../../text-table.ts';
+import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
+import type { Coverage } from '../../plan/coverage.ts';
+import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import { NAMESPACES_AT_ONCE, planReads } from '../../plan/plan.ts';
+import type { Note } from '../../plan/source.ts';
+
+const KEYS_NAMED_MAX = 5;
+
+export interface OpenRequest {
+  readonly request: RequestSummary;
+  readonly changes: ChangeRequest['changes'];
+  /** Its keys that the files cover, and the others. */
+  readonly covered: readonly string[];
+  readonly uncovered: readonly string[];
+  /** Whether this run closes it, unless it proposes the same. */
+  readonly isReplaced: boolean;
+}
+
+export interface Kept {
+  readonly request: RequestSummary;
+  readonly receipt: RequestReceipt;
+}
+
+export interface Superseding {
+  readonly superseded: readonly RequestReceipt[];
+  /** Requests that already propose the first batches of their namespace, in the order of these. */
+  readonly kept: readonly Kept[];
+  /** A request that was published or edited since it was listed. */
+  readonly overtaken: RequestSummary | undefined;
+}
+
+/** Yields the requests that the caller may see, newest first. */
+export async function* requestsOf(connection: Connection, options: ListRequestsOptions): AsyncGenerator<RequestSummary> {
+  try {
+    yield* connection.client.changeRequests.list({ ...planReads(connection), ...options });
+  } catch (error) {
+    // The node has an earlier version, without requests.
+    if (!isConfmanError(error, 'not-found')) throw error;
+  }
+}
+
+/** Lists the open requests. @param since adds those that were opened after this time, and are superseded by now */
+export async function listOpen(connection: Connection, since?: string): Promise<readonly RequestSummary[]> {
+  const listed: RequestSummary[] = [];
+  for await (const request of requestsOf(connection, { state: 'open' })) listed.push(request);
+  if (since === undefined) return listed;
+  for await (const request of requestsOf(connection, { state: 'closed', limit: 100 })) {
+    if (request.createdAt <= since) break;
+    if (request.superseded === true) listed.push(request);
+  }
+  return listed;
+}
+
+/** Earlier releases recorded no origin. Such a request counts as one of `apply` if an API key or workload has opened it. */
+function isOwnRun({ mine, origin, author, reverts }: RequestSummary): boolean {
+  return mine === true && (origin === undefined ? author.kind !== 'person' && reverts === null : origin === 'apply');
+}
+
+/** Reads the listed requests that concern a plan, oldest first. They may have been published or closed since. */
+export async function readOpen(
+  run: Run,
+  connection: Connection,
+  listed: readonly RequestName[],
+  coverage: Coverage,
+): Promise<readonly OpenRequest[]> {
+  const found: OpenRequest[] = [];
+  const near = [...new Map(listed.map((name) => [nameOf(name), name])).values()].filter(({ namespace }) => coverage.reaches(namespace));
+  const options = { ...planReads(connection), restricted: 'omit' } as const;
+  await mapConcurrently(near, NAMESPACES_AT_ONCE, async (name) => {
+    const { changes, steps: _, ...request }: ChangeRequest = (await connection.client.changeRequests.get(name, options)).data;
+    const keys = changes.map(({ key }) => key);
+    const covered = keys.filter((key) => coverage.covers(name.namespace, key));
+    const uncovered = keys.filter((key) => !covered.includes(key));
+    const isReplaced = covered.length > 0 && isOwnRun(request) && !flagOption(run, 'keepRequests');
+    if (covered.length > 0 || isOwnRun(request)) found.push({ request, changes, covered, uncovered, isReplaced });
+  });
+  return found.toSorted(({ request: a }, { request: b }) => a.namespace.localeCompare(b.namespace) || a.number - b.number);
+}
+
+export function nameOf({ namespace, number }: RequestName): string {
+  return `${namespace} #${number}`;
+}
+
+function keysText(keys: readonly string[]): string {
+  return keys.slice(0, KEYS_NAMED_MAX).join(', ') + (keys.length > KEYS_NAMED_MAX ? ` and ${keys.length - KEYS_NAMED_MAX} more` : '');
+}
+
+export function noteOf({ request, covered, uncovered, isReplaced }: OpenRequest): Note {
+  const what = `the request "${preview(request.title, 60)}" by ${request.author.name}`;
+  const path = nameOf(request);
+  if (covered.length === 0) return { path, text: `${what} stays open: these files do not cover ${keysText(uncovered)}` };
+  const dropped = uncovered.length === 0 ? '' : `; its changes to ${keysText(uncovered)} are then dropped`;
+  const fate = isReplaced ? `apply supersedes it, unless it proposes the same${dropped}` : 'it can still be published';
+  return { path, text: `${what} is open for ${keysText(covered)}: ${fate}` };
+}
+
+/** Whether a request could stand for the next batch: it has as many parts after it, and waits for the right one. */
+function isInPlace({ part }: RequestSummary, before: RequestSummary | undefined, batchesAfter: number): boolean {
+  const follows = before === undefined ? (part?.waitsFor ?? null) === null : part?.follows === before.number;
+  return follows && (part === undefined ? 0 : part.count - part.index) === batchesAfter;
+}
+
+/** @returns null if the request was published or edited meanwhile */
+async function supersedeOne(
+  run: Run,
+  { client, write }: Connection,
+  request: RequestSummary,
+  batch: readonly BatchOperation[] | undefined,
+): Promise<RequestReceipt | null> {
+  const { iteration } = request;
+  const message = preview(textOption(run, 'message')?.trim() ?? '', 200);
+  const reason = `Superseded by a later run of apply${message === '' ? '' : `: ${message}`}`;
+  try {
+    const { data } = await client.changeRequests
+      .supersede(request, { iteration, reason, unless: batch === undefined ? undefined : [...batch] }, write)
+      .catch(async (error: unknown) => {
+        // During a rolling upgrade, this call may reach a node of an earlier version.
+        if (isConfmanError(error, 'not-found')) return client.changeRequests.close(request, { iteration }, write);
+        throw error;
+      });
+    return data.state === 'published' ? null : data;
+  } catch (error) {
+    if (isConfmanError(error, 'iteration-changed') || isConfmanError(error, 'request-state')) return null;
+    throw error;
+  }
+}
+
+/** @param batches what the run is about to propose, by namespace */
+export async function supersede(
+  run: Run,
+  connection: Connection,
+  open: readonly OpenRequest[],
+  batches: ReadonlyMap<string, readonly (readonly BatchOperation[])[]>,
+): Promise<Superseding> {
+  const replaced = open.filter(({ isReplaced }) => isReplaced).map(({ request }) => request);
+  const report = (connection.output ?? 'table') === 'table' ? run.io.stdout : run.io.stderr;
+  const result = { superseded: [] as RequestReceipt[], kept: [] as Kept[], overtaken: undefined as RequestSummary | undefined };
+  await mapConcurrently([...groupBy(replaced, ({ namespace }) => namespace)], NAMESPACES_AT_ONCE, async ([namespace, requests]) => {
+    const wanted = batches.get(namespace) ?? [];
+    const kept: Kept[] = [];
+    for (const request of requests) {
+      const batch = isInPlace(request, kept.at(-1)?.request, wanted.length - kept.length - 1) ? wanted[kept.length] : undefined;
+      const receipt = await supersedeOne(run, connection, request, batch);
+      if (receipt === null) {
+        result.overtaken = request;
+        return;
+      }
+      if (receipt.state === 'open') kept.push({ request, receipt });
+      else {
+        result.superseded.push(receipt);
+        await report.write(`${nameOf(request)}: superseded and closed\n`);
+      }
+    }
+    result.kept.push(...kept);
+  });
+  return result;
+}

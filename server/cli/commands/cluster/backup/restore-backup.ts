@@ -1,0 +1,96 @@
+import { COMMAND } from '../../../../config/command-name.ts';
+import { resolve } from 'node:path';
+import { loadNodeSettings } from '../../../../config/load-node-settings.ts';
+import { UsageError } from '../../../exit.ts';
+import { examplesText } from '../../../help/add-help.ts';
+import { printable } from '../../../text-table.ts';
+import { Progress } from '../../../progress.ts';
+import type { RestoredAccess } from '../../../../main/offline/restored-access.ts';
+import type { Io } from '../../../io.ts';
+import { versionsOf } from './backup.ts';
+
+const NAMED_MAX = 20;
+
+function accessLines({ keys, users, rules }: RestoredAccess): readonly string[] {
+  const line = (title: string, names: readonly string[]): string => {
+    const more = names.length > NAMED_MAX ? `, and ${names.length - NAMED_MAX} more` : '';
+    return printable(`  ${title}: ${names.slice(0, NAMED_MAX).join(', ') || 'none'}${more}`);
+  };
+  return [
+    '',
+    'Console sessions have ended. These give access as they did at the time of the backup, even if that was withdrawn since:',
+    line('API keys', keys),
+    line('Local users, with their passwords of that time', users),
+    line('Access rules', rules),
+    'Before clients connect, repeat later revocations, restrictions and purges: see docs/operating/backup.md#after-a-restore.',
+  ];
+}
+
+/** Runs `confman restore-backup FILE --data DIR`. The other flags are settings of the node that will run there. */
+export async function runRestoreBackup([file, ...argv]: readonly string[], io: Io): Promise<number> {
+  if (file === undefined || file.startsWith('-')) throw new UsageError(`name the backup first: ${COMMAND} restore-backup FILE --data DIR`);
+  const settings = loadNodeSettings({ argv, env: io.env, cwd: io.cwd });
+  const { restoreBackup } = await import('../../../../main/offline/restore-backup.ts');
+  let progress: Progress | null = null;
+  let before = 0;
+  const { header, lineageId, member, access, warnings } = await restoreBackup({
+    file: resolve(io.cwd, file),
+    settings,
+    progress: (done, total) => {
+      progress ??= new Progress(io, 'restoring', total);
+      progress.advance(done - before);
+      before = done;
+    },
+  });
+  await (progress as Progress | null)?.end();
+  for (const text of warnings) await io.stderr.write(`confman: WARNING: ${printable(text)}\n`);
+  const versions = versionsOf(header);
+  const keyFlag = settings.encryptionKeyFile === null ? '' : ` --encryption-key-file ${settings.encryptionKeyFile}`;
+  if (keyFlag !== '' && header.keyIds === undefined)
+    await io.stderr.write(
+      `confman: this backup is not encrypted, and neither is its cluster until you run ${COMMAND} encryption activate\n`,
+    );
+  if (settings.log.length > 0) {
+    await io.stdout.write(
+      [
+        `${settings.data} holds the backup of ${header.createdAt}, up to version ${versions}. It is NOT in the external log yet.`,
+        `1. Load it, with the same log settings: ${COMMAND} log create --from ${settings.data} --log URL`,
+        `2. Start nodes with that --log${keyFlag === '' ? '' : `,${keyFlag}`} and empty data directories.`,
+        ...accessLines(access),
+        '',
+      ].join('\n'),
+    );
+    return 0;
+  }
+  await io.stdout.write(
+    [
+      `${settings.data} is ${member.name}, the one node of ${header.clusterName} (${header.clusterId}) in its new lineage ${lineageId}.`,
+      `It holds what the backup of ${header.createdAt} held, up to version ${versions}.`,
+      `Versions up to that one stay valid; versions of later writes are refused as lost (409 version-lost-in-restore).`,
+      `Start it with: ${COMMAND} node --id ${member.name} --data ${settings.data}${keyFlag} and its addresses (${member.url}, peers ${member.peer})`,
+      ...accessLines(access),
+      '',
+    ].join('\n'),
+  );
+  return 0;
+}
+
+/** Rejects global flags before the command's name. It runs only if there are any. */
+export async function misplacedFlags(): Promise<undefined> {
+  throw new UsageError(`settings come after the file: ${COMMAND} restore-backup FILE --data DIR …`);
+}
+
+/** Returns the text of `confman restore-backup --help`. */
+export function describeRestoreBackup(): string {
+  return [
+    `Usage: ${COMMAND} restore-backup FILE --data DIR [settings of the node]`,
+    '',
+    'Makes the data directory of a one-node cluster from a backup, in a new lineage. Offline: no node runs on DIR,',
+    `which must be empty. The file is checked as a whole before anything is changed. Takes the settings of ${COMMAND} node`,
+    '(--config FILE, --id, --listen, --peer-listen, --advertise-url, --advertise-peer): the node is known by them.',
+    'A backup of an encrypted cluster needs --encryption-key-file, with all keys that verify-backup names.',
+    `For an external log, continue with: ${COMMAND} log create --log URL --from DIR`,
+    examplesText('restore-backup'),
+    '',
+  ].join('\n');
+}

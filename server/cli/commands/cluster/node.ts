@@ -1,0 +1,37 @@
+import { COMMAND } from '../../../config/command-name.ts';
+import { checkCertificates } from '../../../config/certificate-files.ts';
+import { loadNodeSettings } from '../../../config/load-node-settings.ts';
+import { nodeTable } from '../../../config/node-table.ts';
+import { variableName } from '../../../config/sources.ts';
+import { UsageError } from '../../exit.ts';
+import { examplesText } from '../../help/add-help.ts';
+import type { SettingTable } from '../../../config/setting.ts';
+import type { Io } from '../../io.ts';
+
+/** Runs a node in this process until it is told to stop. */
+export async function runNodeCommand(argv: readonly string[], io: Io): Promise<number> {
+  const settings = loadNodeSettings({ argv, env: io.env, cwd: io.cwd });
+  checkCertificates(settings);
+  const { serveNode } = await import('../../../main/serve-node.ts');
+  return serveNode(settings);
+}
+
+/** Returns the text of `confman node --help`, which lists every setting. */
+export function describeNodeSettings(): string {
+  const table: SettingTable = nodeTable;
+  const lines = Object.entries(table).flatMap(([name, setting]) => {
+    const fallback = setting.format(setting.fallback);
+    const flag =
+      setting.shape === 'switch' ? (setting.fallback === true ? `--no-${name}` : `--${name}`) : `--${name} ${setting.placeholder}`;
+    return [
+      `  ${flag}`,
+      `      ${setting.doc}${fallback === '' || setting.shape === 'switch' ? '' : ` Default ${fallback}.`} ${variableName(name)}${setting.secret ? ` (or ${variableName(name)}_FILE)` : ''}`,
+    ];
+  });
+  return `Usage: ${COMMAND} node [settings]\n\nRuns one node of a cluster in this process.\n\nSettings, as flags, variables, or fields of --config FILE:\n${lines.join('\n')}\n${examplesText('node')}\n`;
+}
+
+/** Rejects global flags before the command's name. It runs only if there are any. */
+export async function misplacedFlags(): Promise<undefined> {
+  throw new UsageError(`the settings of a node come after the command: ${COMMAND} node --id n1 …`);
+}

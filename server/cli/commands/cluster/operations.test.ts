@@ -1,0 +1,82 @@
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { problem } from '../../../../lib/client/testing/scripted-server.ts';
+import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { apiKey, TestNode } from '../../testing/test-node.ts';
+
+let api: TestNode;
+let bed: TestWorkspace;
+beforeEach(async () => {
+  api = await TestNode.start();
+  bed = new TestWorkspace();
+});
+afterEach(async () => {
+  await api.stop();
+  bed.remove();
+});
+
+async function confman(...argv: readonly string[]): Promise<Ended> {
+  return bed.run(argv, { env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey } });
+}
+
+test.each([
+  ['healthy', 0],
+  ['degraded', 1],
+  ['unavailable', 5],
+] as const)('status --check of a cluster that is %s exits with %i', async (verdict, code) => {
+  const engine = api.apis.cluster.engine('n1');
+  const status = await engine.status();
+  vi.spyOn(engine, 'status').mockResolvedValue({ ...status, cluster: { ...status.cluster, verdict, canLose: 1 } });
+  expect(await confman('status', '--check')).toMatchObject({
+    code,
+    stdout: expect.stringContaining(`is ${verdict}; tolerates 1 node failure\n`) as unknown,
+  });
+  expect((await confman('status')).code).toBe(0);
+});
+
+test('transfer-leader names the new leader, or what is wrong', async () => {
+  expect(await confman('transfer-leader', 'n1')).toMatchObject({ code: 0, stdout: 'n1 is the leader of default\n' });
+  expect((await confman('transfer-leader', 'n9')).stderr).toContain('not-a-voter');
+  expect((await confman('transfer-leader', 'n1', '--group', 'none')).stderr).toContain('group-not-found');
+});
+
+test('backup --keep deletes only older backups of the same cluster, and only after a success', async () => {
+  const foreign = ['bbbbbbbb-20200101T000000000Z.confman-backup', 'notes.txt', '.confman-backup.0123456789ab.part'];
+  const [oldest, older] = ['aaaaaaaa-20200101T000000000Z.confman-backup', 'aaaaaaaa-20200102T000000000Z.confman-backup'];
+  const abandoned = '.confman-backup.ba9876543210.part';
+  for (const name of [...foreign, oldest, older, abandoned]) writeFileSync(join(bed.cwd, name), '');
+  utimesSync(join(bed.cwd, abandoned), 1, 1);
+  api.intercept = () => problem('forbidden');
+  expect((await confman('backup', '.', '--keep', '1')).code).toBe(6);
+  api.intercept = () => null;
+  for (const wrong of [['.'], ['.', '--keep', '0'], ['notes.txt', '--keep', '1']]) expect((await confman('backup', ...wrong)).code).toBe(2);
+  const { file, deleted } = JSON.parse((await confman('backup', '.', '--keep', '2', '-o', 'json')).stdout) as {
+    file: string;
+    deleted: string[];
+  };
+  expect(deleted).toEqual([oldest]);
+  expect(
+    readdirSync(bed.cwd)
+      .filter((name) => name.includes('backup') || foreign.includes(name))
+      .toSorted(),
+  ).toEqual([...foreign, older, basename(file)].toSorted());
+});
+
+test('verify-backup needs no cluster, and detects a flipped bit and a truncated file', async () => {
+  await confman('backup', 'good');
+  const bytes = readFileSync(join(bed.cwd, 'good'));
+  writeFileSync(join(bed.cwd, 'short'), bytes.subarray(0, -1));
+  writeFileSync(
+    join(bed.cwd, 'flipped'),
+    bytes.map((byte, at) => (at === bytes.length >> 1 ? byte ^ 1 : byte)),
+  );
+  expect(await bed.run(['verify-backup', 'good'])).toMatchObject({ code: 0, stdout: expect.stringContaining('good is intact') as unknown });
+  for (const name of ['short', 'flipped', 'missing']) expect(await bed.run(['verify-backup', name])).toMatchObject({ code: 1, stdout: '' });
+});
+
+test('put without a quorum says "no leader", and gives no advice about reads', async () => {
+  api.intercept = () => problem('read-index-timeout');
+  const { code, stderr } = await confman('put', 'app', 'k', 'v', '--max-wait', '1s');
+  expect([code, stderr]).toEqual([5, expect.stringMatching(/no leader.*nothing was written.*\(no-leader\)\n$/) as unknown]);
+});

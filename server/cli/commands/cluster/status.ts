@@ -1,0 +1,114 @@
+import { nodeFailures } from '../../../../lib/contract/cluster-health.ts';
+import { flagOption } from '../../arguments.ts';
+import { EXIT } from '../../exit.ts';
+import { print } from '../../print.ts';
+import { bytes, textTable } from '../../text-table.ts';
+import { withClient } from '../../with-client.ts';
+import type { ClusterStatus, GroupStatus, LogStore } from '../../../../lib/contract/cluster.ts';
+import type { Connection } from '../../connect.ts';
+import type { Table } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+
+/** Reads the status without a minimum version, because people need it most when a replica is behind. */
+export async function readStatus({ client, read }: Connection): Promise<ClusterStatus> {
+  return (await client.cluster.status({ ...read, session: false })).data;
+}
+
+/**
+ * Reads the status once its node meets `--min-version` and `--consistency`. Only flags count: a default for all commands would hide the
+ * status during an outage.
+ */
+export async function readStatusWithOptions({ flags }: Run, connection: Connection): Promise<ClusterStatus> {
+  const { client, read } = connection;
+  if (flags['min-version'] === undefined && (flags['consistency'] ?? 'eventual') === 'eventual') return readStatus(connection);
+  // The status itself never waits, but this read does, in every group.
+  const { meta } = await client.namespaces.list({ ...read, limit: 1 }).page();
+  const mayBePassedOn = (read.onTimeout ?? 'fail') !== 'fail';
+  return readStatus({ ...connection, read: { ...read, node: read.node ?? (mayBePassedOn ? meta.replicas[0]?.node : undefined) } });
+}
+
+const CHECK_EXIT = { healthy: EXIT.ok, degraded: EXIT.other, unavailable: EXIT.unavailable } as const;
+
+export async function status(run: Run): Promise<number> {
+  let exitCode: number = EXIT.ok;
+  await withClient(run, async (connection) => {
+    const data = await readStatusWithOptions(run, connection);
+    await print(run.io, connection.output, data, () => describe(data));
+    if (flagOption(run, 'check')) exitCode = CHECK_EXIT[data.cluster.verdict];
+  });
+  return exitCode;
+}
+
+export async function groups(run: Run): Promise<undefined> {
+  await withClient(run, async (connection) => {
+    const data = await readStatusWithOptions(run, connection);
+    await print(run.io, connection.output, data.groups, () => groupTable(data.groups));
+  });
+}
+
+function describe(data: ClusterStatus): string {
+  const { cluster } = data;
+  const lines = [`${cluster.name} (${cluster.id}) is ${cluster.verdict}; tolerates ${nodeFailures(cluster.canLose)}`];
+  for (const { code, text, help, node, group } of cluster.reasons) {
+    const where = [node, group].filter((part) => part !== undefined).join(' ');
+    lines.push(`  ! ${where === '' ? '' : `${where}: `}${text} ${help} (${code})`);
+  }
+  if (cluster.store !== undefined) lines.push(`  ${storeLine(cluster.store)}`);
+  const [nodes, replicas] = [nodeTable(data), groupTable(data.groups)];
+  return `${lines.join('\n')}\n\n${textTable(nodes.header, nodes.rows, false)}\n${textTable(replicas.header, replicas.rows, false)}`;
+}
+
+function storeLine(store: LogStore | null): string {
+  if (store === null) return 'The store that keeps the log has not responded yet.';
+  const { name, replicated, membersHidden, from, snapshotIndex } = store;
+  const safety = replicated
+    ? 'acknowledged writes are on two machines'
+    : membersHidden === true
+      ? 'it shows its members only to root, so it is unknown how many machines have a write'
+      : name.startsWith('etcd')
+        ? 'it has a single member, so acknowledged writes are on one machine'
+        : 'it has no synchronous standby of its own, so a failover may lose the newest writes';
+  const copy = snapshotIndex === null ? '' : `, with a snapshot at ${snapshotIndex}`;
+  return `${name} keeps the log, from ${from} on${copy}; ${safety}.`;
+}
+
+function nodeTable({ nodes, node: answering }: ClusterStatus): Table {
+  return {
+    header: ['NODE', 'STATE', 'URL', 'VERSION', 'UP', 'DATA', 'DISK FREE', 'KNOWN', 'BUILD'],
+    rows: nodes.map(({ id, state, url, version, build, uptimeMs, dataBytes, diskFreeBytes, ageMs }) => [
+      id === answering ? `${id}*` : id,
+      state,
+      url,
+      version ?? '-',
+      uptimeMs === null ? '-' : `${Math.round(uptimeMs / 1000)} s`,
+      bytes(dataBytes),
+      bytes(diskFreeBytes),
+      age(ageMs),
+      build ?? '-',
+    ]),
+  };
+}
+
+function groupTable(all: readonly GroupStatus[]): Table {
+  return {
+    header: ['GROUP', 'NODE', 'ROLE', 'VOTER', 'TERM', 'COMMIT', 'APPLIED', 'LAG', 'KNOWN'],
+    rows: all.flatMap(({ id, members: replicas }) =>
+      replicas.map(({ node, role, voter, term, commitIndex, appliedIndex, lagEntries, ageMs }) => [
+        id,
+        node,
+        ageMs > 0 ? `was ${role}` : role,
+        voter ? 'yes' : 'no',
+        String(term),
+        String(commitIndex),
+        String(appliedIndex),
+        lagEntries === null ? 'unknown' : String(lagEntries),
+        age(ageMs),
+      ]),
+    ),
+  };
+}
+
+/** Formats the age of a status, so that an old one does not look current. */
+export function age(ageMs: number): string {
+  return ageMs < 1000 ? 'now' : `${Math.round(ageMs / 1000)} s ago`;
+}

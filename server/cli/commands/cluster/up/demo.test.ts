@@ -1,0 +1,17 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { createClient } from '../../../../../lib/client/create-client.ts';
+import { startTestApis } from '../../../../http/testing/test-api.ts';
+import { loadDemo } from './demo.ts';
+
+test('loads the demo into an empty cluster, and never overwrites data', async () => {
+  const apis = startTestApis({ nodes: ['n1'] });
+  onTestFinished(async () => apis.close());
+  apis.cluster.raiseLevel();
+  const client = createClient({ endpoints: await apis.listen(), key: apis.adminKey });
+  expect(await loadDemo(client)).toBe(true);
+  expect(await client.namespaces.list().all()).toHaveLength(9);
+  expect(await client.config.value('shop/checkout/prod', 'db/pool-size')).toBe(40);
+  await client.config.put('shop/checkout/prod', 'db/pool-size', { value: '41' });
+  expect(await loadDemo(client)).toBe(false);
+  expect(await client.config.value('shop/checkout/prod', 'db/pool-size')).toBe(41);
+});

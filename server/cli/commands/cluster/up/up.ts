@@ -1,0 +1,214 @@
+import { join, resolve as resolvePath } from 'node:path';
+import { type ConfmanClient, createClient } from '../../../../../lib/client/create-client.ts';
+import { everyName } from '../../../../config/every-name.ts';
+import { resolveSettings, variableName } from '../../../../config/sources.ts';
+import { upTable } from '../../../../config/up-table.ts';
+import { COMMAND } from '../../../../config/command-name.ts';
+import { CommandError, EXIT } from '../../../exit.ts';
+import { ensureLog } from '../external-log.ts';
+import { Child, describeExit } from './child.ts';
+import { deleteSecrets, saveShape, ensureSecrets, resolveShape } from './cluster-file.ts';
+import { loadDemo } from './demo.ts';
+import { checkPortsAreFree, layOut } from './ports.ts';
+import { untilReady } from './readiness.ts';
+import type { UnreadyNode } from './readiness.ts';
+import type { Values } from '../../../../config/setting.ts';
+import type { Io } from '../../../io.ts';
+import type { Run } from '../../../declaration.ts';
+import type { ClusterSecrets } from './cluster-file.ts';
+import type { LocalNode } from './ports.ts';
+import { signInLink } from './sign-in-link.ts';
+import { ensureEncrypted, ensureKeyFile } from './encryption.ts';
+import { isConfmanError } from '../../../../../lib/client/errors.ts';
+
+const readyMsMax = 120_000;
+/** How long the other nodes are waited for when one is ready. A node with a lost or damaged disk is not ready before somebody helps it. */
+const othersMsMax = 20_000;
+const stopMsMax = 20_000;
+
+type UpValues = Values<typeof upTable>;
+
+/** Runs a local cluster until interrupted. */
+export async function up(run: Run): Promise<number> {
+  const { io } = run;
+  const values = await resolveUpSettings(run);
+  const directory = resolvePath(io.cwd, values.data);
+  const shape = resolveShape(directory, values);
+  const nodes = layOut(shape.nodes, shape.port, (id) => join(directory, id));
+  await checkPortsAreFree(nodes, !shape.kept);
+  const keyFile = values['encryption-key-file'] === null ? shape.keyFile : resolvePath(io.cwd, values['encryption-key-file']);
+  const keyId = keyFile === undefined ? null : await ensureKeyFile(io, keyFile, directory, shape.keyFile !== undefined);
+  const secrets = ensureSecrets(directory, { adminKey: values['admin-key'], clusterSecret: values['cluster-secret'] });
+  if (secrets.adminKeyIgnored)
+    await io.stderr.write(
+      `confman: this cluster was formed with the key in ${join(directory, 'admin-key')}; the one given now is not used\n`,
+    );
+  if (shape.log.length > 0 && !shape.kept) {
+    const found = await ensureLog(io, shape.log, values['log-password']);
+    if (found === 'exists' && secrets.adminKeyDrawn) {
+      deleteSecrets(directory);
+      throw new CommandError(
+        `this log already exists, and its cluster accepts no new key: give the key and the secret that it has (${variableName('admin-key')}, ${variableName('cluster-secret')}), or create another log with a name of its own (${variableName('cluster-name')})`,
+      );
+    }
+  }
+  // Another key file is remembered only once the nodes have accepted it.
+  saveShape(directory, { ...shape, keyFile: shape.keyFile ?? keyFile }, nodes);
+
+  const file = run.flags['config'];
+  const env = file === undefined ? io.env : { ...io.env, [variableName('config')]: file };
+  const settled = { ...values, log: shape.log, 'encryption-key-file': keyFile ?? null };
+  const children = nodes.map((node) => startNode(node, nodes, settled, secrets, { ...io, env }));
+  try {
+    // Scripts rely on all nodes.
+    const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
+    const late = await untilReady(children, times, io.interrupted);
+    const client = createClient({ endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' });
+    if (keyId !== null) {
+      saveShape(directory, { ...shape, keyFile }, nodes);
+      await ensureEncrypted(io, client, keyId).catch((error: unknown) => {
+        if (!(isConfmanError(error) && error.status === 409)) throw error;
+        // Removing the cause needs a running cluster.
+        saveShape(directory, { ...shape, keyFile: undefined }, nodes);
+        throw new CommandError(
+          `encryption was not enabled: ${error.message}. Run ${COMMAND} up without --encryption-key-file until that is resolved`,
+        );
+      });
+    }
+    if (values.demo) await fillWithDemo(client, io);
+    await io.stdout.write(values.json ? readyLine(children, secrets) : await welcome(children, late, secrets, directory, values.web, io));
+    for (const { reason } of late) await io.stderr.write(`confman: ${reason}\n`);
+    return await superviseUntilInterrupted(children, io);
+  } catch (error) {
+    if (error instanceof CommandError && io.interrupted.aborted) return EXIT.ok;
+    throw error;
+  } finally {
+    await stopAll(children, io);
+  }
+}
+
+async function fillWithDemo(client: ConfmanClient, io: Io): Promise<void> {
+  const loaded = await loadDemo(client);
+  await io.stderr.write(
+    loaded ? 'confman: loaded the demo into shop/\n' : 'confman: the demo was not loaded, because this cluster already has data\n',
+  );
+}
+
+async function resolveUpSettings(run: Run): Promise<UpValues> {
+  const flags: Record<string, string> = run.flags['config'] === undefined ? {} : { config: run.flags['config'] };
+  for (const name of Object.keys(upTable)) {
+    const option = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+    const given = run.options[option];
+    if (given !== undefined && run.explicit(option)) flags[name] = String(given);
+  }
+  const { parseSettingsYaml } = await import('../../../../config/settings-yaml.ts');
+  return resolveSettings(upTable, { flags, env: run.io.env, parseYaml: parseSettingsYaml, otherNames: everyName }).values;
+}
+
+function startNode(node: LocalNode, all: readonly LocalNode[], values: UpValues, secrets: ClusterSecrets, io: Io): Child {
+  const args = [
+    '--id',
+    node.id,
+    '--data',
+    node.data,
+    '--listen',
+    `127.0.0.1:${node.port}`,
+    '--peer-listen',
+    node.peer,
+    '--advertise-url',
+    node.url,
+    '--advertise-peer',
+    node.peer,
+    ...(values.log.length > 0
+      ? ['--log', values.log.join(',')]
+      : ['--initial-cluster', all.map(({ id, peer }) => `${id}=${peer}`).join(',')]),
+    ...(values['encryption-key-file'] === null ? [] : ['--encryption-key-file', values['encryption-key-file']]),
+    '--stop-with-stdin',
+    `--lab=${values.lab}`,
+    `--web=${values.web}`,
+  ];
+  return Child.start({
+    node,
+    program: join(io.programs, 'node.mjs'),
+    args,
+    env: {
+      ...childEnvironment(io.env, secrets),
+      ...(values['log-password'] === null ? {} : { [variableName('log-password')]: values['log-password'] }),
+    },
+    cwd: io.cwd,
+    onLine: values.verbose ? (line) => void io.stderr.write(`[${node.id}] ${line}\n`) : undefined,
+  });
+}
+
+/**
+ * Returns the environment of the nodes. They get all settings for nodes, those of the settings file too, except those that would conflict
+ * with this cluster.
+ */
+function childEnvironment(env: Io['env'], secrets: ClusterSecrets): Record<string, string | undefined> {
+  const kept = { ...env };
+  for (const name of ['join', 'admin-key-file', 'cluster-secret-file', 'log-password-file']) delete kept[variableName(name)];
+  return { ...kept, [variableName('admin-key')]: secrets.adminKey, [variableName('cluster-secret')]: secrets.clusterSecret };
+}
+
+function readyLine(children: readonly Child[], { adminKey }: ClusterSecrets): string {
+  const nodes = children.map(({ node, pid }) => ({ id: node.id, url: node.url, peer: node.peer, pid, data: node.data }));
+  return `${JSON.stringify({ ready: true, adminKey, nodes })}\n`;
+}
+
+async function welcome(
+  children: readonly Child[],
+  late: readonly UnreadyNode[],
+  { adminKey }: ClusterSecrets,
+  directory: string,
+  web: boolean,
+  io: Io,
+): Promise<string> {
+  const ready = children.filter(({ node }) => late.every(({ id }) => id !== node.id));
+  const first = ready[0]?.node.url ?? '';
+  const count = late.length === 0 ? String(children.length) : `${ready.length} of ${children.length}`;
+  const lines = [`Confman is ready: ${count} ${children.length === 1 ? 'node' : 'nodes'}, data in ${directory}`, ''];
+  for (const { node, pid } of children) lines.push(`  ${node.id}  ${node.url}  peers ${node.peer}  pid ${pid}`);
+  const link = web ? await signInLink(first, adminKey) : null;
+  if (link !== null) lines.push('', 'Open the console (this link signs you in once, within 15 minutes):', '', `  ${link}`);
+  lines.push(
+    '',
+    web ? `Admin API key, for the API and for signing in at ${first}:` : "Its API takes this key, an administrator's:",
+    '',
+    `  ${adminKey}`,
+    '',
+  );
+  // Commands find a cluster in the default directory by themselves. For any other one, they need the endpoint and the key.
+  const told = directory === join(io.cwd, '.confman') ? '' : `CONFMAN_ENDPOINT=${first} CONFMAN_KEY=${adminKey} `;
+  lines.push(`Try it: ${told}${COMMAND} put demo greeting hello`, 'Ctrl-C stops the cluster; its data stays.', '');
+  return lines.join('\n');
+}
+
+/** Waits until interrupted. A node that dies is reported but not restarted, so that the cause is noticed and can be examined. */
+async function superviseUntilInterrupted(children: readonly Child[], io: Io): Promise<number> {
+  const interrupted = new Promise<'interrupted'>((resolve) => {
+    if (io.interrupted.aborted) resolve('interrupted');
+    io.interrupted.addEventListener('abort', () => {
+      resolve('interrupted');
+    });
+  });
+  const alive = new Set(children);
+  while (alive.size > 0) {
+    const event = await Promise.race([interrupted, ...[...alive].map(async (child) => child.exited.then(() => child))]);
+    if (event === 'interrupted') return EXIT.ok;
+    alive.delete(event);
+    const exit = event.exit === null ? 'ended' : describeExit(event.exit);
+    await io.stderr.write(
+      `confman: ${event.node.id} ${exit}; ${alive.size} of ${children.length} nodes are running. It is not restarted automatically: see ${event.logFile}, then stop this and run ${COMMAND} up again\n`,
+    );
+  }
+  throw new CommandError('no node is running any more');
+}
+
+async function stopAll(children: readonly Child[], io: Io): Promise<void> {
+  await Promise.all(
+    children.map(async (child) => {
+      if (await child.stop(stopMsMax))
+        await io.stderr.write(`confman: ${child.node.id} did not stop within ${stopMsMax / 1000} s and was killed\n`);
+    }),
+  );
+}

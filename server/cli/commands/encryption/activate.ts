@@ -1,0 +1,48 @@
+/** `encryption activate`. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import type { WriteOptions } from '../../../../lib/client/types.ts';
+import { ActivateKeyRequest, type KeyActivated } from '../../../../lib/contract/schemas/encryption.ts';
+import { COMMAND } from '../../../config/command-name.ts';
+import { flagOption } from '../../arguments.ts';
+import { withClient } from '../../with-client.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { untilIdle } from './status.ts';
+
+const RETRY_MS = 250;
+/** Nodes need a second to reload a key file that has just changed. */
+const RELOAD_MS = 3000;
+
+/** Activates a key, and retries for `waitMs` while nodes have yet to load it or to complete an upgrade. */
+export async function activateKey(client: ConfmanClient, keyId: string, waitMs: number, options: WriteOptions): Promise<KeyActivated> {
+  for (const deadline = performance.now() + waitMs; ; await delay(RETRY_MS)) {
+    try {
+      return (await client.cluster.activateKey({ keyId }, options)).data;
+    } catch (error) {
+      const isEarly = isConfmanError(error) && ['key-not-distributed', 'level-too-low'].includes(error.code);
+      if (!isEarly || performance.now() > deadline) throw error;
+    }
+  }
+}
+
+export async function activate(run: Run, [keyId = '']: readonly string[]): Promise<undefined> {
+  const { io } = run;
+  const fault = ActivateKeyRequest.safeParse({ keyId }).error?.issues[0];
+  if (fault !== undefined) throw new UsageError(fault.message);
+  await withClient(run, async (connection) => {
+    const { client, write, output } = connection;
+    const { activeKeyId, keys } = (await client.cluster.encryption(write)).data;
+    const asks = activeKeyId === null && !flagOption(run, 'yes');
+    if (asks && !(await confirm(io, 'Encryption cannot be turned off, and the values are lost if the key is. Enable it?')))
+      throw new CommandError(io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, enabling encryption needs --yes');
+    const activated = await activateKey(client, keyId, keys.length === 0 ? 0 : RELOAD_MS, write);
+    await print(io, output, activated, () => `the key ${keyId} is active, version ${activated.version}\n`);
+    if (activated.pending.length > 0)
+      await io.stderr.write(`confman: these groups have not confirmed, and are retried: ${activated.pending.join(', ')}\n`);
+    if (flagOption(run, 'wait')) await untilIdle(io, connection);
+    else await io.stderr.write(`confman: stored values are rewritten in the background; see ${COMMAND} encryption status --wait\n`);
+  });
+}

@@ -1,0 +1,54 @@
+/** `purge`: previews, confirms and erases old values. */
+import type { PurgeDryRun } from '../../../../lib/contract/schemas/encryption.ts';
+import { COMMAND } from '../../../config/command-name.ts';
+import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
+import { withClient } from '../../with-client.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+
+type Preview = Omit<PurgeDryRun, 'drafts'> & Partial<Pick<PurgeDryRun, 'drafts'>>;
+
+/** @param drafts missing in the response of an older node */
+function textOf(headline: string, { revisions, finishedRequests, openRequests, drafts = [], sameValue }: Preview): string {
+  const named = new Map(drafts.map(({ number, author }) => [number, `draft #${number} of ${author}`]));
+  const remaining = [
+    ...openRequests.map((number) =>
+      named.has(number) ? `  ${named.get(number)}: add --discard-drafts` : `  change request #${number} is open: close it, then purge`,
+    ),
+    ...(sameValue?.map((revision) => `  revision ${revision} has the same value`) ?? ['  other revisions, which could not be compared']),
+  ];
+  return [
+    headline,
+    ...revisions.map((revision) => `  revision ${revision}`),
+    ...finishedRequests.map((number) =>
+      named.has(number) ? `  its values in ${named.get(number)}, and closes it` : `  its values in change request #${number}`,
+    ),
+    ...(remaining.length === 0 ? [] : ['Not included:', ...remaining]),
+    '',
+  ].join('\n');
+}
+
+export async function purge(run: Run, [namespaceText, keyText, ...revisionTexts]: readonly string[]): Promise<undefined> {
+  const { io } = run;
+  const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
+  const revisions = revisionTexts.map((text) => numberArgument(text, 'a revision', 1));
+  if (flagOption(run, 'requestsOnly') === revisions.length > 0)
+    throw new UsageError(`either name the revisions to purge, which ${COMMAND} history lists, or use --requests-only`);
+  const body = { revisions, discardDrafts: flagOption(run, 'discardDrafts') || undefined, message: textOption(run, 'message') };
+  await withClient(run, async ({ client, write, output }) => {
+    const { data: plan } = await client.config.dryRunPurge(namespace, key, body, write);
+    const preview = textOf(`${namespace} ${key}: would purge`, plan);
+    if (flagOption(run, 'dryRun')) return print(io, output, plan, () => preview);
+    if (!flagOption(run, 'yes') && !(await confirm(io, `${preview}This cannot be undone. Purge?`)))
+      throw new CommandError(io.stdin.isTerminal ? 'nothing was purged' : 'without a terminal, a purge needs --yes');
+    const { data } = await client.config.purge(namespace, key, body, { ...write, confirm: namespace });
+    const pending = data.pending.map((group) => `Pending: group ${group} has not confirmed, and is retried\n`).join('');
+    await print(io, output, data, () => textOf(`${namespace} ${key}: purged, version ${data.version}`, { ...plan, ...data }) + pending);
+    return io.stderr.write(
+      'confman: if the value is a credential, change it: clients and older backups still have it\n' +
+        `confman: messages and comments stay; if one has the value, see ${COMMAND} redact\n` +
+        `confman: the nodes scrub their files in the background; see ${COMMAND} encryption status --wait\n`,
+    );
+  });
+}

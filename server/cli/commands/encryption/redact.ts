@@ -1,0 +1,42 @@
+/** `redact`: previews, confirms and erases a text from messages. */
+import type { Redaction } from '../../../../lib/contract/schemas/redaction.ts';
+import { COMMAND } from '../../../config/command-name.ts';
+import { flagOption, readValueFile, textOption } from '../../arguments.ts';
+import { withClient } from '../../with-client.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+
+function textOf({ dryRun, total, places }: Redaction): string {
+  const rest = total - places.reduce((sum, { count }) => sum + count, 0);
+  return [
+    total === 0
+      ? 'No message, change request or description contains the text. The match is exact, and values are not searched'
+      : `${dryRun ? 'Would redact' : 'Redacted'} ${total} ${total === 1 ? 'text' : 'texts'}`,
+    ...places.map(({ kind, namespace, count }) => `  ${count} in ${kind}${namespace === null ? '' : ` of ${namespace}`}`),
+    ...(rest > 0 ? [`  ${rest} elsewhere`] : []),
+    '',
+  ].join('\n');
+}
+
+export async function redact(run: Run): Promise<undefined> {
+  const { io } = run;
+  const file = textOption(run, 'textFile');
+  if (file === undefined) throw new UsageError('give the text with --text-file FILE, or with --text-file - on standard input');
+  const body = { text: (await readValueFile(io, file)).replace(/\r?\n$/, ''), message: textOption(run, 'message') };
+  await withClient(run, async ({ client, write, output }) => {
+    if (flagOption(run, 'dryRun') || !flagOption(run, 'yes')) {
+      const { data: plan } = await client.cluster.dryRunRedact(body, write);
+      if (flagOption(run, 'dryRun')) return print(io, output, plan, () => textOf(plan));
+      const canAsk = io.stdin.isTerminal && file !== '-';
+      if (!canAsk || !(await confirm(io, `${textOf(plan)}This cannot be undone. Redact?`)))
+        throw new CommandError(canAsk ? 'nothing was redacted' : 'without a terminal to ask on, a redaction needs --yes');
+    }
+    const { data } = await client.cluster.redact(body, write);
+    await print(io, output, data, () => textOf(data));
+    return io.stderr.write(
+      'confman: if the text is a credential, change it: older backups and the receivers of webhooks still have it\n' +
+        `confman: the nodes scrub their files in the background; see ${COMMAND} encryption status --wait\n`,
+    );
+  });
+}

@@ -1,0 +1,68 @@
+/** `encryption status`. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { encryptionWarnings, missingText } from '../../../../lib/contract/encryption-warnings.ts';
+import type { EncryptionStatus } from '../../../../lib/contract/schemas/encryption.ts';
+import { flagOption } from '../../arguments.ts';
+import { withClient } from '../../with-client.ts';
+import type { Connection } from '../../connect.ts';
+import type { Io } from '../../io.ts';
+import { hasColor, print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { printable, textTable } from '../../text-table.ts';
+
+const POLL_MS = 500;
+
+function progressOf({ phase, rowsLeft, waitingFor, nodes }: EncryptionStatus): string {
+  const behind = phase === 'scrubbing' ? nodes.filter(({ scrub }) => scrub !== 'done') : [];
+  const lines = [
+    `Phase: ${phase}${rowsLeft > 0 ? `, at most ${rowsLeft} rows left` : ''}${behind.map(({ id, scrub }) => `, ${id} ${scrub}`).join('')}`,
+    ...waitingFor.map((what) => `Waiting: ${what}`),
+  ];
+  return `${lines.map(printable).join('\n')}\n`;
+}
+
+function textOf(state: EncryptionStatus, bold: boolean): string {
+  const listed = (ids: readonly string[]): string => ids.join(', ') || '-';
+  const keys = state.keys.map((key) => [key.id, key.state, missingText(key) || '-']);
+  const nodes = state.nodes.map((node) => [
+    node.id,
+    node.reachable ? 'yes' : 'no',
+    node.scrub,
+    node.reachable ? listed(node.keyIds) : 'unknown',
+  ]);
+  const aside = state.nodes.flatMap(({ id, asideFiles }) => asideFiles.map((file) => [id, file]));
+  return [
+    `Encryption: ${state.activeKeyId === null ? 'off' : `on, with the key ${state.activeKeyId}`}\n${progressOf(state)}`,
+    ...(keys.length === 0 ? [] : [textTable(['KEY', 'STATE', 'MISSING ON'], keys, bold)]),
+    textTable(['NODE', 'REACHABLE', 'SCRUB', 'KEYS'], nodes, bold),
+    ...encryptionWarnings(state).map((warning) => `Warning: ${printable(warning)}\n`),
+    ...(aside.length === 0 ? [] : [textTable(['NODE', 'SET ASIDE BY A RECOVERY, NOT SCRUBBED'], aside, bold)]),
+  ].join('\n');
+}
+
+/** Reports progress on standard error until the phase is `idle`. After the first response, it waits through outages. */
+export async function untilIdle(io: Io, { client, read }: Connection): Promise<EncryptionStatus> {
+  for (let shown = ''; ; await delay(POLL_MS, undefined, { signal: io.interrupted })) {
+    let progress;
+    try {
+      // A lagging node would report `idle` for work that it has not heard of.
+      const { data } = await client.cluster.encryption({ ...read, consistency: 'linearizable' });
+      if (data.phase === 'idle') return data;
+      progress = progressOf(data);
+    } catch (error) {
+      if (shown === '' || !(isConfmanError(error) && error.retryable)) throw error;
+      progress = 'Waiting: the cluster is unavailable\n';
+    }
+    if (progress !== shown) await io.stderr.write(progress);
+    shown = progress;
+  }
+}
+
+export async function status(run: Run): Promise<undefined> {
+  await withClient(run, async (connection) => {
+    const { client, read, output } = connection;
+    const state = flagOption(run, 'wait') ? await untilIdle(run.io, connection) : (await client.cluster.encryption(read)).data;
+    await print(run.io, output, state, () => textOf(state, hasColor(run.io)));
+  });
+}

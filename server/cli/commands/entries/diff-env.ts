@@ -1,0 +1,154 @@
+import { promotionOperations, compareEntries, differsInValueOnly, secrecyAmong } from '../../../../lib/changes/compare.ts';
+import type { Compared, ComparedKey } from '../../../../lib/changes/compare.ts';
+import { isOwnKey, policyInForce } from '../../../../lib/contract/policy.ts';
+import { BATCH_OPERATIONS_MAX } from '../../../../lib/contract/schemas/common.ts';
+import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
+import type { Connection } from '../../connect.ts';
+import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import type { Table } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { preview, printable } from '../../text-table.ts';
+import { withClient } from '../../with-client.ts';
+import { allowingReview, isProposing, propose } from '../change-requests/propose.ts';
+import { readPolicies } from '../../read-policies.ts';
+import { RESTRICTED } from '../../restricted.ts';
+
+const VALUE_CHARS = 40;
+
+interface Row extends ComparedKey {
+  /** Whether the values are environment-specific, according to the policy of either namespace. */
+  readonly own: boolean;
+  readonly secret: boolean;
+}
+
+/** Compares two namespaces. Environment-specific values are no drift. */
+export async function diffEnv(run: Run, args: readonly string[]): Promise<number | undefined> {
+  if (flagOption(run, 'bring')) {
+    await warnOfOptions(run, ['all', 'exitCode'], 'with --bring');
+    return promote(run, args);
+  }
+  await warnOfOptions(run, ['message', 'yes', 'confirm', 'propose', 'whenApproved', 'emergency', 'rollout'], 'without --bring');
+  return withComparison(run, args, async ({ output }, from, to, rows) => {
+    const shown = flagOption(run, 'all') ? rows : rows.filter(({ state }) => state !== 'same');
+    await print(run.io, output, shown.map(told), () =>
+      shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown),
+    );
+    return flagOption(run, 'exitCode') && rows.some(({ own, state }) => !own && state !== 'same' && state !== 'unknown')
+      ? EXIT.drift
+      : EXIT.ok;
+  });
+}
+
+/** Copies differences to the second namespace. Deletions, secrets and environment-specific values are included only if they are named. */
+export async function promote(run: Run, args: readonly string[]): Promise<undefined> {
+  const hasKeys = args.length > 2;
+  await withComparison(run, args, async (connection, from, to, rows) => {
+    const different = rows.filter(({ state }) => state !== 'same');
+    const candidates = different.filter(({ own, state }) => !own && state !== 'only-right');
+    const skipped = hasKeys ? [] : candidates.filter(({ secret }) => secret).map(({ key }) => key);
+    if (skipped.length > 0) await run.io.stderr.write(`confman: secrets are promoted only when named; skipped: ${skipped.join(', ')}\n`);
+    await bring(run, connection, from, to, hasKeys ? different : candidates.filter(({ secret }) => !secret));
+  });
+}
+
+async function withComparison<T>(
+  run: Run,
+  [fromText, toText, ...keyTexts]: readonly string[],
+  work: (connection: Connection, from: string, to: string, rows: readonly Row[]) => Promise<T>,
+): Promise<T> {
+  const [from, to] = [namespaceArgument(fromText), namespaceArgument(toText)];
+  const keys = keyTexts.map(keyArgument);
+  if (from === to) throw new UsageError('name two different namespaces');
+  return withClient(run, async (connection) => {
+    const rows = await compare(connection, from, to);
+    const unknown = keys.find((key) => !rows.some((row) => row.key === key));
+    if (unknown !== undefined) throw new CommandError(`neither ${from} nor ${to} has the key ${unknown}`, EXIT.notFound);
+    return work(connection, from, to, keys.length === 0 ? rows : rows.filter(({ key }) => keys.includes(key)));
+  });
+}
+
+function tableOf(from: string, to: string, rows: readonly Row[]): Table {
+  return {
+    header: ['KEY', 'DIFFERENCE', from, to],
+    rows: rows.map((row) => [row.key, words(row, to), side(row, row.left), side(row, row.right)]),
+  };
+}
+
+async function compare({ client, read }: Connection, from: string, to: string): Promise<readonly Row[]> {
+  const everything = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
+  const [left, right, policyOf] = await Promise.all([
+    client.config.list(from, everything).all(),
+    client.config.list(to, everything).all(),
+    readPolicies(client, read),
+  ]);
+  const policies = [from, to].map((namespace) => policyInForce(namespace, policyOf));
+  const keys = compareEntries(left, right);
+  const secrecyOf = secrecyAmong(keys, policies);
+  return keys.map((compared) => ({
+    ...compared,
+    own: differsInValueOnly(compared) && policies.some((policy) => isOwnKey(policy, compared.key)),
+    secret: secrecyOf(compared) !== 'none',
+  }));
+}
+
+/** Reads the value that a row promotes, if it is restricted. */
+async function revealed(client: Connection['client'], from: string, row: Row): Promise<Row> {
+  if (row.left?.restricted !== true) return row;
+  const { value } = (await client.config.getRevision(from, row.key, row.left.revision)).data;
+  return value === null ? row : { ...row, left: { ...row.left, value, restricted: false } };
+}
+
+async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly Row[]): Promise<void> {
+  const { client, write, output } = connection;
+  const operations = promotionOperations(await Promise.all(rows.map(async (row) => revealed(client, from, row))));
+  if (operations.length === 0) {
+    await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
+    return;
+  }
+  if (operations.length > BATCH_OPERATIONS_MAX)
+    throw new CommandError(`${operations.length} keys differ, and one change takes ${BATCH_OPERATIONS_MAX}: name the keys, in parts`);
+  const body = { operations: [...operations], message: textOption(run, 'message') ?? `From ${from}` };
+  const options = { ...write, confirm: confirmOption(run, to) };
+  if (flagOption(run, 'dryRun')) {
+    await print(run.io, output, rows.map(told), () => tableOf(from, to, rows));
+    await allowingReview(run, client.config.dryRunBatch(to, body, options));
+    return;
+  }
+  const list = rows.map(
+    ({ key, left, right }) =>
+      `  ${left === null ? '-' : right === null ? '+' : '~'} ${printable(key)}${left === null ? ' (deleted)' : ''}\n`,
+  );
+  if (!flagOption(run, 'yes') && !(await confirm(run.io, `Change these keys of ${to}?\n${list.join('')}`)))
+    throw new CommandError(run.io.stdin.isTerminal ? 'nothing was changed' : 'without a terminal, promoting needs --yes');
+  if (isProposing(run)) return propose(run, connection, to, operations, body.message);
+  const { data } = await client.config.batch(to, body, options);
+  await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n${list.join('')}`);
+}
+
+function told({ key, state, own, left, right, renamed }: Row): unknown {
+  const about = (one: Compared | null): unknown =>
+    one === null
+      ? null
+      : { type: one.type, revision: one.revision, version: one.version, updatedAt: one.updatedAt, updatedBy: one.updatedBy };
+  return { key, state, own, renamed, from: about(left), to: about(right) };
+}
+
+function words({ state, own, renamed }: Row, to: string): string {
+  if (own) return 'environment-specific';
+  const said = {
+    same: 'same',
+    unknown: 'unknown',
+    value: 'different',
+    type: 'other type',
+    'only-left': `missing in ${to}`,
+    'only-right': `only in ${to}`,
+  }[state];
+  return renamed === null ? said : `${said}, perhaps renamed: ${renamed}`;
+}
+
+function side({ secret }: Row, one: Compared | null): string {
+  if (one === null) return '';
+  if (one.restricted === true) return RESTRICTED;
+  return secret ? '********' : preview(one.value, VALUE_CHARS);
+}

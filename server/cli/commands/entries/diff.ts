@@ -1,0 +1,73 @@
+import { keyArgument, namespaceArgument, numberArgument, readValueFile, textOption } from '../../arguments.ts';
+import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { unifiedDiff } from '../../line-diff.ts';
+import { MASK, masked } from '../../masking.ts';
+import { hasColor } from '../../print.ts';
+import { withClient } from '../../with-client.ts';
+import type { Revision } from '../../../../lib/contract/schemas/entries.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+
+/** Prints a unified diff; nothing if there is no difference. */
+export async function diff(run: Run, [namespaceText, keyText, fromText, toText]: readonly string[]): Promise<undefined> {
+  const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
+  const file = textOption(run, 'file');
+  if (file !== undefined && toText !== undefined) throw new UsageError('--file takes the place of the second revision');
+  const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : numberArgument(text, 'a revision', 1)));
+  await withClient(run, async (connection) => {
+    const printDiff = async (beforeName: string, before: string, afterName: string, after: string): Promise<void> => {
+      const text = unifiedDiff(before, after);
+      if (text === '') return;
+      const sides = await masked(
+        run,
+        connection,
+        [before, after].map((value) => ({ namespace, key, value })),
+      );
+      const shown = sides.some((side) => side.masked === true) ? `-${MASK}\n+${MASK}\n` : text;
+      await run.io.stdout.write(paint(`--- ${beforeName}\n+++ ${afterName}\n${shown}`, hasColor(run.io)));
+    };
+    if (file === undefined) {
+      const [before, after] = await twoRevisions(connection, namespace, key, from, to);
+      await printDiff(
+        `revision ${before.revision}`,
+        before.value ?? '',
+        after.deleted ? '(deleted)' : `revision ${after.revision}`,
+        after.value ?? '',
+      );
+      return;
+    }
+    const stored =
+      from === undefined
+        ? (await connection.client.config.get(namespace, key, connection.read)).data
+        : (await connection.client.config.getRevision(namespace, key, from, connection.read)).data;
+    await printDiff(
+      `revision ${stored.revision}`,
+      stored.value ?? '',
+      file === '-' ? 'standard input' : file,
+      await readValueFile(run.io, file),
+    );
+  });
+}
+
+async function twoRevisions(
+  { client, read }: Connection,
+  namespace: string,
+  key: string,
+  from: number | undefined,
+  to: number | undefined,
+): Promise<readonly [Revision, Revision]> {
+  const one = async (revision: number): Promise<Revision> => (await client.config.getRevision(namespace, key, revision, read)).data;
+  if (from !== undefined && to !== undefined) return [await one(from), await one(to)];
+  const { items } = (await client.config.history(namespace, key, { ...read, limit: 2 }).page()).data;
+  const [newest, previous] = items;
+  if (newest === undefined) throw new CommandError('the entry has no revisions', EXIT.notFound);
+  if (from !== undefined) return [await one(from), newest];
+  if (previous === undefined) throw new CommandError('the entry has a single revision: there is nothing to compare it with', EXIT.notFound);
+  // Reading a purged revision fails, so that it is not compared as an empty value.
+  return [previous.purged === true ? await one(previous.revision) : previous, newest];
+}
+
+function paint(text: string, color: boolean): string {
+  if (!color) return text;
+  return text.replaceAll(/^([-+@]).*$/gm, (line, mark: string) => `\u001b[${mark === '-' ? 31 : mark === '+' ? 32 : 36}m${line}\u001b[39m`);
+}

@@ -1,0 +1,135 @@
+import { ConfmanError, isConfmanError } from '../../../../lib/client/errors.ts';
+import { flagOption, keyArgument, namespaceArgument, refuseOptions, readValueFile, textOption, versionOption } from '../../arguments.ts';
+import { UsageError } from '../../exit.ts';
+import { print } from '../../print.ts';
+import { warnOfAmbiguity } from './warn-of-ambiguity.ts';
+import { withClient } from '../../with-client.ts';
+import type { EntryType } from '../../../../lib/contract/model.ts';
+import type { PutEntryRequest } from '../../../../lib/contract/schemas/entries.ts';
+import type { FullEntry } from '../../../../lib/client/resources/config.ts';
+import type { WriteOptions } from '../../../../lib/client/types.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import { isProposing, propose } from '../change-requests/propose.ts';
+
+export async function put(run: Run, [namespaceText, keyText, valueText]: readonly string[]): Promise<undefined> {
+  const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
+  const file = textOption(run, 'file') ?? (valueText === '-' ? '-' : undefined);
+  const description = textOption(run, 'description');
+  if (description !== undefined && file === undefined && valueText === undefined) return describe(run, namespace, key, description);
+  if ((textOption(run, 'file') === undefined) === (valueText === undefined))
+    throw new UsageError('give a value, "-" for standard input, or --file');
+  const value = file === undefined ? (valueText ?? '') : await readValueFile(run.io, file);
+  const ifMatch = versionOption(run, 'ifMatch');
+  const create = flagOption(run, 'create');
+  if (create && ifMatch !== undefined) throw new UsageError('--create and --if-match cannot be used together');
+  // The parser has checked that the option is a type.
+  const body = { value, type: textOption(run, 'type') as EntryType | undefined, description, message: textOption(run, 'message') };
+  await withClient(run, async (connection) => {
+    const options = { ...connection.write, ifMatch, ifNoneMatch: create ? ('*' as const) : undefined };
+    const target = { run, connection, namespace, key, options };
+    if (file === undefined) await store(target, body);
+    else await storeRead(target, body);
+  });
+}
+
+/** Changes only the description of an entry. */
+async function describe(run: Run, namespace: string, key: string, description: string): Promise<undefined> {
+  refuseOptions(run, ['type', 'create'], 'needs a value');
+  const operations = [{ op: 'describe' as const, key, description, ifMatch: versionOption(run, 'ifMatch') }];
+  await withClient(run, async (connection) => {
+    if (isProposing(run)) return propose(run, connection, namespace, operations);
+    const { client, write, output } = connection;
+    const dryRun = flagOption(run, 'dryRun');
+    const { data } = await client.config[dryRun ? 'dryRunBatch' : 'batch'](
+      namespace,
+      { operations, message: textOption(run, 'message') },
+      write,
+    );
+    return print(run.io, output, data, () => `${namespace} ${key}: description ${dryRun ? 'would be ' : ''}changed\n`);
+  });
+}
+
+interface Target {
+  readonly run: Run;
+  readonly connection: Connection;
+  readonly namespace: string;
+  readonly key: string;
+  readonly options: WriteOptions & { readonly ifMatch?: string | undefined; readonly ifNoneMatch?: '*' | undefined };
+}
+
+/**
+ * Stores a value from a file or a pipe unchanged, if it is valid for the entry's type. Otherwise stores it without the byte order mark and
+ * the line end that editors and `echo` add, because a number, for example, must not have them.
+ */
+async function storeRead(target: Target, body: PutEntryRequest): Promise<void> {
+  try {
+    await store(target, body);
+  } catch (error) {
+    const value = body.value.replace(/^\ufeff/, '').replace(/\r?\n$/, '');
+    if (!isConfmanError(error, 'invalid-value') || value === body.value) throw error;
+    await store(target, { ...body, value });
+    if (body.value.startsWith('\ufeff'))
+      await target.run.io.stderr.write('confman: stored without the byte order mark in front, which this type does not allow\n');
+  }
+}
+
+async function store({ run, connection, namespace, key, options }: Target, body: PutEntryRequest): Promise<void> {
+  const { client, output } = connection;
+  if (flagOption(run, 'dryRun') && !isProposing(run)) {
+    const { data } = await client.config.dryRun(namespace, key, body, options);
+    await print(
+      run.io,
+      output,
+      data,
+      () => `${namespace} ${key}: would ${data.created ? 'be created' : `become revision ${(data.previousRevision ?? 0) + 1}`}\n`,
+    );
+    return;
+  }
+  const equal = options.ifNoneMatch === undefined ? await readEqual(connection, namespace, key, body).catch(failAsWrite) : null;
+  if (equal !== null && (options.ifMatch === undefined || options.ifMatch === equal.version)) {
+    const { value: _, ...entry } = equal;
+    const { revision, version } = entry;
+    const data = { ...entry, created: false, previousRevision: revision, namespaceCreated: false, unchanged: true };
+    await print(run.io, output, data, () => `${namespace} ${key}: unchanged, still revision ${revision}, version ${version}\n`);
+    return;
+  }
+  if (isProposing(run)) {
+    const { message: _, ...fields } = body;
+    return propose(run, connection, namespace, [{ op: 'put', key, ...fields, ifMatch: options.ifMatch, ifNoneMatch: options.ifNoneMatch }]);
+  }
+  const { data } = await client.config.put(namespace, key, body, options);
+  if (data.type === 'yaml') await warnOfAmbiguity(run, connection, namespace, key, body.value);
+  await print(
+    run.io,
+    output,
+    data,
+    () =>
+      `${namespace} ${key}: ${data.created ? 'created' : data.revision === data.previousRevision ? 'description changed' : 'changed'}, revision ${data.revision}, version ${data.version}\n`,
+  );
+}
+
+/** Returns the entry if it has the same value already. Then nothing is written, so programs that follow the entry are not woken. */
+async function readEqual(
+  { client, write }: Connection,
+  namespace: string,
+  key: string,
+  { value, type, description }: PutEntryRequest,
+): Promise<FullEntry | null> {
+  try {
+    const { data } = await client.config.get(namespace, key, { ...write, restricted: 'omit', consistency: 'linearizable' });
+    if (description !== undefined && description !== (data.description ?? '')) return null;
+    return data.value === value && (type === undefined || type === data.type) ? data : null;
+  } catch (error) {
+    // A retryable error means that the cluster is in trouble, so the write would fail too. All other errors are left to the write.
+    if (isConfmanError(error) && error.retryable) throw error;
+    return null;
+  }
+}
+
+/** The read before a write needs a quorum too. The user asked for a write, so advice about consistency modes would not help. */
+function failAsWrite(cause: unknown): never {
+  if (!isConfmanError(cause, 'read-index-timeout')) throw cause;
+  const message = 'the cluster has no leader that can commit writes, so nothing was written; "confman status" shows why';
+  throw new ConfmanError('no-leader', message, { status: cause.status, retryable: true, cause });
+}

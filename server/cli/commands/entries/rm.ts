@@ -1,0 +1,60 @@
+import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, versionOption, warnOfOptions } from '../../arguments.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import { withClient } from '../../with-client.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import { isProposing, propose, proposeAll } from '../change-requests/propose.ts';
+
+export async function rm(run: Run, [namespaceText, ...keyTexts]: readonly string[]): Promise<undefined> {
+  const namespace = namespaceArgument(namespaceText);
+  const keys = keyTexts.map(keyArgument);
+  const recursive = flagOption(run, 'recursive');
+  if (recursive === keys.length > 0)
+    throw new UsageError('name the keys to delete, or use --recursive to delete the namespace with all its entries');
+  if (keys.length !== 1 && versionOption(run, 'ifMatch') !== undefined) throw new UsageError('--if-match works only with a single key');
+  if (recursive && !isProposing(run)) await warnOfOptions(run, ['message'], 'with --recursive');
+  await withClient(run, async (connection) => {
+    if (recursive) await removeNamespace(run, connection, namespace);
+    else if (isProposing(run))
+      await propose(
+        run,
+        connection,
+        namespace,
+        keys.map((key) => ({ op: 'delete', key, ifMatch: versionOption(run, 'ifMatch') })),
+      );
+    else await removeKeys(run, connection, namespace, keys);
+  });
+}
+
+async function removeNamespace(run: Run, connection: Connection, namespace: string): Promise<void> {
+  const { client, write, output } = connection;
+  if (!flagOption(run, 'yes') && !(await confirm(run.io, `Delete the namespace ${namespace} with all its entries?`))) {
+    throw new CommandError(run.io.stdin.isTerminal ? 'nothing was deleted' : 'without a terminal, deleting a namespace needs --yes');
+  }
+  if (isProposing(run)) {
+    const stored = await client.config.list(namespace, { ...write, consistency: 'linearizable', values: false, limit: 1000 }).all();
+    await proposeAll(run, connection, [[namespace, stored.map(({ key, version }) => ({ op: 'delete', key, ifMatch: version }))]]);
+    return run.io.stderr.write(`confman: a change request deletes only entries; once ${namespace} is empty, delete it without one\n`);
+  }
+  const { data } = await client.namespaces.delete(namespace, { ...write, confirm: confirmOption(run, namespace) });
+  const entries = data.entriesDeleted === 1 ? '1 entry' : `${data.entriesDeleted} entries`;
+  await print(run.io, output, data, () => `${namespace}: deleted with ${entries}, version ${data.version}\n`);
+}
+
+/** Deletes several keys in one batch, so either all of them are deleted or none. */
+async function removeKeys(run: Run, { client, write, output }: Connection, namespace: string, keys: readonly string[]): Promise<void> {
+  const [message, ifMatch] = [textOption(run, 'message'), versionOption(run, 'ifMatch')];
+  const [first] = keys;
+  if (first !== undefined && keys.length === 1 && message === undefined) {
+    const { data } = await client.config.delete(namespace, first, { ...write, ifMatch });
+    await print(run.io, output, data, () => `${namespace} ${first}: deleted, version ${data.version}\n`);
+    return;
+  }
+  const { data } = await client.config.batch(
+    namespace,
+    { operations: keys.map((key) => ({ op: 'delete' as const, key, ifMatch })), message },
+    { ...write, confirm: confirmOption(run, namespace) },
+  );
+  await print(run.io, output, data, () => keys.map((key) => `${namespace} ${key}: deleted, version ${data.version}\n`).join(''));
+}

@@ -1,0 +1,69 @@
+import { textOption } from '../../arguments.ts';
+import { UsageError } from '../../exit.ts';
+import { MASK, type Masked, masked } from '../../masking.ts';
+import { printList } from '../../print-list.ts';
+import { preview } from '../../text-table.ts';
+import { withClient } from '../../with-client.ts';
+import type { Run } from '../../declaration.ts';
+import { RESTRICTED } from '../../restricted.ts';
+import type { Output } from '../../io.ts';
+import type { Listing } from '../../../../lib/client/listing.ts';
+import type { Entry } from '../../../../lib/contract/model.ts';
+import type { SearchPage } from '../../../../lib/contract/schemas/entries.ts';
+
+const CLEAR_LINE = '\r\u001B[K';
+
+export async function search(run: Run, [text = '']: readonly string[]): Promise<undefined> {
+  const where = searchIn(textOption(run, 'in'));
+  await withClient(run, async (connection) => {
+    const { client, read, output } = connection;
+    await printList<Masked<Entry>>(run, output, {
+      open: (limit) =>
+        withProgress(
+          run.io.stderr,
+          client.search({ ...read, restricted: 'omit', search: text, in: where, prefix: textOption(run, 'prefix'), limit }),
+        ),
+      onTerminal: 100,
+      prepare: async (items) => masked(run, connection, items),
+      header: ['NAMESPACE', 'KEY', 'TYPE', 'VALUE'],
+      row: ({ namespace, key, type, value, restricted, masked: isMasked }) => [
+        namespace,
+        key,
+        type,
+        restricted === true ? RESTRICTED : isMasked === true ? MASK : excerpt(value ?? '', text),
+      ],
+    });
+  });
+}
+
+/** Yields the matches. On a terminal, one line shows the progress until the search ends, fails or is interrupted. */
+async function* withProgress(stderr: Output, listing: Listing<Entry, SearchPage>): AsyncGenerator<Entry> {
+  let found = 0;
+  let isShown = false;
+  try {
+    for await (const { data } of listing.pages()) {
+      yield* data.items;
+      found += data.items.length;
+      if (!stderr.isTerminal || data.progress === undefined || data.nextCursor === null) continue;
+      const line = `Searched ${data.progress.scanned} of ${data.progress.total} entries, ${found} found. Ctrl-C cancels.`;
+      isShown = true;
+      await stderr.write(CLEAR_LINE + line.slice(0, stderr.columns - 1));
+    }
+  } finally {
+    if (isShown) await stderr.write(CLEAR_LINE);
+  }
+}
+
+function searchIn(text: string | undefined): readonly ('key' | 'value')[] | undefined {
+  if (text === undefined) return undefined;
+  return text.split(',').map((part) => {
+    if (part !== 'key' && part !== 'value') throw new UsageError('--in is key, value, or key,value');
+    return part;
+  });
+}
+
+/** Returns the part of a value around the first match. */
+function excerpt(value: string, text: string): string {
+  const at = value.toLowerCase().indexOf(text.toLowerCase());
+  return at > 30 ? `…${preview(value.slice(at - 20), 59)}` : preview(value, 60);
+}

@@ -1,0 +1,57 @@
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { flagOption, namespaceArgument, textOption, versionOption } from '../../arguments.ts';
+import { CommandError, EXIT } from '../../exit.ts';
+import { streamClient } from '../../named-node.ts';
+import { preview } from '../../text-table.ts';
+import { withClient } from '../../with-client.ts';
+import type { WatchChange, WatchEvent } from '../../../../lib/contract/schemas/audit.ts';
+import type { OutputFormat } from '../../../config/client-table.ts';
+import type { Run } from '../../declaration.ts';
+
+/** Prints one line per change, or one JSON document per line, until interrupted. */
+export async function watch(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
+  const namespace = namespaceText === undefined ? undefined : namespaceArgument(namespaceText);
+  await withClient(run, async (connection) => {
+    const { read, output } = connection;
+    try {
+      const client = await streamClient(run, connection);
+      for await (const item of client.watch({
+        ...read,
+        restricted: 'omit',
+        namespace,
+        subtree: flagOption(run, 'subtree'),
+        prefix: textOption(run, 'prefix'),
+        since: versionOption(run, 'since'),
+        values: flagOption(run, 'values'),
+      })) {
+        if (item.type === 'compacted') throw new CommandError(`${item.message}; list again and watch from there`, EXIT.conflict);
+        if (item.type === 'change') await run.io.stdout.write(await render(item.change, item.token, output));
+      }
+    } catch (error) {
+      // An interruption is the normal end of a watch.
+      if (!isConfmanError(error, 'aborted')) throw error;
+    }
+  });
+}
+
+async function render(change: WatchEvent, token: string, output: OutputFormat | null): Promise<string> {
+  if (output === 'json') return `${JSON.stringify({ token, ...change })}\n`;
+  if (output === 'yaml') return `---\n${(await import('../../yaml.ts')).stringify({ token, ...change })}`;
+  return change.changes
+    .map(
+      (one) =>
+        `${change.version}  ${describe(one)}  by ${change.actor}${change.message === '' ? '' : `: ${preview(change.message, 80)}`}\n`,
+    )
+    .join('');
+}
+
+function describe({ op, namespace, key, value, revision, count }: WatchChange): string {
+  switch (op) {
+    case 'put':
+      return `put ${namespace} ${key ?? ''} revision ${revision ?? ''}${value === undefined || value === null ? '' : ` = ${preview(value, 60)}`}`;
+    case 'delete':
+      return `delete ${namespace} ${key ?? ''}`;
+    case 'delete-namespace':
+      return `delete ${namespace} with ${count ?? 0} entries`;
+  }
+}

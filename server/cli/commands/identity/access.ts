@@ -1,0 +1,150 @@
+import { readConditions, conditionText } from '../../../../lib/contract/conditions.ts';
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import type { Role } from '../../../../lib/contract/model.ts';
+import { ruleEffect, widenings } from '../../../../lib/contract/rule-changes.ts';
+import type { AccessRule, AccessRuleChange, AccessRuleDocument } from '../../../../lib/contract/schemas/people.ts';
+import type { LocalUser } from '../../../../lib/contract/schemas/users.ts';
+import type { Connection } from '../../connect.ts';
+import { flagOption, textOption } from '../../arguments.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import type { Run } from '../../declaration.ts';
+import { confirm, print } from '../../print.ts';
+import { withClient } from '../../with-client.ts';
+
+/** Most attempts at changing a rule that others keep changing. */
+const ATTEMPTS_MAX = 5;
+
+export function grantsText(grants: Readonly<LocalUser['grants']>): string {
+  const texts = grants.map(
+    ({ role, scope, reveal }) => `${role}${reveal === true ? '+reveal' : ''} ${scope === null ? 'everywhere' : `in ${scope.join(',')}`}`,
+  );
+  return texts.join('; ') || 'nothing';
+}
+
+export async function listRules(run: Run): Promise<undefined> {
+  await withClient(run, async ({ client, read, output }) => {
+    const { items } = (await client.accessRules.list(read)).data;
+    await print(run.io, output, items, () => ({
+      header: ['NAME', 'ISSUER', 'WHEN', 'ROLE', 'NAMESPACES', 'REVISION'],
+      rows: items.map(({ name, rule, revision, removedUser }) => [
+        name,
+        rule.issuer,
+        `${rule.when.map(conditionText).join('; ')}${removedUser === undefined ? '' : ' (removed user: grants nothing)'}`,
+        `${rule.role}${rule.reveal === true ? '+reveal' : ''}${rule.manageRules === true ? '+manage-rules' : ''}`,
+        rule.namespaces?.join(',') ?? 'all',
+        String(revision),
+      ]),
+    }));
+  });
+}
+
+/** The settings of a rule that the options name. One that is present but undefined is cleared. */
+function settingsOf(run: Run): Partial<AccessRule> {
+  const [issuer, when, role, scope] = ['issuer', 'when', 'role', 'scope'].map((name) => textOption(run, name));
+  const read = readConditions((when ?? '').replaceAll(';', '\n'));
+  if ('fault' in read)
+    throw new UsageError(
+      `--when: ${JSON.stringify(read.fault)} is not a condition; write "groups = platform-team" or "sub starts with repo:acme/"`,
+    );
+  const everywhere = flagOption(run, 'allNamespaces');
+  if (everywhere && scope !== undefined) throw new UsageError('give either --scope or --all-namespaces');
+  return {
+    ...(issuer === undefined ? {} : { issuer }),
+    ...(when === undefined ? {} : { when: [...read.conditions] }),
+    ...(role === undefined ? {} : { role: role as Role }),
+    ...(everywhere || scope !== undefined ? { namespaces: scope?.split(',') } : {}),
+    ...(run.explicit('reveal') ? { reveal: flagOption(run, 'reveal') || undefined } : {}),
+    ...(run.explicit('manageRules') ? { manageRules: flagOption(run, 'manageRules') || undefined } : {}),
+  };
+}
+
+function merged(name: string, before: AccessRule | undefined, settings: Partial<AccessRule>): AccessRule {
+  const { issuer, when, role, ...rest } = { ...before, ...settings };
+  if (issuer === undefined || when === undefined || role === undefined)
+    throw new UsageError(`there is no access rule ${name}, and a new one needs --issuer, --when and --role`);
+  // The permission belongs to the role of a cluster administrator, and goes with it.
+  const isDemoted = !('manageRules' in settings) && (role !== 'admin' || rest.namespaces !== undefined);
+  return { issuer, when, role, ...rest, ...(isDemoted ? { manageRules: undefined } : {}) };
+}
+
+/** Asks on a terminal before access is widened, and warns otherwise. */
+async function announce(run: Run, name: string, widens: readonly string[]): Promise<void> {
+  if (widens.length === 0) return;
+  const { io } = run;
+  await io.stderr.write(`confman: this change of ${name} widens access: ${widens.join('; ')}\n`);
+  if (!flagOption(run, 'yes') && io.stdin.isTerminal && io.stderr.isTerminal && !(await confirm(io, 'Save it?')))
+    throw new CommandError('nothing was changed');
+}
+
+async function currentRule({ client, write }: Connection, name: string): Promise<AccessRuleDocument | undefined> {
+  return (await client.accessRules.list({ ...write, consistency: 'linearizable' })).data.items.find((one) => one.name === name);
+}
+
+async function mergeRule(run: Run, connection: Connection, name: string, settings: Partial<AccessRule>): Promise<void> {
+  const { client, write, output } = connection;
+  const before = await currentRule(connection, name);
+  const rule = merged(name, before?.rule, settings);
+  const options = { ...write, ...(before === undefined ? { ifNoneMatch: '*' as const } : { ifMatch: String(before.revision) }) };
+  if (flagOption(run, 'dryRun')) {
+    const { data } = await client.accessRules.preview(name, rule, { ...options, confirm: flagOption(run, 'yes') });
+    const widens = (data.widens ?? []).map((text) => `  widens access: ${text}\n`).join('');
+    return print(run.io, output, { ...data, rule }, () => `${name}: not saved (dry run)\n  would grant ${ruleEffect(rule)}\n${widens}`);
+  }
+  await announce(run, name, before === undefined ? [] : widenings(before, rule));
+  const data = await confirmed(run, async (yes) => client.accessRules.put(name, rule, { ...options, confirm: yes }));
+  return print(run.io, output, { ...data, rule }, () => `${changeText(data)}  grants ${ruleEffect(rule)}\n`);
+}
+
+export async function putRule(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  const settings = settingsOf(run);
+  await withClient(run, async (connection) => {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await mergeRule(run, connection, name, settings);
+      } catch (error) {
+        if (!isConfmanError(error, 'version-conflict') || attempt === ATTEMPTS_MAX) throw error;
+      }
+    }
+  });
+}
+
+export async function deleteRule(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  await withClient(run, async ({ client, write, output }) => {
+    const data = await confirmed(run, async (yes) => client.accessRules.delete(name, { ...write, confirm: yes }));
+    await print(run.io, output, data, () => `${changeText(data)}  deleted\n`);
+  });
+}
+
+function changeText({ name, revision, version, pending }: AccessRuleChange): string {
+  return `${name}: revision ${revision}, version ${version}${pending.length === 0 ? '' : `; not in force yet in: ${pending.join(', ')}`}\n`;
+}
+
+/** Changes the access rules. If the change would lock out the caller, asks for confirmation first. */
+async function confirmed(
+  run: Run,
+  send: (isConfirmed: boolean) => Promise<{ readonly data: AccessRuleChange }>,
+): Promise<AccessRuleChange> {
+  const { data } = await send(flagOption(run, 'yes')).catch(async (error: unknown) => {
+    if (!isConfmanError(error, 'confirmation-needed') || !run.io.stdin.isTerminal) throw error;
+    if (!(await confirm(run.io, `${error.message} Do it?`))) throw new CommandError('nothing was changed', undefined, { cause: error });
+    return send(true);
+  });
+  return data;
+}
+
+export async function listPeople(run: Run): Promise<undefined> {
+  await withClient(run, async ({ client, read, output }) => {
+    const people = await client.people.list({ ...read, limit: 1000 }).all();
+    await print(run.io, output, people, () => ({
+      header: ['ID', 'NAME', 'EMAIL', 'PERMISSIONS', 'SIGNED IN'],
+      rows: people.map(({ id, name, email, grants, signedInAt }) => [id, name, email ?? '-', grantsText(grants), signedInAt]),
+    }));
+  });
+}
+
+export async function endSessions(run: Run, [id = '']: readonly string[]): Promise<undefined> {
+  await withClient(run, async ({ client, write, output }) => {
+    const { data } = await client.people.endSessions(id, write);
+    await print(run.io, output, data, () => `${id}: all sessions have ended\n`);
+  });
+}

@@ -1,0 +1,24 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { AccessBed, PASSWORD } from '../../../http/testing/access-bed.ts';
+import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+
+test('users add, list, reset and rm, access remove-user, and a backup-only key', async () => {
+  const [api, bed] = [await AccessBed.start(), new TestWorkspace()];
+  onTestFinished(() => bed.remove());
+  const confman = async (line: string, key = api.apis.adminKey): Promise<Ended> =>
+    bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: api.urls[0] ?? '', CONFMAN_KEY: key } });
+  expect((await confman('users add ana --namespace shop')).stderr).toContain('needs a --role');
+  await confman('users add ana --role editor --namespace shop -n */prod --group a --group b');
+  expect((await confman('users list')).stdout).toMatch(/ana\s+a,b\s+invited\s+editor in shop,\*\/prod/);
+  const { session, status } = await api.accept((await confman('users reset ana')).stdout.trim(), PASSWORD);
+  expect(status).toBe(200);
+  expect((await confman('users rm ana')).stdout).toBe('ana: removed, with their sessions and personal access tokens\n');
+  expect((await api.send(session, 'GET /session')).status).toBe(401);
+  const { id } = await api.ok('POST /users', { username: 'bo' });
+  await confman(`access remove-user ${String(id)}`);
+  expect((await api.ok('GET /users'))['items']).toEqual([]);
+
+  const key = (await confman('keys create nightly --backup-only')).stdout.trim();
+  expect(await confman('backup nightly.confman-backup', key)).toMatchObject({ code: 0 });
+  expect((await confman('get shop k', key)).stderr).toContain('backup-only');
+});

@@ -1,0 +1,106 @@
+import type { Role } from '../../../../lib/contract/model.ts';
+import type { Invitation, RemovedUser, ResetUserRequest } from '../../../../lib/contract/schemas/users.ts';
+import { COMMAND } from '../../../config/command-name.ts';
+import { flagOption, textOption } from '../../arguments.ts';
+import type { Connection } from '../../connect.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { grantsText } from './access.ts';
+import { revokeOption, handleLeftovers } from './leftovers.ts';
+import { withClient } from '../../with-client.ts';
+
+type Output = Parameters<typeof print>[1];
+
+const listOf = (run: Run, name: string): string[] | undefined =>
+  textOption(run, name)
+    ?.split(',')
+    .map((one) => one.trim());
+
+function profileOf(run: Run): ResetUserRequest {
+  return { name: textOption(run, 'name'), groups: listOf(run, 'group')?.filter((group) => group !== '') };
+}
+
+async function requireConsent(run: Run, question: string): Promise<void> {
+  if (!flagOption(run, 'yes') && run.io.stdin.isTerminal && !(await confirm(run.io, question)))
+    throw new CommandError('nothing was changed');
+}
+
+async function printInvitation({ io }: Run, output: Output, invitation: Invitation): Promise<void> {
+  const { url, username } = invitation;
+  if (url === null) throw new CommandError(`the response with the link was lost: get a new one with ${COMMAND} users reset ${username}`);
+  await print(io, output, invitation, () => `${url}\n`);
+  if (output !== null && output !== 'table') return;
+  if (invitation.grants !== undefined) await io.stderr.write(`confman: permissions of ${username}: ${grantsText(invitation.grants)}\n`);
+  await io.stderr.write(
+    `confman: send this link to ${username}; it works once, for 24 hours, in a browser or with ${COMMAND} login 'LINK'\n`,
+  );
+}
+
+async function remove(
+  run: Run,
+  user: string,
+  question: string,
+  send: (connection: Connection) => Promise<{ readonly data: RemovedUser }>,
+): Promise<void> {
+  const kinds = revokeOption(run);
+  await requireConsent(run, question);
+  await withClient(run, async (connection) => {
+    const { data } = await send(connection);
+    // A node of an earlier version names only the rules.
+    const rules =
+      data.leftovers === undefined && data.remainingRules.length > 0
+        ? `; these access rules still name the user: ${data.remainingRules.join(', ')}`
+        : '';
+    const heading = `${user}: removed, with their sessions and personal access tokens${rules}`;
+    await handleLeftovers(run, connection, { user, leftovers: data.leftovers, kinds }, (leftovers) => ({
+      data: { ...data, leftovers },
+      heading,
+    }));
+  });
+}
+
+export async function listUsers(run: Run): Promise<undefined> {
+  await withClient(run, async ({ client, read, output }) => {
+    const { items } = (await client.users.list(read)).data;
+    await print(run.io, output, items, () => ({
+      header: ['USERNAME', 'NAME', 'GROUPS', 'STATE', 'PERMISSIONS'],
+      rows: items.map(({ username, name, groups, state, grants }) => [username, name, groups.join(',') || '-', state, grantsText(grants)]),
+    }));
+  });
+}
+
+export async function addUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
+  const [role, namespaces] = [textOption(run, 'role') as Role | undefined, listOf(run, 'namespace')];
+  if (role === undefined && namespaces !== undefined) throw new UsageError('--namespace needs a --role');
+  const reveal = flagOption(run, 'reveal') || undefined;
+  if (role === undefined && reveal) throw new UsageError('--reveal needs a --role');
+  await withClient(run, async ({ client, write, output }) => {
+    await printInvitation(run, output, (await client.users.invite({ username, ...profileOf(run), role, namespaces, reveal }, write)).data);
+  });
+}
+
+export async function resetUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
+  await requireConsent(run, `Reset the password of ${username}, and revoke their sessions and tokens?`);
+  await withClient(run, async ({ client, write, output }) => {
+    await printInvitation(run, output, (await client.users.reset(username, profileOf(run), write)).data);
+  });
+}
+
+export async function setUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
+  const profile = profileOf(run);
+  if (profile.name === undefined && profile.groups === undefined) throw new UsageError('give --name or --group');
+  await withClient(run, async ({ client, write, output }) => {
+    const { data } = await client.users.update(username, profile, write);
+    const groups = data.groups.length === 0 ? 'no groups' : `groups ${data.groups.join(',')}`;
+    await print(run.io, output, data, () => `${data.name}: ${groups}; ${grantsText(data.grants)}\n`);
+  });
+}
+
+export async function removeUser(run: Run, [username = '']: readonly string[]): Promise<undefined> {
+  await remove(run, username, `Remove the user ${username}?`, async ({ client, write }) => client.users.remove(username, write));
+}
+
+export async function removeAccess(run: Run, [id = '']: readonly string[]): Promise<undefined> {
+  await remove(run, id, `Remove the access of ${id}?`, async ({ client, write }) => client.people.remove(id, write));
+}

@@ -1,0 +1,206 @@
+/** `plan` and `apply`: make the cluster equal to files. */
+import { resolve } from 'node:path';
+import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import type { RequestReceipt } from '../../../../lib/contract/schemas/change-requests.ts';
+import { inBatches } from '../../../../lib/changes/batches.ts';
+import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
+import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import { applyPlan, operationsOf, validatePlan } from './apply-plan.ts';
+import { checkFiles } from './check-files.ts';
+import { validateLocally } from './validate-locally.ts';
+import { readPolicies } from '../../read-policies.ts';
+import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import { type SourceReader, openSource } from './open-source.ts';
+import { makePlan, planReads, valueOptions } from '../../plan/plan.ts';
+import { type SavedPlan, outdatedBy, changedSincePlan, readSavedPlan, resumePlan, savePlan } from './saved-plan.ts';
+import { countsOf, errorLines, failureCode, planData, planText, readSecrecy } from '../../plan/show-plan.ts';
+import { warnOfPruneOptions } from '../../plan/prune.ts';
+import { withClient } from '../../with-client.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import type { CoveringPlan, Plan } from '../../plan/plan.ts';
+import { batchesOf, isProposing, proposeAll } from '../change-requests/propose.ts';
+import { type OpenRequest, type Superseding, listOpen, nameOf, noteOf, readOpen, supersede } from '../change-requests/supersede.ts';
+
+/** Options that decide what a plan contains. */
+const PLANNING = [
+  'namespace',
+  'prefix',
+  'from',
+  'split',
+  'documents',
+  'flatten',
+  'separator',
+  'lists',
+  'springProfile',
+  'dialect',
+  'inferTypes',
+  'retype',
+  'retypeKey',
+  'trimNewline',
+  'prune',
+  'keep',
+  'pruneRestricted',
+];
+
+/** Most plans of one run. It plans again whenever a request of an earlier run is published in the meantime. */
+const PLANS_MAX = 20;
+
+interface Planner {
+  readonly saved: SavedPlan | null;
+  readonly make: (connection: Connection) => Promise<CoveringPlan>;
+}
+
+interface Review {
+  readonly plan: CoveringPlan;
+  readonly open: readonly OpenRequest[];
+  /** Requests of earlier runs that are published by now. */
+  readonly published: readonly OpenRequest[];
+}
+
+/** Makes and validates a plan, with a note for each open request. @param known requests that were open when a saved plan was made */
+async function review(
+  run: Run,
+  connection: Connection,
+  { make, saved }: Planner,
+  mayPropose: boolean,
+  known: readonly RequestName[],
+): Promise<Review> {
+  const listed = await listOpen(connection, saved?.seen?.until);
+  const made = await make(connection);
+  const plan = await checked(run, connection, made, mayPropose);
+  const found = await readOpen(run, connection, [...listed, ...known], made.coverage);
+  const open = found.filter(({ request }) => request.state === 'open');
+  const published = found.filter(({ request, isReplaced }) => isReplaced && request.state === 'published');
+  if (saved !== null) plan.refused.push(...found.flatMap((one) => outdatedBy(saved, one)));
+  return { plan: { ...plan, coverage: made.coverage, notes: [...plan.notes, ...open.map(noteOf)] }, open, published };
+}
+
+export async function showPlan(run: Run, [path = '']: readonly string[]): Promise<number> {
+  const planner = plannerOf(run, path);
+  await warnOfPruneOptions(run, 'prune');
+  const out = textOption(run, 'out');
+  if (out === '-') throw new UsageError('--out takes a file, because a saved plan contains secrets; --output json prints a masked plan');
+  return withClient(run, async (connection) => {
+    const { plan, open, published } = await review(run, connection, planner, true, []);
+    const secrecy = await readSecrecy(connection, plan);
+    const openRequests = open.map(({ request: { namespace, number }, covered, isReplaced }) => ({
+      namespace,
+      number,
+      keys: covered,
+      supersedes: isReplaced,
+    }));
+    await print(run.io, connection.output, { ...planData(plan, secrecy), openRequests }, () => planText(plan, secrecy));
+    await failOnErrors(run, plan, out === undefined ? 'the plan has errors' : 'the plan has errors, and was not saved');
+    if (out !== undefined)
+      await savePlan(
+        connection,
+        plan,
+        [...open, ...published].map(({ request }) => request),
+        resolve(run.io.cwd, out),
+      );
+    return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
+  });
+}
+
+export async function apply(run: Run, [path = '']: readonly string[]): Promise<undefined> {
+  const planner = plannerOf(run, path);
+  await warnOfPruneOptions(run, 'prune');
+  await withClient(run, async (connection) => {
+    const { client, output } = connection;
+    const { plan, ...earlier } = await prepare(run, connection, planner);
+    if (isProposing(run)) return proposeAll(run, connection, operationsOf(plan), earlier);
+    const secrecy = await readSecrecy(connection, plan);
+    const applied = await applyPlan(run, connection, plan, { atomic: true, split: flagOption(run, 'allowSplit') });
+    const { token } = client.session.export();
+    const data = { ...planData(applied, secrecy), superseded: earlier.superseded, token };
+    await print(run.io, output, data, () => resultText(plan, applied, token));
+    await failOnErrors(run, applied, 'not all changes were applied');
+  });
+}
+
+/** Returns a confirmed plan, once no request of an earlier run can overtake it any more. */
+async function prepare(
+  run: Run,
+  connection: Connection,
+  planner: Planner,
+): Promise<Omit<Superseding, 'overtaken'> & { readonly plan: Plan }> {
+  const { saved } = planner;
+  const superseded: RequestReceipt[] = [];
+  const known: RequestName[] = [...(saved?.requests ?? [])];
+  for (let plans = 0; plans < PLANS_MAX; plans += 1) {
+    const { plan, open, published } = await review(run, connection, planner, isProposing(run), known);
+    let overtaken = saved === null ? published[0]?.request : undefined;
+    if (overtaken === undefined) {
+      if (saved !== null) plan.refused.push(...published.flatMap((one) => changedSincePlan(saved, one)));
+      await failOnErrors(run, plan, 'nothing was applied');
+      const batches = await batchesOf(run, isProposing(run) ? operationsOf(plan) : []);
+      await agree(run, connection, plan, saved === null && !flagOption(run, 'yes'), open);
+      const result = await supersede(run, connection, open, batches);
+      superseded.push(...result.superseded);
+      ({ overtaken } = result);
+      if (overtaken === undefined) return { plan, superseded, kept: result.kept };
+      if (saved !== null) known.push(...open.map(({ request }) => request));
+    }
+    await run.io.stderr.write(`confman: ${nameOf(overtaken)} was just published or edited: planning again\n`);
+  }
+  throw new CommandError('the open change requests keep changing: run the command again', EXIT.conflict);
+}
+
+/** Shows the plan, and asks whether to apply it. A run that only supersedes requests needs no --yes in a script. */
+async function agree(run: Run, connection: Connection, plan: Plan, mayAsk: boolean, open: readonly OpenRequest[]): Promise<void> {
+  const { output, endpoints } = connection;
+  const { stdin, stdout, stderr } = run.io;
+  const secrecy = await readSecrecy(connection, plan);
+  const asks = mayAsk && (plan.changes.length > 0 || (stdin.isTerminal && stderr.isTerminal && open.some(({ isReplaced }) => isReplaced)));
+  if ((output ?? 'table') === 'table') await stdout.write(planText(plan, secrecy));
+  else if (asks) await stderr.write(planText(plan, secrecy));
+  if (asks && !stdin.isTerminal) throw new UsageError('without a terminal, apply needs --yes or a saved plan; nothing was applied');
+  if (asks && !(await confirm(run.io, `Apply this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was applied');
+}
+
+function plannerOf(run: Run, path: string): Planner {
+  const saved = readSavedPlan(resolve(run.io.cwd, path));
+  if (saved !== null) {
+    refuseOptions(run, PLANNING, 'cannot change a saved plan: give it when you make the plan');
+    return { saved, make: (connection) => resumePlan(connection, saved) };
+  }
+  if (!run.explicit('prefix') && !run.explicit('namespace'))
+    refuseOptions(run, ['prune'], 'needs --prefix or --namespace, which limits what is deleted');
+  const deletes = !flagOption(run, 'prune') ? 'none' : run.explicit('prefix') ? 'prefix' : 'namespaces';
+  const read = openSource(run, path);
+  // Standard input can be read only once.
+  let first: ReturnType<SourceReader> | undefined;
+  const source: SourceReader = (existing) => (first ??= read(existing));
+  return { saved, make: (connection) => makePlan(connection, source, { ...valueOptions(run), strict: true, deletes }) };
+}
+
+/** Adds the errors that `apply` would meet. */
+async function checked(run: Run, connection: Connection, plan: Plan, mayPropose: boolean): Promise<Plan> {
+  for (const [path, operations] of flagOption(run, 'allowSplit') ? [] : operationsOf(plan)) {
+    const { length } = inBatches(operations);
+    const reason = `${operations.length} changes do not fit in one atomic batch (128 changes, 4 MiB): --allow-split writes ${length} batches`;
+    if (length > 1) plan.refused.push({ path, reason });
+  }
+  const policyOf = await readPolicies(connection.client, planReads(connection));
+  const compared = checkFiles(run, plan, policyOf);
+  return flagOption(run, 'readOnly') ? validateLocally(run, compared, policyOf) : validatePlan(run, connection, compared, mayPropose);
+}
+
+async function failOnErrors(run: Run, plan: Plan, message: string): Promise<void> {
+  if (plan.refused.length === 0) return;
+  await run.io.stderr.write(`${errorLines(plan).join('\n')}\n`);
+  throw new CommandError(message, failureCode(plan));
+}
+
+function resultText(plan: Plan, applied: Plan, token: string | null): string {
+  const written = groupBy(applied.changes, ({ namespace }) => namespace);
+  const lines = operationsOf(plan).map(([namespace, { length }]) => {
+    const changes = written.get(namespace) ?? [];
+    if (changes.length === 0) return `${namespace}: not applied\n`;
+    const { added, changed, deleted } = countsOf(changes);
+    return `${namespace}: ${changes.length < length ? 'partly ' : ''}applied (${added} added, ${changed} changed, ${deleted} deleted)\n`;
+  });
+  return lines.join('') + (written.size === 0 ? '' : `Version token: ${token}\n`);
+}

@@ -1,0 +1,106 @@
+import { Option } from 'commander';
+import { INI_DIALECTS, LIST_STYLES } from '../../../../lib/values/shape.ts';
+import { confirmOption, exitCodeOption, messageOption, repeated, yesOption } from '../../shared-options.ts';
+import type { Register } from '../../declaration.ts';
+import { proposeOptions } from '../change-requests/commands.ts';
+
+function repeatable(flags: string, description: string): Option {
+  return repeated(flags, `${description}; may be given several times`);
+}
+
+const dialectOption = new Option('--dialect <program>', 'follow the INI rules of this program').choices(INI_DIALECTS);
+
+const sourceOptions = [
+  ['-n, --namespace <namespace>', 'namespace of a document, or of the files at the top of a folder; subfolders go below it'],
+  ['--prefix <namespace>', 'put the namespaces below this one'],
+  ['--documents', 'each file of the folder is a namespace, such as shop/prod.yaml, instead of a key'],
+  ['--from <format>', 'env, properties, json, yaml, toml, ini, consul, etcd, vault, kubernetes, apollo, nacos or spring'],
+  ['--split <n>', 'with --from: how many segments of a path make up the namespace'],
+  ['--flatten', 'make an entry for each value in the nested maps of a document'],
+  ['--separator <text>', 'with --flatten: what joins the keys (/)'],
+  new Option('--lists <style>', 'with --flatten: make an entry for each item of a list, as hosts/0 or hosts[0]').choices(LIST_STYLES),
+  repeatable('--spring-profile <names>', "merge the documents of Spring's file for these profiles, into keys such as server.port"),
+  dialectOption,
+  ['--infer-types', 'give new entries the type number, boolean or json if their value is one'],
+  ['--retype', 'choose the types of existing entries as if they were new'],
+  repeatable('--retype-key <key>', 'choose the type of this entry as if it were new'),
+  ['--trim-newline', 'drop the line end of one-line values'],
+] as const;
+
+const pruneOptions = [
+  repeatable('--keep <pattern>', 'never delete the keys, or NAMESPACE/KEY paths, that match'),
+  ['--prune-restricted', 'also delete entries whose restricted values you cannot read'],
+] as const;
+
+const applyOptions = [
+  ...sourceOptions,
+  ['--prune', 'delete entries that the files lack; needs --prefix or --namespace'],
+  ...pruneOptions,
+  ['--allow-split', 'write a namespace in several batches if it does not fit in one'],
+] as const;
+
+/** Adds the commands that import and export many entries. */
+export function addTreeCommands(command: Register): void {
+  command(
+    'import <path>',
+    'import a folder, a document or the export of another system; "-" reads standard input',
+    async () => (await import('./import.ts')).importPath,
+    [
+      ...sourceOptions,
+      ['--delete', 'delete entries that the source lacks, in the namespaces that it has'],
+      ...pruneOptions,
+      ['--skip-refused', 'with --from or --documents: import the rest when something is refused'],
+      ['--dry-run', 'only validate, and show what would change'],
+      exitCodeOption,
+      confirmOption(),
+      messageOption,
+      yesOption,
+      ...proposeOptions(),
+    ],
+  );
+  command(
+    'export [path]',
+    'write entries as a folder, or print a namespace as one document',
+    async () => (await import('./export.ts')).exportTree,
+    [
+      ['-n, --namespace <namespace>', 'only this namespace, its entries at the top'],
+      ['--prefix <namespace>', 'only namespaces below this one, without it in their names'],
+      new Option('--format <format>', 'write one document, to the path or to standard output').choices([
+        'env',
+        'json',
+        'yaml',
+        'properties',
+        'toml',
+        'ini',
+      ]),
+      ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
+      ['--plain', 'with --format json or yaml: a map of keys to values, without types'],
+      ['--structured', 'like --plain, but JSON and YAML values stay maps and lists'],
+      ['--unflatten', 'like --structured, and nest the keys: the inverse of import --flatten'],
+      ['--separator <text>', 'with --unflatten: what joins the keys (/)'],
+      new Option('--lists <style>', 'with --unflatten: make lists of keys such as hosts/0 or hosts[0]').choices(LIST_STYLES),
+      dialectOption,
+      ['--force', 'also into a folder that is not empty, or over an existing file'],
+    ],
+  );
+  command('plan <path>', 'validate files, and show what apply would change', async () => (await import('./apply.ts')).showPlan, [
+    ...applyOptions,
+    ['--out <file>', 'save the plan for apply; the file contains the new values, also of secrets'],
+    ['--read-only', 'validate schemas and required keys here, without write permission'],
+    exitCodeOption,
+    confirmOption(),
+  ]);
+  command(
+    'apply <path>',
+    'write files or a saved plan, in one atomic batch per namespace',
+    async () => (await import('./apply.ts')).apply,
+    [
+      ...applyOptions,
+      ['--keep-requests', 'do not supersede the open change requests of your earlier runs'],
+      confirmOption(),
+      messageOption,
+      yesOption,
+      ...proposeOptions(),
+    ],
+  );
+}

@@ -1,0 +1,101 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { isWithin } from '../../../../lib/contract/names.ts';
+import { flagOption, namespaceArgument, refuseOptions, textOption } from '../../arguments.ts';
+import { EXIT, UsageError } from '../../exit.ts';
+import { print } from '../../print.ts';
+import { Progress } from '../../progress.ts';
+import { TreeWriter } from './write-tree.ts';
+import { withClient } from '../../with-client.ts';
+import type { Namespace } from '../../../../lib/contract/model.ts';
+import type { Entry } from '../../../../lib/contract/schemas/entries.ts';
+import type { ImportFormat } from '../../../../lib/values/documents.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import { skippedLines, skipRestricted } from '../../restricted.ts';
+
+/** Writes entries as files, all from one state of the cluster. The exit code is 1 if any entry was refused. */
+export async function exportTree(run: Run, [directory]: readonly string[]): Promise<number | undefined> {
+  // The parser has checked that the option is a format.
+  const format = textOption(run, 'format') as ImportFormat | undefined;
+  if (format !== undefined) return (await import('./export-document.ts')).exportDocument(run, format, directory ?? '-');
+  if (directory === undefined || directory === '-')
+    throw new UsageError('name a folder, or print a document with --namespace and --format');
+  refuseOptions(run, ['plain', 'structured', 'unflatten', 'separator', 'lists', 'dialect'], 'works only with --format');
+  const root = resolve(run.io.cwd, directory);
+  const force = flagOption(run, 'force');
+  if (!force && existsSync(root) && readdirSync(root).length > 0)
+    throw new UsageError(`${directory} is not empty: name a new folder, or use --force`);
+  const [namespace, prefix] = [textOption(run, 'namespace'), textOption(run, 'prefix')].map((text) =>
+    text === undefined ? undefined : namespaceArgument(text),
+  );
+  if (namespace !== undefined && prefix !== undefined) throw new UsageError('--namespace and --prefix cannot be used together');
+  return withClient(run, async (connection) => {
+    const namespaces = await findNamespaces(connection, namespace, prefix);
+    const progress = new Progress(
+      run.io,
+      'exporting',
+      namespaces.reduce((sum, { entries }) => sum + entries, 0),
+    );
+    const writer = new TreeWriter(root, {
+      overwrite: force,
+      scope: namespace === undefined ? (prefix === undefined ? 'all' : `prefix ${prefix}`) : `namespace ${namespace}`,
+      folders: namespaces.filter(({ entries }) => entries > 0).map((one) => folderOf(one.namespace, namespace, prefix) ?? ''),
+    });
+    for await (const entry of entriesOf(run, connection, namespace)) {
+      const folder = folderOf(entry.namespace, namespace, prefix);
+      if (folder !== null && entry.restricted === true && flagOption(run, 'skipRestricted'))
+        writer.skipped.push({ namespace: entry.namespace, key: entry.key, folder });
+      else if (folder !== null) {
+        const whole = entry.restricted === true ? await reveal(connection, entry) : entry;
+        if (whole !== null) writer.write(whole, folder);
+      }
+      progress.advance(1);
+    }
+    writer.finish();
+    await progress.end();
+    await report(run, connection, writer, root);
+    return writer.refused.length === 0 ? EXIT.ok : EXIT.other;
+  });
+}
+
+async function findNamespaces(
+  { client, read }: Connection,
+  namespace: string | undefined,
+  prefix: string | undefined,
+): Promise<readonly Namespace[]> {
+  const namespaces = await client.namespaces.list({ ...read, prefix: namespace ?? prefix, limit: 1000 }).all();
+  return namespaces.filter((one) => folderOf(one.namespace, namespace, prefix) !== null);
+}
+
+/** Reads a restricted value by itself, so that those outside the export are neither needed nor audited. Null if it has no value. */
+async function reveal({ client, read }: Connection, entry: Entry): Promise<Entry | null> {
+  const { value } = (await client.config.getRevision(entry.namespace, entry.key, entry.revision, read)).data;
+  return value === null ? null : { ...entry, value };
+}
+
+function entriesOf(run: Run, { client, read }: Connection, namespace: string | undefined): AsyncIterable<Entry> {
+  if (namespace !== undefined) return client.config.list(namespace, { ...read, ...skipRestricted(run), limit: 1000 });
+  // All entries are read, even if only some of them are exported, because one search shows one state.
+  return client.search({ ...read, limit: 1000, values: true, restricted: 'omit' });
+}
+
+/** Returns the folder of a namespace within the tree: '' for the top, or null if the namespace is not exported. */
+function folderOf(namespace: string, only: string | undefined, prefix: string | undefined): string | null {
+  if (only !== undefined) return namespace === only ? '' : null;
+  if (prefix === undefined) return namespace;
+  if (!isWithin(namespace, prefix)) return null;
+  return namespace === prefix ? '' : namespace.slice(prefix.length + 1);
+}
+
+async function report(run: Run, { output }: Connection, writer: TreeWriter, root: string): Promise<void> {
+  const { written, refused, removed } = writer;
+  const skipped = writer.skipped.map(({ namespace, key }) => ({ namespace, key }));
+  await print(run.io, output, { written, refused, removed, skipped, directory: root }, () => {
+    const lines = refused.map(({ namespace, key, reason }) => `refused  ${namespace}  ${key}: ${reason}`);
+    for (const path of removed)
+      lines.push(`removed  ${path}: its entry ${skipped.length === 0 ? 'no longer exists' : 'is gone or skipped'}`);
+    lines.push(`${written} written to ${root}, ${refused.length} refused${skipped.length === 0 ? '' : `, ${skipped.length} skipped`}`);
+    return `${skippedLines(skipped)}${lines.join('\n')}\n`;
+  });
+}

@@ -1,0 +1,131 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { flagOption, refuseOptions, textOption } from '../../arguments.ts';
+import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import { readPolicies } from '../../read-policies.ts';
+import { printable } from '../../text-table.ts';
+import { applyPlan, operationsOf, validatePlan } from './apply-plan.ts';
+import { checkFiles } from './check-files.ts';
+import { openSource } from './open-source.ts';
+import { actionOf, keepsValue, makePlan, planReads, valueOptions } from '../../plan/plan.ts';
+import { countsOf, errorLines, failureCode, typeText } from '../../plan/show-plan.ts';
+import { validateLocally } from './validate-locally.ts';
+import { warnOfPruneOptions } from '../../plan/prune.ts';
+import { withClient } from '../../with-client.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import type { Change, Plan } from '../../plan/plan.ts';
+import type { Origin } from '../../plan/source.ts';
+import { isProposing, proposeAll } from '../change-requests/propose.ts';
+
+const LINES_MAX = 20;
+
+/**
+ * Imports a folder, a document or the export of another system. If anything is refused, a folder with a file per key is still stored as
+ * far as possible; other sources only with `--skip-refused`, and none with `--delete`.
+ */
+export async function importPath(run: Run, [path = '']: readonly string[]): Promise<number> {
+  const [dryRun, deletes, from] = [flagOption(run, 'dryRun'), flagOption(run, 'delete'), textOption(run, 'from')];
+  if (from === undefined && statSync(resolve(run.io.cwd, path), { throwIfNoEntry: false })?.isDirectory() === false)
+    throw new UsageError(`${path} is a file: use --from to name its format, for example --from env`);
+  if (!dryRun) refuseOptions(run, ['exitCode'], 'works only with --dry-run');
+  if (deletes) refuseOptions(run, ['skipRefused'], 'cannot be combined with --delete');
+  const partial = !deletes && (flagOption(run, 'skipRefused') || (from === undefined && !flagOption(run, 'documents')));
+  const source = openSource(run, path);
+  await warnOfPruneOptions(run, 'delete');
+  return withClient(run, async (connection) => {
+    const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
+    const policyOf = await readPolicies(connection.client, planReads(connection));
+    const compared = checkFiles(run, made, policyOf);
+    if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
+      compared.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
+      return report(run, connection, validateLocally(run, compared, policyOf));
+    }
+    // A partial import without a preview meets the same refusals when it writes.
+    const previews = dryRun || (run.io.stdin.isTerminal && !flagOption(run, 'yes'));
+    const plan = previews || !partial || isProposing(run) ? await validatePlan(run, connection, compared, isProposing(run)) : compared;
+    if (dryRun) return report(run, connection, plan);
+    if (!partial && plan.refused.length > 0) throw refusal(plan, deletes);
+    await askFirst(run, connection, plan);
+    if (isProposing(run)) {
+      await proposeAll(run, connection, operationsOf(plan));
+      if (plan.refused.length > 0)
+        throw new CommandError(`${plan.refused.length} refused, and not proposed\n${shortened(errorLines(plan))}`);
+      return EXIT.ok;
+    }
+    return report(run, connection, await applyPlan(run, connection, plan, { atomic: !partial, split: true }));
+  });
+}
+
+function refusal(plan: Plan, deletes: boolean): CommandError {
+  const count = `${plan.refused.length} refused, so nothing was imported`;
+  const lines = shortened(errorLines(plan));
+  if (deletes) return new CommandError(`${count}; --delete needs a source without errors\n${lines}`, failureCode(plan));
+  return new CommandError(`${count}; --skip-refused imports the rest\n${lines}`);
+}
+
+function shortened(lines: readonly string[]): string {
+  return [...lines.slice(0, LINES_MAX), ...(lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more`] : [])].join('\n');
+}
+
+/** Asks for confirmation. Without a terminal and without --yes, an import may only add entries. */
+async function askFirst(run: Run, { endpoints }: Connection, plan: Plan): Promise<void> {
+  const onlyAdds = (change: Change): boolean => change.now === null || (keepsValue(change) && change.now.description === undefined);
+  const touched = plan.changes.filter((change) => !onlyAdds(change));
+  const canAsk = run.io.stdin.isTerminal && run.io.stderr.isTerminal;
+  if (plan.changes.length === 0 || flagOption(run, 'yes') || (!canAsk && touched.length === 0)) return;
+  const lines = [...touched, ...plan.changes.filter(onlyAdds)].map(changeLine);
+  await run.io.stderr.write(`${shortened(lines)}\n${counts(plan)}${plan.refused.length === 0 ? '' : `, ${plan.refused.length} refused`}\n`);
+  if (!canAsk)
+    throw new UsageError(`${touched.length} existing entries would change, and without a terminal this needs --yes; nothing was imported`);
+  if (!(await confirm(run.io, `Store this through ${endpoints[0] ?? ''}?`))) throw new CommandError('nothing was imported');
+}
+
+function changeLine(change: Change): string {
+  const { namespace, operation } = change;
+  return `${actionOf(change).padEnd(6)}  ${namespace}  ${operation.key}${operation.op === 'put' ? `  ${keepsValue(change) ? 'description' : typeText(change)}` : ''}`;
+}
+
+function counts(plan: Plan): string {
+  const { added, changed, deleted } = countsOf(plan.changes);
+  return `${added} new, ${changed} changed, ${plan.equal} equal${deleted === 0 ? '' : `, ${deleted} deleted`}`;
+}
+
+async function report(run: Run, { client, output }: Connection, plan: Plan): Promise<number> {
+  const dryRun = flagOption(run, 'dryRun');
+  const byPath = (a: Origin, b: Origin): number => (a.path < b.path ? -1 : 1);
+  const [refused, notes] = [plan.refused.toSorted(byPath), plan.notes.toSorted(byPath)];
+  const listed = (action: ReturnType<typeof actionOf>): unknown =>
+    plan.changes
+      .filter((change) => actionOf(change) === action)
+      .map(({ path, namespace, operation }) => ({
+        namespace,
+        key: operation.key,
+        ...(operation.op === 'put' ? { path, type: operation.type } : {}),
+      }));
+  const { token } = client.session.export();
+  const data = {
+    dryRun,
+    added: listed('add'),
+    changed: listed('change'),
+    deleted: listed('delete'),
+    equal: plan.equal,
+    refused,
+    notes,
+    token,
+  };
+  const place = ({ path, file = path, line }: Origin): string =>
+    line === undefined || file.endsWith(path) ? path : `${path} (${file}:${line})`;
+  await print(run.io, output, data, () => {
+    const lines = plan.changes
+      .filter(({ now, operation }) => dryRun || (now !== null && operation.op === 'put' && operation.type !== now.type))
+      .map(changeLine);
+    for (const note of notes) lines.push(`note     ${place(note)}: ${note.text}`);
+    for (const one of refused) lines.push(`refused  ${place(one)}: ${one.reason}`);
+    lines.push(`${counts(plan)} (${dryRun ? 'would be imported' : 'imported'}), ${refused.length} refused`);
+    return `${lines.map(printable).join('\n')}\n`;
+  });
+  if (refused.length > 0) return EXIT.other;
+  return flagOption(run, 'exitCode') && plan.changes.length > 0 ? EXIT.drift : EXIT.ok;
+}

@@ -1,0 +1,59 @@
+/** Chooses how `import`, `plan` and `apply` read their argument, and refuses options that do not apply to it. */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { formatOfName } from '../../../../lib/values/documents.ts';
+import { isFormat, SOURCES } from '../../../../lib/values/moving/moving.ts';
+import { dialectOfName } from '../../../../lib/values/shape.ts';
+import { flagOption, namespaceOption, numberArgument, refuseOptions, textOption, warnOfOptions } from '../../arguments.ts';
+import { UsageError } from '../../exit.ts';
+import { readDocument } from './read-document.ts';
+import { scanDocuments, scanTree } from './scan.ts';
+import { importShape } from './shape-options.ts';
+import type { Run } from '../../declaration.ts';
+import type { Source } from '../../plan/source.ts';
+
+/** Reads a source. The namespaces that exist decide where the paths of other systems are split. */
+export type SourceReader = (existing: ReadonlySet<string>) => Source | Promise<Source>;
+
+/** @throws UsageError */
+export function openSource(run: Run, path: string): SourceReader {
+  const root = resolve(run.io.cwd, path);
+  const stat = path === '-' ? null : statSync(root, { throwIfNoEntry: false });
+  if (stat === undefined || path === '') throw new UsageError(`there is no file or folder "${path}"`);
+  if (textOption(run, 'from') !== undefined || stat?.isDirectory() !== true) return openFile(run, path);
+  refuseOptions(run, ['split'], 'works only with --from');
+  const topNamespace = namespaceOption(run, 'namespace');
+  const options = { topNamespace, prefix: namespaceOption(run, 'prefix') ?? topNamespace, shownAs: path };
+  const shape = importShape(run, null);
+  if (flagOption(run, 'documents')) return () => scanDocuments(root, options, shape);
+  refuseOptions(run, ['flatten', 'dialect', 'springProfile', 'skipRefused'], 'works only with --from or --documents');
+  return () => scanTree(root, options);
+}
+
+function openFile(run: Run, path: string): SourceReader {
+  const system = SOURCES.find((known) => known === (textOption(run, 'from') ?? formatOfName(path)));
+  if (system === undefined) throw new UsageError(`name the format of ${path}: --from takes one of ${SOURCES.join(', ')}`);
+  refuseOptions(run, ['documents'], 'works only with a folder, and without --from');
+  if (!isFormat(system)) refuseOptions(run, ['flatten', 'dialect', 'springProfile'], `does not work with --from ${system}`);
+  const [namespace, prefix, split] = [namespaceOption(run, 'namespace'), namespaceOption(run, 'prefix'), textOption(run, 'split')];
+  const hasPaths = !isFormat(system) && system !== 'apollo';
+  const unused = [
+    ...(hasPaths ? [] : [['split', `with ${system}, which has no paths to split`] as const]),
+    ...(namespace === null ? [] : [['prefix', `beside --namespace: use --namespace ${prefix}/${namespace}`] as const]),
+  ];
+  // A deletion must not run in another namespace than the intended one.
+  if (flagOption(run, 'delete') || flagOption(run, 'prune'))
+    for (const [name, reason] of unused) refuseOptions(run, [name], `does not work ${reason}`);
+  const shape = importShape(run, isFormat(system) ? system : null);
+  const options = {
+    ...shape,
+    dialect: shape.dialect ?? (run.explicit('from') ? undefined : dialectOfName(path)),
+    namespace,
+    prefix: namespace === null ? prefix : null,
+    split: split === undefined || !hasPaths ? null : numberArgument(split, '--split', 1, 8),
+  };
+  return async (existing) => {
+    for (const [name, reason] of unused) await warnOfOptions(run, [name], reason);
+    return readDocument(run.io, system, path, { ...options, existing });
+  };
+}

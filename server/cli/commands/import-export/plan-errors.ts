@@ -1,0 +1,35 @@
+/** Turns refusals of changes into the errors of a plan: one line each, at its place in the files. */
+import { exitCodeOf, explain } from '../../exit.ts';
+import { originOf } from '../../plan/source.ts';
+import type { ConfmanError } from '../../../../lib/client/errors.ts';
+import type { Change } from '../../plan/plan.ts';
+import type { Refused } from '../../plan/source.ts';
+import type { LineOf, ValuePlace } from './value-line.ts';
+
+export const STALE = 'somebody has changed this entry since the plan was made: plan or import again';
+
+export interface Mismatch extends ValuePlace {
+  readonly detail: string;
+  readonly policy?: string | undefined;
+}
+
+export function mismatchText({ valuePointer = '', detail, policy = '' }: Mismatch): string {
+  return `${valuePointer || 'the value'} ${detail} (schema-mismatch, policy of ${policy || 'the cluster'})`;
+}
+
+export function mismatchRefusals(change: Change, errors: readonly Mismatch[], lineOf: LineOf): readonly Refused[] {
+  return errors.map((error) => ({ ...originOf(change), line: lineOf(change, error), reason: mismatchText(error) }));
+}
+
+export function refusalsOf(change: Change, error: ConfmanError, lineOf: LineOf): readonly Refused[] {
+  const errors = error.problem?.errors ?? [];
+  // The response also has the errors of later keys in the batch, which get their own refusals.
+  const own = error.code === 'schema-mismatch' ? errors.filter(({ key }) => key === change.operation.key) : [];
+  if (own.length > 0) return mismatchRefusals(change, own, lineOf);
+  // Pointers into the batch mean nothing to somebody who wrote files.
+  const explained = explain(error)
+    .replaceAll(/\n +\/operations\/\d+\S*:/g, ';')
+    .replaceAll(/\n +/g, '; ');
+  const reason = error.code === 'version-conflict' ? STALE : explained;
+  return [{ ...originOf(change), line: lineOf(change, errors[0] ?? {}), reason, exitCode: exitCodeOf(error) }];
+}

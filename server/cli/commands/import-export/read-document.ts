@@ -1,0 +1,78 @@
+/** Reads a document, or the export of another system. */
+import { readFileSync, statSync } from 'node:fs';
+import { basename, isAbsolute, join, normalize, posix, resolve, sep } from 'node:path';
+import { decodeText } from '../../../../lib/values/decode-text.ts';
+import { readKeptKeys } from '../../../../lib/values/kept-keys.ts';
+import { SourceError } from '../../../../lib/values/moving/found.ts';
+import { readMoving } from '../../../../lib/values/moving/moving.ts';
+import { UsageError } from '../../exit.ts';
+import { walkFolder } from './walk.ts';
+import type { SourceFile } from '../../../../lib/values/moving/found.ts';
+import type { PlaceOptions, Source as System } from '../../../../lib/values/moving/moving.ts';
+import type { Io } from '../../io.ts';
+import type { Source } from '../../plan/source.ts';
+
+const EMPTY: Source = { entries: [], namespaces: [], prefix: null, ignores: () => false, kept: [], emptyFiles: [], refused: [], notes: [] };
+
+/** @param path a file, `-` for standard input, or a folder for systems that have one file per secret or application */
+export async function readDocument(io: Io, system: System, path: string, options: PlaceOptions): Promise<Source> {
+  const hasFolders = system === 'vault' || system === 'spring';
+  if (path === '-' && hasFolders) throw new UsageError(`--from ${system} takes keys from file names, so it cannot read standard input`);
+  if (path === '-') {
+    const bytes = await io.stdin.readAll();
+    // The command before the pipe has probably failed, and --delete would empty the namespace.
+    if (bytes.length === 0) throw new UsageError('standard input is empty');
+    return parseSource(system, [{ path: 'stdin', bytes }], 'stdin', options);
+  }
+  const root = resolve(io.cwd, path);
+  if (!statSync(root).isDirectory()) return parseSource(system, [{ path: nameOf(path), bytes: readFileSync(root) }], path, options);
+  if (!hasFolders) throw new UsageError(`${path} is a folder: --from ${system} takes a file; for a folder of documents, use --documents`);
+  const { paths, refused } = walkFolder(root);
+  const isRead = (file: string): boolean => system !== 'vault' || file.endsWith('.json');
+  // The folder belongs to the path of each secret, as it does when a single file in it is named.
+  const folder = system === 'vault' ? nameOf(path) : '';
+  const files = paths.filter(isRead).map((file) => ({ path: posix.join(folder, file), bytes: readFileSync(join(root, file)) }));
+  const source = await parseSource(system, files, path, options);
+  const skipped = [...refused, ...paths.filter((file) => !isRead(file)).map((file) => ({ path: file, reason: 'it is not a .json file' }))];
+  const notes = [...source.notes, ...skipped.map((each) => ({ path: each.path, text: `left out: ${each.reason}` }))];
+  return { ...source, notes };
+}
+
+/** @param file what the user has named, for messages */
+export async function parseSource(system: System, files: readonly SourceFile[], file: string, options: PlaceOptions): Promise<Source> {
+  try {
+    const { entries, namespace, skipped, refused } = await readMoving(system, files, options);
+    return {
+      ...EMPTY,
+      ...(namespace === null ? {} : aboutDocument(namespace, file, files)),
+      entries: entries.map(({ at, value, type, ...entry }) => ({
+        ...entry,
+        ...(type === null ? {} : { type, explicitType: entry.explicitType ?? true }),
+        path: at,
+        file,
+        read: () => value,
+      })),
+      notes: skipped.map(({ at, line, text }) => ({ path: at, file, line, text })),
+      refused: refused.map(({ at, line, text }) => ({ path: at, file, line, reason: text })),
+    };
+  } catch (error) {
+    if (!(error instanceof SourceError)) throw error;
+    const line = /\bline (\d+)/.exec(error.message)?.[1];
+    return { ...EMPTY, refused: [{ path: file, line: line === undefined ? undefined : Number(line), reason: error.message }] };
+  }
+}
+
+function aboutDocument(namespace: string, file: string, [only]: readonly SourceFile[]): Pick<Source, 'namespaces' | 'kept' | 'emptyFiles'> {
+  const text = decodeText(only?.bytes ?? new Uint8Array()).text ?? '';
+  return {
+    namespaces: [namespace],
+    kept: readKeptKeys(text).map(({ pattern, line }) => ({ namespace, pattern, path: pattern, file, line })),
+    emptyFiles: text.trim() === '' ? [{ namespace, path: file }] : [],
+  };
+}
+
+/** Returns the path of a secret: the path as it was typed, or only the name if that is absolute or leads out of the working directory. */
+function nameOf(path: string): string {
+  const plain = normalize(path);
+  return isAbsolute(plain) || plain.startsWith('..') ? basename(plain) : plain.replaceAll(sep, '/');
+}

@@ -1,0 +1,392 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { dirname, join, relative } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { problem } from '../../../../lib/client/testing/scripted-server.ts';
+import { apiKey, TestNode } from '../../testing/test-node.ts';
+import { TestWorkspace } from '../../testing/test-io.ts';
+import { TreeWriter } from './write-tree.ts';
+import type { Ended, TestProcess } from '../../testing/test-io.ts';
+import type { BatchRequest } from '../../../../lib/contract/schemas/entries.ts';
+
+let api: TestNode;
+let bed: TestWorkspace;
+beforeEach(async () => {
+  api = await TestNode.start();
+  bed = new TestWorkspace();
+});
+afterEach(async () => {
+  await api.stop();
+  bed.remove();
+});
+
+async function confman(argv: readonly string[], process: TestProcess = {}): Promise<Ended> {
+  return bed.run(argv, { ...process, env: { CONFMAN_ENDPOINT: api.url, CONFMAN_KEY: apiKey } });
+}
+
+function plant(files: Readonly<Record<string, string | Uint8Array>>, root = 'tree'): void {
+  for (const [path, content] of Object.entries(files)) {
+    const file = join(bed.cwd, root, path);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, content);
+  }
+}
+
+/** Returns the content of every file below a folder by its path, without the manifest. */
+function harvest(root: string): Record<string, string> {
+  const found: Record<string, string> = {};
+  const walk = (directory: string): void => {
+    for (const item of readdirSync(directory, { withFileTypes: true })) {
+      const path = join(directory, item.name);
+      if (item.isDirectory()) walk(path);
+      else if (item.name !== '.confman.json') found[relative(join(bed.cwd, root), path)] = readFileSync(path, 'base64');
+    }
+  };
+  walk(join(bed.cwd, root));
+  return found;
+}
+
+const batches = (): readonly BatchRequest[] =>
+  api.server.asked.filter(({ path }) => path.endsWith('/batch')).map(({ body }) => JSON.parse(body) as BatchRequest);
+
+describe('import', () => {
+  test('makes folders namespaces and files keys, with types by extension as far as the content keeps the promise', async () => {
+    plant({
+      'app/a.json': '{"a":1}',
+      'app/b.yaml': 'a: 1\n',
+      'app/c.yml': 'a: [',
+      'app/d.json': '// no',
+      'app/sub/e.toml': 'x=1',
+      'app/f g.txt': '',
+      'app/h.yaml': 'a: 1\na: 2\n',
+    });
+    const ended = await confman(['import', 'tree']);
+    expect(ended.code).toBe(0);
+    expect(api.entries('app').map(({ key, type }) => `${key} ${type}`)).toEqual([
+      'a.json json',
+      'b.yaml yaml',
+      'c.yml text',
+      'd.json text',
+      'f g.txt text',
+      'h.yaml text',
+    ]);
+    expect(api.entries('app/sub')).toMatchObject([{ key: 'e.toml', value: 'x=1' }]);
+    expect(ended.stdout).toContain('note     app/d.json: not valid json');
+    expect(ended.stdout).toContain('7 new, 0 changed, 0 equal (imported), 0 refused');
+  });
+
+  test('lists what breaks rules with the rule, stores everything else, and ends with 1', async () => {
+    plant({
+      'README.md': '# top',
+      'app/fine': 'x',
+      'app/binary': new Uint8Array([0xff, 0x00]),
+      'app/huge': 'x'.repeat(8 * 1024 * 1024 + 1),
+      '-bad/k': 'x',
+      'app/.hidden/k': 'x',
+      'a b/k': 'x',
+      'app/e\u0301': 'x',
+    });
+    symlinkSync('fine', join(bed.cwd, 'tree', 'app', 'link'));
+    const socket = createServer();
+    await new Promise<void>((resolve) => {
+      socket.listen(join(bed.cwd, 'tree', 'app', 'pipe'), resolve);
+    });
+    writeFileSync(Buffer.concat([Buffer.from(`${join(bed.cwd, 'tree', 'app')}/`), Buffer.from([0x66, 0xff])]), 'x');
+    const ended = await confman(['import', 'tree', '-o', 'json']);
+    socket.close();
+    expect(ended.code).toBe(1);
+    const { refused } = JSON.parse(ended.stdout) as { readonly refused: readonly { readonly path: string; readonly reason: string }[] };
+    const reasons = Object.fromEntries(refused.map(({ path, reason }) => [path, reason]));
+    expect(reasons['README.md']).toContain('--namespace');
+    expect(reasons['app/binary']).toContain('it is not text: encode it first');
+    expect(reasons['-bad/k']).toContain('starts with a letter or digit');
+    expect(reasons['app/.hidden/k']).toContain('starts with a letter or digit');
+    expect(reasons['a b/k']).toContain('not " "');
+    expect(reasons['app/e\u0301']).toContain('NFC');
+    expect(reasons['app/link']).toContain('symbolic link');
+    expect(reasons['app/pipe']).toContain('neither a file nor a folder');
+    expect(reasons['app/f\ufffd']).toContain('its name is not UTF-8');
+    expect(reasons['app/huge']).toContain('no value may have more than 8388608');
+    expect(refused).toHaveLength(10);
+    expect(api.entries('app').map(({ key }) => key)).toEqual(['fine']);
+  });
+
+  test('puts files at the top where --namespace says, and folders below --prefix', async () => {
+    plant({ 'README.md': '# top', 'app/k': 'x' });
+    expect((await confman(['import', 'tree', '--namespace', 'docs', '--prefix', 'teams/a'])).code).toBe(0);
+    expect(api.namespaces().toSorted()).toEqual(['docs', 'teams/a/app']);
+  });
+
+  test('goes below --namespace as a whole, and asks before it changes what is there', async () => {
+    plant({ 'application.yml': 'a: 1', 'orders/application.yml': 'a: 2', '.git/config': 'x', 'orders/.DS_Store': 'x' });
+    plant({ '.github/workflows/ci.yml': 'x', '.vscode/settings.json': '{}', 'orders/.gitkeep': '', 'orders/._application.yml': '\0' });
+    api.put('orders', 'application.yml', 'not mine');
+    const first = await confman(['import', 'tree', '--namespace', 'shop/x']);
+    expect(first.stdout).toContain('2 new, 0 changed');
+    expect(first.code).toBe(0);
+    expect(first.stdout).toContain('note     .git: left out: it is not configuration');
+    expect(api.namespaces().toSorted()).toEqual(['orders', 'shop/x', 'shop/x/orders']);
+    expect(api.entries('orders')).toMatchObject([{ value: 'not mine' }]);
+
+    plant({ 'orders/application.yml': 'a: 3' });
+    const refused = await confman(['import', 'tree', '--namespace', 'shop/x']);
+    expect(refused.code).toBe(2);
+    expect(refused.stderr).toContain('change  shop/x/orders  application.yml  yaml');
+    expect(refused.stderr).toContain('this needs --yes; nothing was imported');
+    expect(api.entries('shop/x/orders')).toMatchObject([{ value: 'a: 2' }]);
+    expect((await confman(['import', 'tree', '--namespace', 'shop/x', '--yes'])).code).toBe(0);
+    expect(api.entries('shop/x/orders')).toMatchObject([{ value: 'a: 3' }]);
+  });
+
+  test('deletes with --delete what the tree has no file for, after a preview, and only where it has files', async () => {
+    plant({ 'app/a': '1' });
+    for (const key of ['a', 'b', 'c']) api.put('app', key, '1');
+    api.put('other', 'z', '1');
+    expect((await confman(['import', 'tree', '--delete', '--dry-run'])).stdout).toContain('delete  app  b\ndelete  app  c\n');
+    expect((await confman(['import', 'tree', '--delete'])).code).toBe(2);
+    expect(api.entries('app')).toHaveLength(3);
+    const ended = await confman(['import', 'tree', '--delete', '--yes']);
+    expect(ended.stdout).toContain('0 new, 0 changed, 1 equal, 2 deleted (imported), 0 refused');
+    expect([...api.entries('app'), ...api.entries('other')].map(({ key }) => key)).toEqual(['a', 'z']);
+    plant({ 'app/odd': new Uint8Array([0x61, 0xf6, 0x0a]) });
+    expect((await confman(['import', 'tree', '--delete', '--yes'])).stderr).toContain('--delete needs a source without errors');
+  });
+
+  test('says what it sees of other tools and exports', async () => {
+    plant({
+      'app/bom.json': '\ufeff{"a": 1}\r\n',
+      'app/db%2Furl': 'x',
+      'app/path%~a0af9f865bf637e6': 'x',
+      'app/all.json': '{\n  "confman": 1,\n  "namespace": "shop",\n  "entries": []\n}',
+    });
+    const { stdout } = await confman(['import', 'tree']);
+    expect(api.entry('app', 'bom.json')).toMatchObject({ type: 'json', value: '{"a": 1}\r\n' });
+    expect(stdout).toContain('note     app/bom.json: stored without its byte order mark');
+    for (const path of ['app/db%2Furl', 'app/path%~a0af9f865bf637e6'])
+      expect(stdout).toContain(`note     ${path}: it looks like a file of confman export, whose .confman.json is missing here`);
+    expect(stdout).toContain('note     app/all.json: becomes one entry; for one per key, use ./confman import --from json');
+    expect((await confman(['import', 'tree'])).stdout).toContain('0 new, 0 changed, 4 equal');
+  });
+
+  test('skips what is equal, and changes only what differs', async () => {
+    plant({ 'app/a': '1', 'app/b': '2', 'app/c': '3' });
+    api.put('app', 'a', '1');
+    api.put('app', 'b', 'old');
+    expect((await confman(['import', 'tree', '-y'])).stdout).toContain('1 new, 1 changed, 1 equal');
+    expect(api.entry('app', 'a')?.revision).toBe(1);
+    api.server.asked.length = 0;
+    expect((await confman(['import', 'tree'])).stdout).toContain('0 new, 0 changed, 3 equal');
+    expect(batches()).toEqual([]);
+  });
+
+  test('only shows what it would do with --dry-run', async () => {
+    plant({ 'app/a': '1', 'app/b.json': '{' });
+    const ended = await confman(['import', 'tree', '--dry-run']);
+    expect(ended.stdout).toContain('add     app  a  text\n');
+    expect(ended.stdout).toContain('2 new, 0 changed, 0 equal (would be imported), 0 refused');
+    expect(api.namespaces()).toHaveLength(0);
+  });
+
+  test('asks on a terminal, and takes no for an answer', async () => {
+    plant({ 'app/a': '1' });
+    const refused = await confman(['import', 'tree'], { terminal: true, typed: ['no'] });
+    expect(refused).toMatchObject({ code: 1 });
+    expect(refused.stderr).toContain('add     app  a  text');
+    expect(api.namespaces()).toHaveLength(0);
+    expect((await confman(['import', 'tree'], { terminal: true, typed: ['yes'] })).code).toBe(0);
+    expect((await confman(['import', 'tree', '--yes'], { terminal: true })).code).toBe(0);
+  });
+
+  test('keeps every batch within the bounds of the API, whatever the values', async () => {
+    // A quote takes two bytes in JSON.
+    plant(Object.fromEntries(Array.from({ length: 300 }, (_, number) => [`app/${number}`, '"'.repeat(number < 20 ? 500_000 : 1000)])));
+    expect((await confman(['import', 'tree'])).code).toBe(0);
+    expect(api.entries('app')).toHaveLength(300);
+    expect(Math.max(...batches().map(({ operations }) => operations.length))).toBeLessThanOrEqual(128);
+    expect(api.server.asked.every(({ body }) => Buffer.byteLength(body) <= 8 * 1024 * 1024)).toBe(true);
+  });
+
+  test('takes what the node refuses out of its batch, and stores the rest', async () => {
+    plant({ 'app/a': 'x', 'app/big': 'y'.repeat(1_100_000), 'app/raced': '1', 'app/z': 'x' });
+    api.intercept = ({ path }) => {
+      if (path.endsWith('/batch')) api.put('app', 'raced', '2');
+      return null;
+    };
+    const ended = await confman(['import', 'tree']);
+    expect(ended.code).toBe(1);
+    expect(ended.stdout).toContain('refused  app/big: the value of big has 1100000 bytes');
+    expect(ended.stdout).toContain('refused  app/raced: somebody has changed this entry');
+    expect(api.entries('app').map(({ key, value }) => `${key} ${value}`)).toEqual(['a x', 'raced 2', 'z x']);
+  });
+
+  test('finds the culprit also where the node does not name it', async () => {
+    plant(Object.fromEntries(Array.from({ length: 9 }, (_, number) => [`app/${number}`, number === 6 ? 'poison' : 'x'])));
+    api.intercept = ({ body, path }) =>
+      path.endsWith('/batch') && body.includes('poison') ? problem('value-too-large', { detail: 'not this' }) : null;
+    const ended = await confman(['import', 'tree']);
+    expect(ended.stdout).toContain('refused  app/6: not this (value-too-large)');
+    expect(api.entries('app')).toHaveLength(8);
+  });
+
+  test('goes on from where a lost cluster left it', async () => {
+    plant(Object.fromEntries(Array.from({ length: 12 }, (_, number) => [`ns${number}/k`, 'x'])));
+    let down = true;
+    api.intercept = ({ path }) => (down && path.includes('ns7/batch') ? problem('storage-full') : null);
+    expect((await confman(['import', 'tree'])).code).toBe(5);
+    down = false;
+    expect((await confman(['import', 'tree'])).code).toBe(0);
+    expect(api.namespaces()).toHaveLength(12);
+    expect(api.namespaces().every((namespace) => api.entry(namespace, 'k')?.revision === 1)).toBe(true);
+  });
+
+  test('refuses a folder that is none', async () => {
+    expect((await confman(['import', 'absent'])).code).toBe(2);
+  });
+});
+
+describe('import --from', () => {
+  test('stores what another system has exported, all of it or nothing', async () => {
+    const kvs = [
+      { key: Buffer.from('/shop/limits.json').toString('base64'), value: Buffer.from('{"max": 1}').toString('base64') },
+      { key: Buffer.from('/shop/raw').toString('base64'), value: Buffer.from([0xff, 0x01]).toString('base64') },
+    ];
+    plant({ 'etcd.json': JSON.stringify({ header: {}, kvs, count: 2 }), '.env': 'A=1\n' });
+    const refused = await confman(['import', '--from', 'etcd', 'tree/etcd.json']);
+    expect(refused.code).toBe(1);
+    expect(refused.stderr).toContain('1 refused, so nothing was imported');
+    expect(api.namespaces()).toHaveLength(0);
+    await confman(['import', '--from', 'etcd', 'tree/etcd.json', '--skip-refused']);
+    expect(api.entries('shop')).toMatchObject([{ key: 'limits.json', type: 'json', value: '{"max": 1}' }]);
+    expect((await confman(['import', 'tree/.env'])).stderr).toContain('use --from to name its format');
+    expect((await confman(['import', '--from', 'env', 'tree/.env', '--namespace', 'app'])).code).toBe(0);
+    expect(api.entries('app')).toMatchObject([{ key: 'A', value: '1' }]);
+  });
+
+  test('finds the same place for a secret of Vault by its file and by the folder of all', async () => {
+    plant({ 'shop/db.json': '{"request_id":"r","data":{"data":{"user":"u"},"metadata":{}}}', 'notes.txt': 'x' }, 'secret');
+    expect((await confman(['import', '--from', 'vault', 'secret/'])).stdout).toContain('1 new');
+    expect(api.entries('secret')).toMatchObject([{ key: 'shop/db/user', value: 'u' }]);
+    expect((await confman(['import', '--from', 'vault', 'secret/shop/db.json'])).stdout).toContain('0 new, 0 changed, 1 equal');
+  });
+});
+
+describe('export', () => {
+  test('is the inverse of import to the byte', async () => {
+    plant({
+      'a/x.json': '{"a":1}',
+      'a/b/y.yaml': 'a: 1\n',
+      'a/bad.json': '{',
+      'c-1.0/IETF sample 1.json': ' 1 ',
+      'c-1.0/100%.txt': 'p',
+      'c-1.0/a%2Fb': 'q',
+      'd/.dot': '\ufeff\r\n',
+      'd/empty': '',
+      'd/ü 👍': 'ß\0',
+    });
+    expect((await confman(['import', 'tree'])).code).toBe(0);
+    const ended = await confman(['export', 'out']);
+    expect(ended).toMatchObject({ code: 0 });
+    expect(harvest('out')).toEqual(harvest('tree'));
+  });
+
+  test('brings keys and types back that file names cannot hold', async () => {
+    const keys = ['db/url', 'a%2Fb', '%', 'x'.repeat(256), `deep/${'ü'.repeat(200)}.json`, '.confman.json', 'CON', 'trailing.'];
+    for (const key of keys) {
+      api.put('app', key, `value of ${key}`);
+      api.put('top', key, `{"of":${JSON.stringify(key)}}`, 'json');
+    }
+    const before = { app: api.entries('app'), top: api.entries('top') };
+    expect((await confman(['export', 'out'])).code).toBe(0);
+    expect((await confman(['export', 'top-out', '--namespace', 'top'])).code).toBe(0);
+    api.clear();
+    expect((await confman(['import', 'out', '--yes'])).code).toBe(0);
+    const strip = (entries: typeof before.app): unknown => entries.map(({ key, value, type }) => [key, value, type]);
+    expect(strip(api.entries('app'))).toEqual(strip(before.app));
+    expect(strip(api.entries('top'))).toEqual(strip(before.top));
+    api.clear();
+    expect((await confman(['import', 'top-out', '--namespace', 'top'])).code).toBe(0);
+    expect(strip(api.entries('top'))).toEqual(strip(before.top));
+  });
+
+  test('is whole where two entries need one place, also on file systems that ignore case', async () => {
+    for (const [namespace, key] of [
+      ['case', 'Key'],
+      ['case', 'key'],
+      ['app', 'k'],
+      ['App', 'other'],
+      ['a', 'b'],
+      ['a/b', 'c'],
+      ['a', 'B'],
+    ] as const)
+      api.put(namespace, key, `${namespace} ${key}`);
+    const before = api.namespaces().flatMap((namespace) => api.entries(namespace).map(({ key, value }) => `${namespace} ${key} ${value}`));
+    expect((await confman(['export', 'out'])).code).toBe(0);
+    const paths = Object.keys(harvest('out'));
+    expect(new Set(paths.map((path) => path.toLowerCase())).size).toBe(7);
+    expect(paths).toContain('a/b/c');
+    api.clear();
+    expect((await confman(['import', 'out'])).code).toBe(0);
+    const after = api.namespaces().flatMap((namespace) => api.entries(namespace).map(({ key, value }) => `${namespace} ${key} ${value}`));
+    expect(after.toSorted()).toEqual(before.toSorted());
+  });
+
+  test('into the same folder takes away what is no more, and nothing else', async () => {
+    for (const key of ['a', 'b', 'sub/x']) api.put('app', key, '1');
+    api.put('app/sub', 'y', '1');
+    expect((await confman(['export', 'out'])).code).toBe(0);
+    plant({ 'app/mine': 'm' }, 'out');
+    api.clear();
+    api.put('app', 'a', '2');
+    api.put('app/b', 'now-a-folder', '3');
+    const ended = await confman(['export', 'out', '--force']);
+    expect(ended.stdout).toContain('removed  app/sub/y: its entry no longer exists');
+    expect(Object.keys(harvest('out')).toSorted()).toEqual(['app/a', 'app/b/now-a-folder', 'app/mine']);
+    expect(existsSync(join(bed.cwd, 'out', 'app', 'sub'))).toBe(false);
+    // An export of another part of the cluster does not remove the earlier one.
+    expect((await confman(['export', 'out', '--namespace', 'app/b', '--force'])).code).toBe(0);
+    expect(Object.keys(harvest('out')).toSorted()).toEqual(['app/a', 'app/b/now-a-folder', 'app/mine', 'now-a-folder']);
+  });
+
+  test('takes a part of the tree when asked', async () => {
+    api.put('teams/a', 'k', '1');
+    api.put('teams/a/prod', 'k', '2');
+    api.put('teams/ab', 'k', '3');
+    expect((await confman(['export', 'part', '--prefix', 'teams/a'])).code).toBe(0);
+    expect(Object.keys(harvest('part')).toSorted()).toEqual(['k', 'prod/k']);
+    expect((await confman(['export', 'one', '--namespace', 'teams/a'])).code).toBe(0);
+    expect(Object.keys(harvest('one'))).toEqual(['k']);
+    expect((await confman(['import', 'part', '--prefix', 'copy'])).code).toBe(0);
+    expect([...api.entries('copy'), ...api.entries('copy/prod')].map(({ value }) => value)).toEqual(['1', '2']);
+  });
+
+  test('writes into an empty folder only, unless told', async () => {
+    api.put('app', 'k', 'new');
+    plant({ 'app/k': 'old' }, 'out');
+    expect((await confman(['export', 'out'])).code).toBe(2);
+    expect((await confman(['export', 'out', '--force'])).code).toBe(0);
+    expect(readFileSync(join(bed.cwd, 'out', 'app', 'k'), 'utf8')).toBe('new');
+  });
+
+  test('writes nothing outside its folder, whatever a server sends', () => {
+    const root = join(bed.cwd, 'out');
+    const writer = new TreeWriter(root, { overwrite: false, scope: 'all', folders: ['../cluster/up'] });
+    const entry = {
+      namespace: 'x',
+      key: 'k',
+      value: 'v',
+      type: 'text' as const,
+      revision: 1,
+      version: '1:1',
+      createdAt: '',
+      updatedAt: '',
+      updatedBy: '',
+      message: '',
+    };
+    writer.write({ ...entry, key: '../../evil' }, 'app');
+    writer.write({ ...entry, key: '..' }, 'app');
+    writer.write(entry, '../cluster/up');
+    expect(writer.written).toBe(0);
+    expect(writer.refused).toHaveLength(3);
+    expect(existsSync(join(bed.cwd, 'up'))).toBe(false);
+  });
+});

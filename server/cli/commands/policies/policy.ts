@@ -1,0 +1,163 @@
+/** Commands for policies. They know no field by name: the server validates the policy. */
+import { matchLines } from '../../../../lib/contract/policy-text.ts';
+import { Policy } from '../../../../lib/contract/schemas/policies.ts';
+import { yamlData } from '../../../../lib/values/yaml-entries.ts';
+import { yamlFault } from '../../../../lib/values/yaml.ts';
+import { flagOption, namespaceArgument, readValueFile, textOption } from '../../arguments.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import { confirm, print } from '../../print.ts';
+import { preview } from '../../text-table.ts';
+import { stringify } from '../../yaml.ts';
+import { withClient } from '../../with-client.ts';
+import type { PolicyChange } from '../../../../lib/contract/schemas/policies.ts';
+import type { Run } from '../../declaration.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The API names the whole cluster by the empty path. */
+function pathArgument(text: string | undefined): string {
+  return text === '/' ? '' : namespaceArgument(text);
+}
+
+export async function listPolicies(run: Run): Promise<undefined> {
+  await withClient(run, async ({ client, read, output }) => {
+    const { items } = (await client.policies.list(read)).data;
+    await print(run.io, output, items, () => ({
+      header: ['PATH', 'REVISION', 'BY', 'POLICY'],
+      rows: items.map(({ path, revision, author, policy }) => [
+        path || '/',
+        String(revision),
+        author,
+        preview(JSON.stringify(policy), 100),
+      ]),
+    }));
+  });
+}
+
+/** Prints the policy as YAML that `policy set --file` accepts, and the settings in force as comments. */
+export async function getPolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
+  const path = pathArgument(pathText);
+  await withClient(run, async ({ client, read, output }) => {
+    const { data } = await client.policies.get(path, read);
+    const inForce = Object.entries(data.inForce)
+      .map(([name, value]) => [name, JSON.stringify(value)] as const)
+      .filter(([, text]) => text !== 'null' && text !== '[]')
+      .map(([name, text]) => `# In force: ${name} ${preview(text, 200)}\n`);
+    await print(run.io, output, data, () => stringify(data.own?.policy ?? {}) + inForce.join(''));
+  });
+}
+
+export async function setPolicy(run: Run, [pathText, ...assignments]: readonly string[]): Promise<undefined> {
+  const [path, file] = [pathArgument(pathText), textOption(run, 'file')];
+  if (file === undefined && assignments.length === 0) throw new UsageError('give fields, such as protected=true, or --file');
+  const whole = file === undefined ? undefined : await readData(run, file);
+  if (whole !== undefined && !isFields(whole)) throw new UsageError(`${file} must contain a map of policy fields`);
+  await withClient(run, async ({ client, write, output }) => {
+    const { own } = (await client.policies.get(path, { ...write, consistency: 'linearizable' })).data;
+    let policy: Fields = whole ?? own?.policy ?? {};
+    for (const assignment of assignments) policy = await assign(run, policy, assignment);
+    const condition = own === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(own.revision) };
+    const options = { ...write, ...condition, dryRun: flagOption(run, 'dryRun'), confirm: flagOption(run, 'yes') || undefined };
+    const body = { message: textOption(run, 'message'), ...policy };
+    if (!options.dryRun && options.confirm !== true)
+      await confirmWeaker(run, (await client.policies.put(path, body, { ...options, dryRun: true })).data, whole !== undefined);
+    const { data } = await client.policies.put(path, body, options);
+    await print(run.io, output, data, () => changeText(data, 'saved'));
+  });
+}
+
+const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}\n`).join('');
+
+/** Lists what gets weaker. Warnings have their own heading, because some are about rules that get stricter. */
+const effectText = ({ weaker, warnings = [] }: PolicyChange): string =>
+  indented(weaker) + (warnings.length === 0 ? '' : `warnings:\n${indented(warnings)}`);
+
+/** Asks on a terminal, and otherwise warns. A file is refused instead, because it drops every field that it omits. */
+async function confirmWeaker({ io }: Run, change: PolicyChange, isFile: boolean): Promise<void> {
+  if (change.weaker.length === 0) return;
+  const warning = `${isFile ? 'the file replaces the whole policy, and weakens it' : 'this weakens the policy'}:\n${effectText(change)}`;
+  const canAsk = io.stdin.isTerminal && io.stderr.isTerminal;
+  if (!canAsk && !isFile) return io.stderr.write(`warning: ${warning}`);
+  if (await confirm(io, `${warning}Save it?`)) return;
+  throw new CommandError(canAsk ? 'nothing was saved' : `${warning}nothing was saved: add --yes, or change single fields with FIELD=@FILE`);
+}
+
+export async function deletePolicy(run: Run, [pathText]: readonly string[]): Promise<undefined> {
+  const [path, dryRun] = [pathArgument(pathText), flagOption(run, 'dryRun')];
+  const asks = !dryRun && !flagOption(run, 'yes');
+  if (asks && !run.io.stdin.isTerminal) throw new CommandError('without a terminal, deleting a policy needs --yes');
+  await withClient(run, async ({ client, write, output }) => {
+    if (asks) {
+      const effect = effectText((await client.policies.delete(path, { ...write, dryRun: true })).data);
+      if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
+    }
+    const { data } = await client.policies.delete(path, { ...write, dryRun });
+    await print(run.io, output, data, () => changeText(data, 'deleted'));
+  });
+}
+
+/** Formats a change, followed by whatever else the server reports, such as what gets weaker. */
+function changeText({ path, revision, dryRun, version, matches, mismatches, ...report }: PolicyChange, verb: string): string {
+  const details = Object.entries<unknown>({ matches: matchLines(matches), ...report, mismatches: mismatchLines(mismatches) }).filter(
+    ([, value]) => value !== null && JSON.stringify(value) !== '[]',
+  );
+  const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;
+  const sections = details.map(([name, value]) =>
+    Array.isArray(value) ? `${name}:\n${value.map((line) => `  - ${String(line)}\n`).join('')}` : stringify({ [name]: value }),
+  );
+  return `policy of ${path || '/'}: ${result}\n${sections.join('')}`;
+}
+
+function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[] {
+  if (mismatches === undefined) return [];
+  const { items, count, complete, checked, skipped = 0 } = mismatches;
+  return [
+    ...(count === 0
+      ? []
+      : [`${count} stored ${count === 1 ? 'entry does' : 'entries do'} not match; reads work, but the next write has to match`]),
+    ...items.map(
+      ({ namespace, key, errors }) =>
+        `${namespace} ${key} - ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
+    ),
+    ...(count > items.length ? [`and ${count - items.length} more`] : []),
+    ...(skipped === 0 ? [] : [`restricted values that were not validated: ${skipped}`]),
+    ...(complete ? [] : [`the scan stopped after ${checked} entries`]),
+  ];
+}
+
+async function readData(run: Run, file: string): Promise<unknown> {
+  const text = await readValueFile(run.io, file);
+  const fault = yamlFault(text);
+  if (fault !== null) throw new UsageError(`${file}:${fault.line}: ${fault.detail}`);
+  return yamlData(text) ?? null;
+}
+
+/** Applies `a.b=value`. The value is read as JSON, text or a list, whichever the schema of the field accepts first. */
+async function assign(run: Run, policy: Fields, assignment: string): Promise<Fields> {
+  const [, name, text] = /^(\w+(?:\.\w+)*)=([^]*)$/.exec(assignment) ?? [];
+  if (name === undefined || text === undefined) throw new UsageError(`"${assignment}" is not FIELD=VALUE, such as protected=true`);
+  const names = name.split('.');
+  if (text === '') return withField(policy, names, undefined);
+  if (text.startsWith('@')) return withField(policy, names, await readData(run, text.slice(1)));
+  const values: unknown[] = [text, text.split(',').map((part) => part.trim())];
+  try {
+    values.unshift(JSON.parse(text));
+  } catch (cause) {
+    if (/^[[{]/.test(text)) throw new UsageError(`the value of ${name} is not valid JSON: check its quotes`, { cause });
+  }
+  const fits = (value: unknown): boolean =>
+    Policy.safeParse(withField(policy, names, value)).error?.issues.some(
+      ({ code, path }) => code === 'invalid_type' && path.join('.') === name,
+    ) !== true;
+  return withField(policy, names, values.find(fits) ?? values[0]);
+}
+
+function withField(fields: Fields, [name = '', ...below]: readonly string[], value: unknown): Fields {
+  const inner = fields[name];
+  if (value === undefined && inner === undefined) return fields;
+  return { ...fields, [name]: below.length === 0 ? value : withField(isFields(inner) ? inner : {}, below, value) };
+}
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,73 @@
+import { afterAll, expect, test } from 'vitest';
+import { type RolloutBed, rolloutBed } from '../../../http/testing/rollout-bed.ts';
+import { type Wanted, begin, step } from '../applications/run/supervisor.ts';
+import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
+import { Progress } from './progress.ts';
+
+const prepared = rolloutBed();
+const bed = new TestWorkspace();
+afterAll(() => bed.remove());
+
+/** Runs a command line as an editor. `NS` stands for the namespace. */
+async function cli({ n }: RolloutBed, line: string): Promise<Ended> {
+  const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('ann').key };
+  return bed.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'a=new\n' });
+}
+
+test.each([
+  'put NS a new --rollout',
+  'put NS a new --bake 5m',
+  'rm NS a --rollout',
+  'apply - --from env -n NS --yes --rollout',
+  'promote NS-dev NS --yes --rollout',
+])('"%s" waits, and exits with 7 after a rollback', async (line) => {
+  const r = await prepared({ rollout: { required: true, bake: '5m' } });
+  await r.n.bed.api.put(`${r.n.path}-dev/config/a`, { value: 'new' });
+  const instance = await r.connect();
+  const ended = cli(r, line);
+  expect(await Promise.race([r.next(instance), ended])).toMatchObject({ changes: [{ key: 'a' }] });
+  expect((await cli(r, 'rollout rollback NS')).code).toBe(0);
+  expect([(await ended).code, (await ended).stdout, await r.n.entries()]).toEqual([
+    7,
+    expect.stringContaining('stage 1 of 4: 1 of 1 instance\nrolled back: requested by ann\n'),
+    ['a=0@1'],
+  ]);
+});
+
+test('a refused rollout leaves no open request', async () => {
+  const r = await prepared();
+  const { code, stderr } = await cli(r, 'put NS a 2 --rollout');
+  expect([code, stderr, (await r.n.show('ann', 2)).state]).toEqual([4, expect.stringContaining('no-instances'), 'closed']);
+});
+
+test('starts, pauses, resumes, advances and watches', async () => {
+  const r = await prepared();
+  const instance = await r.connect();
+  expect((await cli(r, 'rollout status NS')).stdout).toContain('connected instances: 1');
+  for (const flags of ['--stages 5,x', '--bake 0s', '--rollout --propose']) expect((await cli(r, `put NS a 2 ${flags}`)).code).toBe(2);
+  await cli(r, 'rollout start NS --bake manual --detach');
+  const baking = await r.until({ counts: { accepted: 1 } }, 'accepted');
+  expect((await cli(r, 'rollout status NS')).stdout).toContain(`accepted   ${instance}`);
+  expect((await cli(r, 'rollout pause NS')).stdout).toContain('paused: requested by ann');
+  await cli(r, 'rollout resume NS');
+  await r.until({ status: baking.status }, 'accepted');
+  await cli(r, 'rollout advance NS 1');
+  const { publishedVersion } = await r.until({ state: 'published' }, 'accepted');
+  expect(await cli(r, 'rollout status NS --watch')).toMatchObject({
+    code: 0,
+    stdout: `stage 1 of 4: 1 of 1 instance\n${[2, 3, 4].map((stage) => `stage ${stage} of 4: skipped, because it adds no instance\n`).join('')}published, version ${publishedVersion}\n`,
+  });
+
+  const written: unknown[] = [];
+  await new Progress({ isTerminal: true, columns: 80, write: (text) => Promise.resolve(void written.push(text)) }).show(baking);
+  expect(written.at(-1)).toBe(`\r\u001B[K[${'#'.repeat(20)}] 1/1 ${baking.status}`);
+});
+
+test('run restarts a program that ends with a candidate, without splay', () => {
+  const options = { settleMs: 250, splayMs: 60_000, graceMs: 1000, minUptimeMs: 1000, signals: false };
+  const fallback: Wanted = { environment: 'published', files: '' };
+  const [running] = begin<Wanted>({ environment: 'candidate', files: '', fallback }, 0, options);
+  const [stopping, effects] = step(running, { type: 'ended', status: 0 }, 1, options);
+  expect(effects.map(({ type }) => type)).toEqual(['reject', 'stop']);
+  expect(step(stopping, { type: 'gone' }, 2, options)[1]).toEqual([{ type: 'start', wanted: fallback }]);
+});

@@ -1,0 +1,81 @@
+/** The `rollout` commands. */
+import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import type { RolloutAction } from '../../../../lib/contract/rollouts.ts';
+import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
+import { withClient } from '../../with-client.ts';
+import type { Connection } from '../../connect.ts';
+import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { printable } from '../../text-table.ts';
+import { stageLines } from './progress.ts';
+import { afterStart, planOf, watchRollout } from './wait.ts';
+
+const LATEST = { consistency: 'linearizable' } as const;
+
+function argumentsOf([namespace, number]: readonly string[]): readonly [string, number | undefined] {
+  return [namespaceArgument(namespace), number === undefined ? undefined : numberArgument(number, 'the number of the request', 1)];
+}
+
+async function onlyOpenRequest({ client, write }: Connection, namespace: string): Promise<number> {
+  const [only, ...others] = await client.changeRequests.list({ ...write, ...LATEST, namespace, state: 'open' }).all();
+  if (only === undefined) throw new CommandError(`${namespace} has no open change request`, EXIT.notFound);
+  if (others.length > 0) throw new UsageError(`${namespace} has ${others.length + 1} open change requests: give the number of one`);
+  return only.number;
+}
+
+async function nameOf({ client, write }: Connection, args: readonly string[]): Promise<RequestName> {
+  const [namespace, given] = argumentsOf(args);
+  const number = given ?? (await client.changeRequests.previewRollout(namespace, { ...write, ...LATEST })).data.latest?.number;
+  if (number === undefined) throw new CommandError(`${namespace} has had no rollout`, EXIT.notFound);
+  return { namespace, number };
+}
+
+export async function start(run: Run, args: readonly string[]): Promise<undefined> {
+  const [namespace, given] = argumentsOf(args);
+  const body = {
+    iteration: numberArgument(textOption(run, 'iteration') ?? '1', '--iteration', 1),
+    whenApproved: true,
+    rollout: planOf(run),
+  };
+  await withClient(run, async (connection) => {
+    const number = given ?? (await onlyOpenRequest(connection, namespace));
+    const options = { ...connection.write, confirm: confirmOption(run, namespace) };
+    await afterStart(run, connection, (await connection.client.changeRequests.publish({ namespace, number }, body, options)).data);
+  });
+}
+
+export async function status(run: Run, args: readonly string[]): Promise<undefined> {
+  const [namespace, given] = argumentsOf(args);
+  await withClient(run, async (connection) => {
+    if (flagOption(run, 'watch')) return watchRollout(run, connection, await nameOf(connection, args));
+    const { client, read, output } = connection;
+    const preview = (await client.changeRequests.previewRollout(namespace, read)).data;
+    const connected = `connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`;
+    const number = given ?? preview.latest?.number;
+    if (number === undefined) return print(run.io, output, preview, () => `${namespace} has had no rollout\n${connected}\n`);
+    const { data } = await client.changeRequests.rollout({ namespace, number }, read);
+    const instances = data.instances.map((one) => `  ${one.status.padEnd(10)} ${one.name} (${one.caller}, stage ${one.stage})`);
+    const lines = [
+      `${namespace} #${number}: ${data.status}`,
+      connected,
+      ...stageLines(data),
+      ...instances,
+      ...(data.nextCursor === null ? [] : ['  and more']),
+    ];
+    return print(run.io, output, data, () => lines.map((line) => `${printable(line)}\n`).join(''));
+  });
+}
+
+export function control(action: RolloutAction): (run: Run, args: readonly string[]) => Promise<undefined> {
+  return async (run, args) => {
+    await withClient(run, async (connection) => {
+      const { client, write, output } = connection;
+      const name = await nameOf(connection, args);
+      const { id } = (await client.changeRequests.rollout(name, { ...write, ...LATEST })).data;
+      await client.changeRequests.controlRollout(name, { id, action, emergency: textOption(run, 'emergency') }, write);
+      const { data } = await client.changeRequests.rollout(name, { ...write, ...LATEST });
+      await print(run.io, output, data, () => `${name.namespace} #${name.number}: ${printable(data.status)}\n`);
+    });
+  };
+}

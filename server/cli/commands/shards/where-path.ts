@@ -1,0 +1,47 @@
+/** Prints the entries that a path of Consul's protocol names, and where a new one would be stored. */
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { candidatesOf, homeOf, pathFault, readablePath } from '../../../../lib/contract/paths.ts';
+import type { EntryName } from '../../../../lib/contract/paths.ts';
+import { CommandError, UsageError } from '../../exit.ts';
+import { print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { withClient } from '../../with-client.ts';
+
+const ABSENT = ['entry-not-found', 'namespace-not-found', 'forbidden'] as const;
+
+/** Whether the requested object exists and the key may see it. */
+async function isThere(asked: Promise<unknown>): Promise<boolean> {
+  try {
+    await asked;
+    return true;
+  } catch (error) {
+    if (ABSENT.some((code) => isConfmanError(error, code))) return false;
+    throw error;
+  }
+}
+
+export async function wherePath(run: Run, text: string): Promise<undefined> {
+  const path = readablePath(text);
+  const fault = pathFault(path);
+  if (fault !== null) throw new UsageError(fault);
+  const candidates = candidatesOf(path);
+  await withClient(run, async ({ client, read, output }) => {
+    const latest = { ...read, consistency: read.consistency ?? 'linearizable' } as const;
+    const entries: EntryName[] = [];
+    const namespaces = new Set<string>();
+    for (const { namespace, key } of candidates) {
+      if (!(await isThere(client.namespaces.get(namespace, latest)))) continue;
+      namespaces.add(namespace);
+      if (await isThere(client.config.get(namespace, key, { ...latest, restricted: 'omit' }))) entries.push({ namespace, key });
+    }
+    const target = entries[0] ?? homeOf(path, (namespace) => namespaces.has(namespace));
+    if (target === null) throw new CommandError(`no entry can have the path ${path}`);
+    await print(run.io, output, { path, entries, target }, () => describe(path, entries, target));
+  });
+}
+
+function describe(path: string, [first, ...hidden]: readonly EntryName[], { namespace, key }: EntryName): string {
+  if (first === undefined) return `Nothing has the path ${path}. It would be written to ${namespace} as ${key}.\n`;
+  const others = hidden.map((other) => `\nHidden behind it: ${other.key} in ${other.namespace}.`).join('');
+  return `${path} is ${key} in ${namespace}.${others}\n`;
+}

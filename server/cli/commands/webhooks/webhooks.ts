@@ -1,0 +1,95 @@
+import type { Webhook, WebhookChange, WebhookDelivery } from '../../../../lib/contract/schemas/webhooks.ts';
+import { COMMAND } from '../../../config/command-name.ts';
+import { readValueFile, textOption } from '../../arguments.ts';
+import { print } from '../../print.ts';
+import type { Run } from '../../declaration.ts';
+import { withClient } from '../../with-client.ts';
+
+type Connected = Parameters<Parameters<typeof withClient>[1]>[0];
+
+const resultOf = ({ ok, status, error }: WebhookDelivery): string => `${ok ? 'delivered' : 'failed'}: ${error ?? `HTTP ${status}`}`;
+
+export async function list(run: Run): Promise<undefined> {
+  await withClient(run, async ({ client, read, output }) => {
+    const { items } = (await client.webhooks.list(read)).data;
+    await print(run.io, output, items, () => ({
+      header: ['NAME', 'STATE', 'HOST', 'FORMAT', 'NAMESPACES', 'EVENTS', 'PER'],
+      rows: items.map(({ name, state, host, format, namespaces, events, batch }) => [
+        name,
+        state,
+        host,
+        format,
+        namespaces.join() || 'all',
+        events.join(),
+        batch ? 'batch' : 'key',
+      ]),
+    }));
+    for (const { name } of items.filter(({ state }) => state === 'paused-after-410'))
+      await run.io.stderr.write(
+        `confman: the receiver of ${name} responded with 410 Gone: repair it or put a new --url, then run ${COMMAND} webhooks resume ${name}\n`,
+      );
+  });
+}
+
+export async function deliveries(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  await withClient(run, async ({ client, read, output }) => {
+    const items = (await client.webhooks.get(name, read)).data.deliveries;
+    await print(run.io, output, items, () => ({
+      header: ['TIME', 'EVENT', 'ID', 'RESULT'],
+      rows: items.map((item) => [item.time, item.type, item.id, resultOf(item)]),
+    }));
+  });
+}
+
+export async function sendTest(run: Run, [name = '']: readonly string[]): Promise<number> {
+  return withClient(run, async ({ client, write, output }) => {
+    const { data } = await client.webhooks.test(name, write);
+    await print(run.io, output, data, () => `${resultOf(data)}\n`);
+    return data.ok ? 0 : 1;
+  });
+}
+
+async function change(
+  run: Run,
+  done: string,
+  send: (connected: Connected) => Promise<{ readonly data: WebhookChange }>,
+): Promise<undefined> {
+  await withClient(run, async (connected) => {
+    const { data } = await send(connected);
+    const secret = data.secret === null ? '' : `Signing secret, shown only now: ${data.secret}\n`;
+    await print(run.io, connected.output, data, () => `${data.name}: ${done}\n${secret}`);
+  });
+}
+
+export async function put(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  const file = textOption(run, 'urlFile');
+  const items = (option: string): string[] | undefined =>
+    textOption(run, option)
+      ?.split(/[\s,]+/)
+      .filter((item) => item !== '');
+  const per = textOption(run, 'per');
+  const body = {
+    url: file === undefined ? textOption(run, 'url') : (await readValueFile(run.io, file)).trim(),
+    namespaces: items('namespaces'),
+    events: items('events'),
+    format: textOption(run, 'format') as Webhook['format'] | undefined,
+    batch: per === undefined ? undefined : per === 'batch',
+  };
+  await change(run, 'saved', ({ client, write }) => client.webhooks.put(name, body, write));
+}
+
+export function pause(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  return change(run, 'paused', ({ client, write }) => client.webhooks.put(name, { paused: true }, write));
+}
+
+export function resume(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  return change(run, 'resumed', ({ client, write }) => client.webhooks.put(name, { paused: false }, write));
+}
+
+export function rotate(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  return change(run, 'secret rotated', ({ client, write }) => client.webhooks.rotate(name, write));
+}
+
+export function remove(run: Run, [name = '']: readonly string[]): Promise<undefined> {
+  return change(run, 'deleted', ({ client, write }) => client.webhooks.delete(name, write));
+}

@@ -1,0 +1,191 @@
+/** Plans an import across namespaces: compares a source with the cluster. `lib/values/import` decides about each key. */
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import { formatOfExport } from '../../../lib/values/documents.ts';
+import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
+import { planEntry, putOperation } from '../../../lib/changes/plan-import.ts';
+import { valueFault } from '../../../lib/values/value-fault.ts';
+import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
+import { COMMAND } from '../../config/command-name.ts';
+import { flagOption, listOption } from '../arguments.ts';
+import { CommandError } from '../exit.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
+import { Coverage } from './coverage.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
+import { pruneOptions, Pruner } from './prune.ts';
+import { locationOf, originOf } from './source.ts';
+import type { ReadOptions } from '../../../lib/client/types.ts';
+import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
+import type { PlanOptions as TypeOptions } from '../../../lib/changes/plan-import.ts';
+import type { Connection } from '../connect.ts';
+import type { Run } from '../declaration.ts';
+import type { SourceReader } from '../commands/import-export/open-source.ts';
+import type { PruneOptions } from './prune.ts';
+import type { Note, Origin, Refused, SourceEntry } from './source.ts';
+
+export interface Change extends Origin {
+  readonly namespace: string;
+  /** The write, conditional on the version of `now`. */
+  readonly operation: BatchOperation;
+  readonly now: Entry | null;
+  readonly wholeFile?: boolean | undefined;
+}
+
+/** What a plan knows about a namespace that it has read. */
+export interface PlannedNamespace {
+  readonly current: ReadonlyMap<string, Entry>;
+  /** All entries of the source in their order, also those that are unchanged or refused. */
+  readonly wanted: Map<string, Pick<SourceEntry, 'key' | 'expands'> & { readonly value?: string | undefined }>;
+  /** Keys that a saved plan masks as a whole, because it no longer knows what they expand. */
+  readonly masked?: readonly string[] | undefined;
+  /** False for a namespace without files, which is read only to be pruned. */
+  readonly hasSource: boolean;
+  /** Whether the source is meant to have a key, as with `--prune`, unless it leaves the key to others. */
+  readonly demands: (key: string) => boolean;
+}
+
+export interface Plan {
+  readonly namespaces: Map<string, PlannedNamespace>;
+  /** Sorted by namespace; within each, deletions come last. */
+  readonly changes: Change[];
+  /** Number of entries that already have the wanted value. */
+  equal: number;
+  readonly refused: Refused[];
+  readonly notes: Note[];
+}
+
+export interface CoveringPlan extends Plan {
+  readonly coverage: Coverage;
+}
+
+export interface PlanOptions extends TypeOptions, PruneOptions {
+  /** Where entries that the source lacks are deleted: nowhere, in the namespaces that it has, or everywhere below its prefix. */
+  readonly deletes: 'none' | 'namespaces' | 'prefix';
+  /** Whether a broken file is refused even where it could be stored as text. */
+  readonly strict: boolean;
+  readonly trimNewline: boolean;
+}
+
+export const NAMESPACES_AT_ONCE = 16;
+
+export function valueOptions(run: Run): Omit<PlanOptions, 'deletes' | 'strict'> {
+  return {
+    ...pruneOptions(run),
+    inferTypes: flagOption(run, 'inferTypes'),
+    retype: flagOption(run, 'retype'),
+    retypeKeys: listOption(run, 'retypeKey'),
+    trimNewline: flagOption(run, 'trimNewline'),
+  };
+}
+
+/** Plans read linearizably by default: a lagging replica could report as equal what has changed since. */
+export function planReads({ read }: Connection): ReadOptions & { readonly limit: number } {
+  return { ...read, consistency: read.consistency ?? 'linearizable', limit: 1000 };
+}
+
+/** Compares a source with the cluster, and reads each existing namespace once. @throws ConfmanError */
+export async function makePlan(connection: Connection, readSource: SourceReader, options: PlanOptions): Promise<CoveringPlan> {
+  const listed = await connection.client.namespaces.list(planReads(connection)).all();
+  const existing = new Set(listed.map(({ namespace }) => namespace));
+  const source = await readSource(existing);
+  const members = groupBy(source.entries, ({ namespace }) => namespace);
+  const covered = new Set([...members.keys(), ...source.namespaces]);
+  if (options.deletes === 'prefix' && covered.size + source.refused.length === 0)
+    throw new CommandError(`there are no files, so --prune would delete everything: check the path, or use ${COMMAND} rm --recursive`);
+  // The entry of an unreadable file would seem to be missing from the source.
+  const deletes = source.refused.length > 0 ? 'none' : options.deletes;
+  const below = deletes === 'none' || source.prefix === null ? [] : [...existing].filter((name) => name.startsWith(`${source.prefix}/`));
+  const plan: Plan = { namespaces: new Map(), changes: [], equal: 0, refused: [...source.refused], notes: [...source.notes] };
+  const pruner = new Pruner(source, options);
+  const spared: Coverage['saved']['spared'] = [];
+  await mapConcurrently([...new Set([...covered, ...below])], NAMESPACES_AT_ONCE, async (namespace) => {
+    const current = existing.has(namespace) ? await readNamespace(connection, namespace) : new Map<string, Entry>();
+    const wanted = new Map<string, SourceEntry>();
+    const demands = (key: string): boolean => options.strict && deletes !== 'none' && !pruner.spares(namespace, key);
+    plan.namespaces.set(namespace, { current, wanted: new Map(), hasSource: covered.has(namespace), demands });
+    for (const entry of members.get(namespace) ?? []) {
+      const other = wanted.get(entry.key);
+      wanted.set(entry.key, other ?? entry);
+      if (other === undefined) await planPut(entry, current.get(entry.key) ?? null, plan, options);
+      else plan.refused.push({ ...originOf(entry), reason: `${locationOf(other)} is the same entry, ${namespace} ${entry.key}` });
+    }
+    if (deletes === 'none') return;
+    const { deleted, notes, refused } = pruner.prune(namespace, current.values(), (key) => wanted.has(key));
+    const surplus = deleted.map(deletionOf);
+    const accounted = new Set([...wanted.keys(), ...deleted.map(({ key }) => key)]);
+    spared.push({ namespace, keys: [...current.keys()].filter((key) => !accounted.has(key)) });
+    plan.notes.push(...notes);
+    plan.refused.push(...refused);
+    if (deletes === 'prefix' || covered.has(namespace)) for (const change of surplus) plan.changes.push(change);
+    else if (surplus.length > 0)
+      plan.notes.push({
+        path: namespace,
+        text: `this namespace has no files, so it is kept; ${COMMAND} apply --prefix ${source.prefix} --prune deletes its entries`,
+      });
+  });
+  if (deletes !== 'none') for (const note of pruner.unmatched()) plan.notes.push(note);
+  plan.changes.sort((a, b) => Number(a.namespace > b.namespace) - Number(a.namespace < b.namespace));
+  const files = [...covered].map((namespace) => ({ namespace, keys: members.get(namespace)?.map(({ key }) => key) ?? [] }));
+  const saved = { files, prunes: deletes !== 'none', prefix: deletes === 'prefix' ? source.prefix : null, spared };
+  return { ...plan, coverage: new Coverage(saved, (namespace, key) => pruner.spares(namespace, key)) };
+}
+
+function deletionOf(now: Entry): Change {
+  const { namespace, key, version } = now;
+  return { path: `${namespace} ${key}`, namespace, now, operation: { op: 'delete', key, ifMatch: version } };
+}
+
+/** Reads the entries of a namespace; none if it does not exist. Without the reveal permission, restricted values count as changed. */
+export async function readNamespace(connection: Connection, namespace: string, restricted?: 'omit'): Promise<ReadonlyMap<string, Entry>> {
+  try {
+    return new Map(
+      (await connection.client.config.list(namespace, { ...planReads(connection), restricted }).all()).map((entry) => [entry.key, entry]),
+    );
+  } catch (error) {
+    if (restricted === undefined && isConfmanError(error, 'reveal-required')) return readNamespace(connection, namespace, 'omit');
+    if (isConfmanError(error, 'namespace-not-found')) return new Map();
+    throw error;
+  }
+}
+
+async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, options: PlanOptions): Promise<void> {
+  const { namespace, path, wholeFile } = entry;
+  const origin = originOf(entry);
+  const refuse = (reason: string, valueLine?: number): void =>
+    void plan.refused.push({ ...origin, line: wholeFile === true ? valueLine : origin.line, reason });
+  let value: string;
+  try {
+    value = options.trimNewline ? entry.read().replace(/^([^\r\n]*)\r?\n$/, '$1') : entry.read();
+  } catch (error) {
+    refuse(error instanceof Error ? error.message : String(error));
+    return;
+  }
+  plan.namespaces.get(namespace)?.wanted.set(entry.key, { key: entry.key, value, expands: entry.expands });
+  const mayBeText =
+    entry.type === undefined &&
+    !options.strict &&
+    (now === null || options.retype === true || options.retypeKeys?.includes(entry.key) === true);
+  const { type, note } = mayBeText ? await typeOfFile(path, value, valueFault) : { type: entry.type ?? typeOfName(path), note: null };
+  const row = await planEntry({ ...entry, value, type }, now, options);
+  const conflict = options.strict ? conflictLine(value) : null;
+  if (row.kind === 'equal') plan.equal += 1;
+  else if (row.reason !== null) refuse(row.reason, row.valueLine);
+  else if (conflict !== null) refuse(CONFLICT, conflict);
+  else {
+    plan.changes.push({ ...origin, namespace, wholeFile, now, operation: putOperation(row) });
+    for (const text of [note, row.wanted.note, exportNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
+  }
+}
+
+function exportNote(value: string): string | null {
+  const format = formatOfExport(value);
+  return format === null ? null : `becomes one entry; for one per key, use ${COMMAND} import --from ${format}`;
+}
+
+export function actionOf({ operation, now }: Change): 'add' | 'change' | 'delete' {
+  return operation.op === 'delete' ? 'delete' : now === null ? 'add' : 'change';
+}
+
+/** Whether a change affects at most the description. */
+export function keepsValue({ operation, now }: Pick<Change, 'operation' | 'now'>): boolean {
+  return operation.op === 'put' && operation.value === now?.value && operation.type === now.type;
+}

@@ -1,0 +1,103 @@
+/** Decides which of the entries that a source lacks are deleted. */
+import { matchesPattern } from '../../../lib/contract/patterns.ts';
+import { flagOption, listOption, warnOfOptions } from '../arguments.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
+import { originOf } from './source.ts';
+import type { Entry } from '../../../lib/contract/schemas/entries.ts';
+import type { Run } from '../declaration.ts';
+import type { Kept, Note, Refused, Source } from './source.ts';
+
+export interface PruneOptions {
+  /** Patterns of keys, or of `namespace/key`, that are never deleted. */
+  readonly keep: readonly string[];
+  /** Whether to delete entries whose restricted values the caller cannot read, and so cannot restore. */
+  readonly pruneRestricted: boolean;
+}
+
+export interface Pruned {
+  readonly deleted: readonly Entry[];
+  readonly notes: readonly Note[];
+  readonly refused: readonly Refused[];
+}
+
+const NAMES_MAX = 10;
+const EMPTY_FILE = 'the file is empty, as a failed step leaves it: to delete its entries on purpose, put a comment in it';
+
+export function pruneOptions(run: Run): PruneOptions {
+  return { keep: listOption(run, 'keep'), pruneRestricted: flagOption(run, 'pruneRestricted') };
+}
+
+/** @param flag the option that turns deletions on */
+export async function warnOfPruneOptions(run: Run, flag: 'prune' | 'delete'): Promise<void> {
+  if (!flagOption(run, flag)) await warnOfOptions(run, ['keep', 'pruneRestricted'], `without --${flag}`);
+}
+
+export class Pruner {
+  readonly #source: Source;
+  readonly #options: PruneOptions;
+  readonly #kept: ReadonlyMap<string, readonly Kept[]>;
+  /** Records of the source and patterns of `--keep` that have matched an entry. */
+  readonly #matched = new Set<Kept | string>();
+
+  constructor(source: Source, options: PruneOptions) {
+    this.#source = source;
+    this.#options = options;
+    this.#kept = groupBy(source.kept, ({ namespace }) => namespace);
+  }
+
+  prune(namespace: string, current: Iterable<Entry>, isWanted: (key: string) => boolean): Pruned {
+    const isKept = this.#matcher(namespace);
+    const fates = groupBy([...current], ({ key, restricted }) => {
+      const kept = isKept(key);
+      if (isWanted(key)) return 'wanted';
+      if (kept) return 'kept';
+      if (this.#source.ignores(namespace, key)) return 'ignored';
+      return restricted === true && !this.#options.pruneRestricted ? 'unreadable' : 'deleted';
+    });
+    const note = (fate: 'kept' | 'ignored' | 'unreadable', text: (entries: readonly Entry[]) => string): readonly Note[] => {
+      const entries = fates.get(fate);
+      return entries === undefined ? [] : [{ path: namespace, text: text(entries) }];
+    };
+    const notes = [
+      ...note('ignored', ({ length }) => `.confmanignore protects ${length} of its entries from deletion`),
+      ...note('kept', (entries) => `kept, as the files or --keep ask: ${names(entries)}`),
+      ...note('unreadable', (entries) => `kept without --prune-restricted, since you cannot read or restore them: ${names(entries)}`),
+    ];
+    const deleted = fates.get('deleted') ?? [];
+    const empty = deleted.length === 0 ? [] : this.#source.emptyFiles.filter((file) => file.namespace === namespace);
+    return { deleted: empty.length === 0 ? deleted : [], notes, refused: empty.map((file) => ({ ...originOf(file), reason: EMPTY_FILE })) };
+  }
+
+  /** Whether an entry would be kept or ignored, if it existed. To be called after `unmatched`. */
+  spares(namespace: string, key: string): boolean {
+    return this.#matcher(namespace)(key) || this.#source.ignores(namespace, key);
+  }
+
+  /** Returns a note for each pattern that has protected nothing. To be called after all namespaces. */
+  unmatched(): readonly Note[] {
+    return [
+      ...this.#source.kept.filter((kept) => !this.#matched.has(kept)).map(originOf),
+      ...this.#options.keep.filter((pattern) => !this.#matched.has(pattern)).map((pattern) => ({ path: `--keep ${pattern}` })),
+    ].map((origin) => ({ ...origin, text: 'no entry matches, so it keeps nothing; * stops at /, and ** does not' }));
+  }
+
+  #matcher(namespace: string): (key: string) => boolean {
+    const kept = this.#kept.get(namespace) ?? [];
+    const wild = kept.filter(({ pattern }) => pattern.includes('*'));
+    const exact = groupBy(kept, ({ pattern }) => pattern);
+    return (key) => {
+      const matches = [
+        ...(exact.get(key) ?? []),
+        ...wild.filter(({ pattern }) => matchesPattern(pattern, key)),
+        ...this.#options.keep.filter((pattern) => matchesPattern(pattern, key) || matchesPattern(pattern, `${namespace}/${key}`)),
+      ];
+      for (const match of matches) this.#matched.add(match);
+      return matches.length > 0;
+    };
+  }
+}
+
+function names(entries: readonly Entry[]): string {
+  const keys = entries.slice(0, NAMES_MAX).map(({ key }) => key);
+  return keys.join(', ') + (entries.length > NAMES_MAX ? ` and ${entries.length - NAMES_MAX} more` : '');
+}
