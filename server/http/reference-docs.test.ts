@@ -60,19 +60,16 @@ test('routes.md describes every route', async () => {
   await expect(withIntroduction(pageOf('routes.md'), [sections.join('\n\n')])).toMatchFileSnapshot(pageOf('routes.md'));
 });
 
+/** A row of errors.md. For a new code, write ``| `code` | advice |`` under its topic. */
+const ERROR_ROW = /^\| `([a-z-]+)` \|(?:.*\|)? ([^|]+) \|$/gm;
+
 test('errors.md lists every error code, with advice that is written in the page itself', async () => {
   const page = pageOf('errors.md');
-  const advice = new Map(
-    [...readFileSync(page, 'utf8').matchAll(/^\| `([a-z-]+)` .*\| ([^|]+) \|$/gm)].map(([, code, text]) => [code, text]),
-  );
-  const rows = Object.entries(PROBLEMS)
-    .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(
-      ([code, { status, retryable, title }]) =>
-        `| \`${code}\` | ${status} | ${retryable ? 'yes' : ''} | ${title} | ${advice.get(code) ?? ''} |`,
-    );
-  await expect(
-    withIntroduction(page, ['| Code | Status | Retryable | Meaning | What to do |', '|---|---|---|---|---|', ...rows]),
-  ).toMatchFileSnapshot(page);
-  expect(Object.keys(PROBLEMS).filter((code) => !advice.has(code))).toEqual([]);
+  const text = readFileSync(page, 'utf8');
+  expect([...text.matchAll(ERROR_ROW)].map(([, code = '']) => code).toSorted()).toEqual(Object.keys(PROBLEMS).toSorted());
+  const completed = text.replaceAll(ERROR_ROW, (_row, code: keyof typeof PROBLEMS, advice: string) => {
+    const { status, retryable, title } = PROBLEMS[code];
+    return `| \`${code}\` | ${status} | ${retryable ? 'yes' : ''} | ${title} | ${advice} |`;
+  });
+  await expect(completed).toMatchFileSnapshot(page);
 });
