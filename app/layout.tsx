@@ -4,9 +4,9 @@ import type { Metadata, Viewport } from 'next';
 import { cookies, headers } from 'next/headers';
 import type { ReactElement, ReactNode } from 'react';
 import { text } from '@/components/catalogue.ts';
-import { decodeZone, ZONE_COOKIE } from '@/components/time-zone.ts';
+import { decodeZone, ZONE_COOKIE } from '@/components/ui/time-zone.ts';
 import { cx } from '@/components/ui/cx.ts';
-import { Providers } from './_client/providers.tsx';
+import { Providers } from '@/components/shell/providers.tsx';
 import './globals.css';
 
 export const metadata: Metadata = { title: { default: text.product, template: `%s · ${text.product}` } };

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { text } from '@/components/catalogue.ts';
-import { EmptyState } from '@/components/config/empty-state.tsx';
-import { paths } from '@/components/paths.ts';
+import { EmptyState } from '@/components/ui/empty-state.tsx';
+import { paths } from '@/components/shell/paths.ts';
 import { buttonStyle } from '@/components/ui/button.tsx';
 
 export default function NotFound(): ReactElement {

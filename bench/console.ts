@@ -5,7 +5,7 @@
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page } from '@playwright/test';
 import { chromium } from '@playwright/test';
-import { paths } from '../components/paths.ts';
+import { paths } from '../components/shell/paths.ts';
 import { Cluster } from '../e2e/support/cluster.ts';
 import { createClient } from '../lib/client/create-client.ts';
 import type { ConfmanClient } from '../lib/client/create-client.ts';

@@ -1,14 +1,14 @@
 import { headers } from 'next/headers';
 import { redirect } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
-import { paths } from '@/components/paths.ts';
-import { ConsoleProvider } from '../_client/console.tsx';
-import { LiveProvider } from '../_client/live.tsx';
+import { paths } from '@/components/shell/paths.ts';
+import { ConsoleProvider } from '@/components/shell/console-provider.tsx';
+import { LiveProvider } from '@/components/shell/live/live-provider.tsx';
 import { firstStatus } from '../_server/first-status.ts';
 import { nodeHandle } from '../_server/node-handle.ts';
 import { serverReader } from '../_server/reader.ts';
 import { signedIn } from '../_server/signed-in.ts';
-import { Shell } from './shell.tsx';
+import { Shell } from '@/components/console-frame.tsx';
 
 /** Layout of all pages for people who are signed in. */
 export default async function ConsoleLayout({ children }: { readonly children: ReactNode }): Promise<ReactElement> {

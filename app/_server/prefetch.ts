@@ -1,6 +1,6 @@
 import { QueryClient } from '@tanstack/react-query';
 import { ConfmanError } from '@/lib/client/errors.ts';
-import type { FirstFailure } from '../_client/read-state.ts';
+import type { FirstFailure } from '@/components/shell/reads/read-state.ts';
 
 /** Returns the query cache of one render. Every query is sent only once, and the browser gets the results that it needs. */
 export function renderQueries(): QueryClient {

@@ -4,10 +4,16 @@ import { createClient } from '@/lib/client/create-client.ts';
 import type { ConfmanClient } from '@/lib/client/create-client.ts';
 import { Session } from '@/lib/client/session.ts';
 import type { Notice } from '@/lib/client/types.ts';
-import { forwardingReads, leaderCookieName } from '@/lib/queries/leader-reads.ts';
-import type { ReadingChoice } from '@/lib/queries/token-cookie.ts';
-import { decodeReadingCookie, decodeTokenCookie, defaultReading, readingCookieName, tokenCookieName } from '@/lib/queries/token-cookie.ts';
-import type { Reader } from '@/lib/queries/reader.ts';
+import { forwardingReads, leaderCookieName } from '@/components/shell/reads/leader-reads.ts';
+import type { ReadingChoice } from '@/components/shell/reads/token-cookie.ts';
+import {
+  decodeReadingCookie,
+  decodeTokenCookie,
+  defaultReading,
+  readingCookieName,
+  tokenCookieName,
+} from '@/components/shell/reads/token-cookie.ts';
+import type { Reader } from '@/components/shell/queries/reader.ts';
 import { apiFetch } from './api-fetch.ts';
 import { nodeHandle } from './node-handle.ts';
 

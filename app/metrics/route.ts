@@ -1,4 +1,4 @@
-import { serveThroughApi } from '../_server/api-door.ts';
+import { serveThroughApi } from '@/app/_server/api-proxy.ts';
 
 /** Metrics for Prometheus, if Next serves them itself. */
 export { serveThroughApi as GET, serveThroughApi as HEAD };

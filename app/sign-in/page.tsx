@@ -2,11 +2,11 @@ import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { signInText } from '../../components/catalogue/sign-in.ts';
-import { safeNext } from '../../components/paths.ts';
+import { safeNext } from '@/components/shell/paths.ts';
 import { nodeHandle } from '../_server/node-handle.ts';
 import { signedIn } from '../_server/signed-in.ts';
-import { SignIn } from './client.tsx';
-import { Card } from './card.tsx';
+import { SignIn } from '@/components/shell/sign-in/sign-in-page.tsx';
+import { Card } from '@/components/shell/sign-in/sign-in-card.tsx';
 
 export const metadata: Metadata = { title: signInText.title };
 

@@ -5,7 +5,7 @@ import type { ComponentProps, ReactElement, RefObject } from 'react';
 import { useState } from 'react';
 import { AUDIT_ACTIONS } from '../../lib/contract/model.ts';
 import { namespaceFault } from '../../lib/contract/names.ts';
-import type { AuditFilter } from '../../lib/queries/audit-filter.ts';
+import type { AuditFilter } from './filter.ts';
 import { auditText } from '../catalogue/audit.ts';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';

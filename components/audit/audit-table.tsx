@@ -5,7 +5,7 @@ import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
 import { Fragment, useId, useSyncExternalStore } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
 import { auditText } from '../catalogue/audit.ts';
-import { Moment } from '../time.tsx';
+import { Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
 import { tableStyle } from '../ui/table.tsx';

@@ -1,6 +1,6 @@
 import type { AuditEvent } from '../../lib/contract/model.ts';
-import type { AuditFilter } from '../../lib/queries/audit-filter.ts';
-import { AUDIT_FIELDS } from '../../lib/queries/audit-filter.ts';
+import type { AuditFilter } from './filter.ts';
+import { AUDIT_FIELDS } from './filter.ts';
 import { auditText } from '../catalogue/audit.ts';
 import type { Tone } from '../ui/badge.tsx';
 

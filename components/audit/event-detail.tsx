@@ -4,16 +4,16 @@ import { Link } from '../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
 import type { AuditEvent, Revision } from '../../lib/contract/model.ts';
 import { auditText } from '../catalogue/audit.ts';
-import { MaskedDiff } from '../config/masked-diff.tsx';
-import { Secret } from '../config/secret.tsx';
-import { DiffView } from '../entry/diff-view.tsx';
-import { paths } from '../paths.ts';
-import { Moment } from '../time.tsx';
+import { MaskedDiff } from '../policies/masked-diff.tsx';
+import { Secret } from '../policies/secret-masking.tsx';
+import { DiffView } from '../ui/editor/diff-view.tsx';
+import { paths } from '../shell/paths.ts';
+import { Moment } from '../ui/time.tsx';
 import { buttonStyle } from '../ui/button.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { actorText } from './describe.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
-import { PurgedNotice } from '../purge/purged.tsx';
+import { PurgedNotice } from '../restricted/purged.tsx';
 
 const said = auditText.detail;
 

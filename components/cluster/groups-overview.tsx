@@ -7,7 +7,7 @@ import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
-import { isFresh } from './summary.ts';
+import { isFresh } from '../shell/live/cluster-summary.ts';
 
 const words = clusterText.groupColumns;
 

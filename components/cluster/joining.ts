@@ -1,5 +1,5 @@
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
-import { firstGroup, isFresh } from './summary.ts';
+import { firstGroup, isFresh } from '../shell/live/cluster-summary.ts';
 
 /** Progress of a newly added node. */
 export interface Joining {

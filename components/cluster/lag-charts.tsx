@@ -5,13 +5,13 @@ import type { ReactElement } from 'react';
 import { Suspense, useMemo, useState } from 'react';
 import { clusterText } from '../catalogue/cluster.ts';
 import { text } from '../catalogue.ts';
-import { ageText } from '../time.tsx';
+import { ageText } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
-import type { Sample, Series } from './history.ts';
-import { HISTORY_MS, lagRows, seriesOf } from './history.ts';
+import type { Sample, Series } from '../shell/live/lag-samples.ts';
+import { HISTORY_MS, lagRows, seriesOf } from '../shell/live/lag-samples.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 
 const LagPlot = lazyPart(async () => (await import('./lag-plot.tsx')).LagPlot);

@@ -5,7 +5,7 @@ import { useEffect, useEffectEvent, useRef } from 'react';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import { clusterText } from '../catalogue/cluster.ts';
-import type { Series } from './history.ts';
+import type { Series } from '../shell/live/lag-samples.ts';
 
 export interface LagPlotProps {
   readonly label: string;

@@ -3,12 +3,12 @@ import type { ClusterStatus, GroupStatus, NodeRow, ReplicaRow } from '../../lib/
 import { clusterText } from '../catalogue/cluster.ts';
 import { membersText } from '../catalogue/members.ts';
 import { text } from '../catalogue.ts';
-import { ageText } from '../time.tsx';
+import { ageText } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
-import { bytesText, durationText } from './measures.ts';
-import { isFresh } from './summary.ts';
+import { bytesText, durationText } from './format-units.ts';
+import { isFresh } from '../shell/live/cluster-summary.ts';
 
 const number = 'tnum text-right font-mono text-xs whitespace-nowrap';
 

@@ -5,7 +5,7 @@ import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { text } from '../catalogue.ts';
 import { Button } from '../ui/button.tsx';
 import { OnDemand } from '../ui/on-demand.tsx';
-import { VerdictDot } from './verdict-dot.tsx';
+import { HealthDot } from './health-dot.tsx';
 
 const loadDetails = () => import('./status-popup.tsx');
 
@@ -22,7 +22,7 @@ export function StatusButton({ status, live }: { readonly status: ClusterStatus 
           popup={{ status }}
           trigger={
             <Button look="quiet" size="sm" className="text-ink-soft">
-              <VerdictDot verdict={status.cluster.verdict} live={false} />
+              <HealthDot verdict={status.cluster.verdict} live={false} />
               <span className="max-sm:sr-only">{text.cluster.verdicts[status.cluster.verdict]}</span>
               <span className="sr-only">{text.cluster.details}</span>
             </Button>

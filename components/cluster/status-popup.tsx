@@ -4,13 +4,13 @@ import type { ReactElement } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { text } from '../catalogue.ts';
 import { menusText } from '../catalogue/menus.ts';
-import { paths } from '../paths.ts';
-import { ageText } from '../time.tsx';
+import { paths } from '../shell/paths.ts';
+import { ageText } from '../ui/time.tsx';
 import { buttonStyle } from '../ui/button.tsx';
 import { Link } from '../ui/link.tsx';
 import type { PopupProps } from '../ui/on-demand.tsx';
 import { Popover } from '../ui/popover.tsx';
-import { summarize } from './summary.ts';
+import { summarize } from '../shell/live/cluster-summary.ts';
 
 /** Popup with every node, and with problems and their solutions. */
 export function Popup({ trigger, status }: PopupProps & { readonly status: ClusterStatus }): ReactElement {

@@ -5,7 +5,7 @@ import { CircleAlert, CircleHelp, Copy, Crown, Play, Users, Vote } from 'lucide-
 import type { ReactElement } from 'react';
 import { auditText } from '../catalogue/audit.ts';
 import { clusterText } from '../catalogue/cluster.ts';
-import { Ago, Moment } from '../time.tsx';
+import { Ago, Moment } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
 import type { TimelineItem } from './timeline.ts';
 

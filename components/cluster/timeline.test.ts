@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../lib/contract/schemas/journal.ts';
-import type { HeardJournal } from '../../lib/queries/cluster.ts';
+import type { HeardJournal } from './queries.ts';
 import { timelineOf } from './timeline.ts';
 
 const event = (ageMs: number, change: Partial<JournalEvent>): JournalEvent => ({

@@ -3,7 +3,7 @@
  * functions.
  */
 import type { AuditEvent } from '../../lib/contract/model.ts';
-import type { HeardJournal } from '../../lib/queries/cluster.ts';
+import type { HeardJournal } from './queries.ts';
 
 const ITEMS_MAX = 100;
 

@@ -3,7 +3,7 @@
 import { Hourglass } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { labText } from '../catalogue/lab.ts';
-import { useNow } from '../time.tsx';
+import { useNow } from '../ui/time.tsx';
 import { indexOf } from './run.ts';
 
 export interface ProgressViewProps {

@@ -8,7 +8,7 @@ import { Table, Td, Th } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
-import { whyKept } from './standing.ts';
+import { whyKept } from './preconditions.ts';
 
 const words = shardsText.groups;
 

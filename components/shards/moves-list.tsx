@@ -2,14 +2,14 @@ import type { ReactElement } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { MoveStep, Registry, ShardMove } from '../../lib/contract/schemas/shards.ts';
 import { shardsText } from '../catalogue/shards.ts';
-import { bytesText } from '../cluster/measures.ts';
+import { bytesText } from '../cluster/format-units.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Step } from '../ui/step.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
-import { stayRequest, waitsFor } from './standing.ts';
+import { stayRequest, waitsFor } from './preconditions.ts';
 
 const words = shardsText.moves;
 

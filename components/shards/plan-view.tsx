@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import type { PlannedShardMove } from '../../lib/contract/schemas/shards.ts';
 import { shardsText } from '../catalogue/shards.ts';
-import { bytesText } from '../cluster/measures.ts';
+import { bytesText } from '../cluster/format-units.ts';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';

@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import type { Webhook, WebhookDelivery } from '../../lib/contract/schemas/webhooks.ts';
 import { webhookText } from '../catalogue/webhooks.ts';
-import { Ago } from '../time.tsx';
+import { Ago } from '../ui/time.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 
 const words = webhookText.deliveries;

@@ -1,6 +1,6 @@
 import { createClient } from '../../lib/client/create-client.ts';
 import type { PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectNothingMoved } from '../support/looks.ts';
 import { uniqueName } from '../support/names.ts';

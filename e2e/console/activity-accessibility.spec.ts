@@ -1,4 +1,4 @@
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import { HistoryPage } from '../pages/history-page.ts';
 import { expect, test } from '../support/fixtures.ts';

@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';

@@ -1,4 +1,4 @@
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectUsable, LOOKS } from '../support/looks.ts';

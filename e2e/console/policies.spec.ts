@@ -1,4 +1,4 @@
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
 import { isWithin } from '../../lib/contract/names.ts';
 import { ServicePage } from '../pages/service-page.ts';

@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import type { Role } from '../../lib/contract/model.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { publishAndRevert, RequestPage } from '../pages/request-page.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { pagesAnswer } from '../support/cluster.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
 import { testOnProcesses } from '../support/processes.ts';

@@ -1,4 +1,4 @@
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { LabPage } from '../pages/lab-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect } from '../support/fixtures.ts';

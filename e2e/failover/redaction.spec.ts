@@ -1,4 +1,4 @@
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
 import { testOnProcesses } from '../support/processes.ts';

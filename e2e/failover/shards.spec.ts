@@ -1,5 +1,5 @@
 /** Groups and moves from the page, in the order of a working day. The last file on its cluster, because groups stay. */
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';

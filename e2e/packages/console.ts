@@ -1,7 +1,7 @@
 /** Does what a new user does in the browser: opens the console, signs in, and opens every page with all files that it loads. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { rawRequest } from '../cluster/http.ts';
 import { until } from '../cluster/until.ts';
 

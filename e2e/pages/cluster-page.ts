@@ -1,6 +1,6 @@
 import { expect } from '@playwright/test';
 import type { Locator, Page } from '@playwright/test';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 
 /** The page about the cluster itself. */
 export class ClusterPage {

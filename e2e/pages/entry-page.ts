@@ -1,6 +1,6 @@
 import { expect } from '@playwright/test';
 import type { Locator, Page } from '@playwright/test';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 
 /** One entry: editor, review, and what became of a save. */
 export class EntryPage {

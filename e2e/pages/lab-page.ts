@@ -1,6 +1,6 @@
 import type { Locator, Page } from '@playwright/test';
 import type { LabMode } from '../../components/lab/run.ts';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 
 /** The consistency lab. */
 export class LabPage {

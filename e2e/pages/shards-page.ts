@@ -1,5 +1,5 @@
 import type { Locator, Page } from '@playwright/test';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 
 /** The page about groups, routes and moves. */
 export class ShardsPage {

@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { paths } from '../../components/paths.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import type { Api } from '../support/api.ts';

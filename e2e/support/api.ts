@@ -3,7 +3,7 @@ import type { ConfmanClient } from '../../lib/client/create-client.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Entry, Role } from '../../lib/contract/model.ts';
 import { historiesOf } from '../../lib/contract/token.ts';
-import { encodeTokenCookie, tokenCookieName } from '../../lib/queries/token-cookie.ts';
+import { encodeTokenCookie, tokenCookieName } from '../../components/shell/reads/token-cookie.ts';
 import { until } from '../cluster/until.ts';
 import type { ConsoleCluster } from './cluster.ts';
 

@@ -1,11 +1,11 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
-import { policiesQuery } from '@/lib/queries/policies.ts';
-import { namespacesQuery } from '@/lib/queries/namespaces.ts';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { policiesQuery } from '@/components/policies/queries.ts';
+import { namespacesQuery } from '@/components/shell/queries/namespaces.ts';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { ConfigShell } from './config-shell.tsx';
+import { TreeLayout } from '@/components/entries/tree/tree-layout.tsx';
 
 /** Layout of the configuration, with the tree of namespaces beside the page. */
 export default async function ConfigLayout({ children }: { readonly children: ReactNode }): Promise<ReactElement> {
@@ -15,7 +15,7 @@ export default async function ConfigLayout({ children }: { readonly children: Re
   await Promise.all([failureOf(queries.infiniteQuery(namespacesQuery(reader))), failureOf(queries.query(policiesQuery(reader)))]);
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
-      <ConfigShell>{children}</ConfigShell>
+      <TreeLayout>{children}</TreeLayout>
     </Hydrate>
   );
 }

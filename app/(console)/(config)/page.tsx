@@ -1,12 +1,12 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { text } from '@/components/catalogue.ts';
-import { latestQuery } from '@/lib/queries/latest.ts';
-import { ConfigHome } from './home.tsx';
+import { latestQuery } from '@/components/entries/queries/latest-changes.ts';
+import { ConfigHome } from '@/components/entries/home/home-page.tsx';
 
 export const metadata: Metadata = { title: text.pages.configuration };
 

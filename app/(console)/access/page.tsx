@@ -2,15 +2,15 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { accessText } from '@/components/catalogue/access.ts';
-import { administers } from '@/components/access/administers.ts';
-import { apiKeysQuery } from '@/lib/queries/access.ts';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { administers } from '@/components/shell/administers.ts';
+import { apiKeysQuery } from '@/components/identity/queries.ts';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { signedIn } from '@/app/_server/signed-in.ts';
-import { AccessPage, NoAccess } from './client.tsx';
+import { ApiKeysPage, NoAccess } from '@/components/identity/api-keys-page.tsx';
 import { redirect } from 'next/navigation';
-import { paths } from '@/components/paths.ts';
+import { paths } from '@/components/shell/paths.ts';
 
 export const metadata: Metadata = { title: accessText.title };
 
@@ -23,7 +23,7 @@ export default async function Page(): Promise<ReactElement> {
   const failure = await failureOf(queries.infiniteQuery(apiKeysQuery(reader)));
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
-      <AccessPage failure={failure} />
+      <ApiKeysPage failure={failure} />
     </Hydrate>
   );
 }

@@ -2,14 +2,14 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { auditText } from '@/components/catalogue/audit.ts';
-import { auditFilterFrom } from '@/lib/queries/audit-filter.ts';
-import { auditQuery } from '@/lib/queries/audit.ts';
-import { policiesQuery } from '@/lib/queries/policies.ts';
-import { Environments } from '@/app/_client/environments.tsx';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { auditFilterFrom } from '@/components/audit/filter.ts';
+import { auditQuery } from '@/components/audit/queries.ts';
+import { policiesQuery } from '@/components/policies/queries.ts';
+import { Environments } from '@/components/policies/policies-provider.tsx';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { AuditPage } from './client.tsx';
+import { AuditPage } from '@/components/audit/audit-page.tsx';
 
 export const metadata: Metadata = { title: auditText.title };
 

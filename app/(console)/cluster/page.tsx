@@ -2,13 +2,13 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { clusterText } from '@/components/catalogue/cluster.ts';
-import { firstGroup } from '@/components/cluster/summary.ts';
-import { clusterAuditQuery, journalsQuery } from '@/lib/queries/cluster.ts';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { firstGroup } from '@/components/shell/live/cluster-summary.ts';
+import { clusterAuditQuery, journalsQuery } from '@/components/cluster/queries.ts';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { firstStatus } from '@/app/_server/first-status.ts';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { ClusterPage } from './client.tsx';
+import { ClusterPage } from '@/components/cluster/cluster-page.tsx';
 
 export const metadata: Metadata = { title: clusterText.title };
 

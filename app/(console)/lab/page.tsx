@@ -2,7 +2,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { labText } from '@/components/catalogue/lab.ts';
 import { nodeHandle } from '@/app/_server/node-handle.ts';
-import { LabPage } from './client.tsx';
+import { LabPage } from '@/components/lab/lab-page.tsx';
 
 export const metadata: Metadata = { title: labText.title };
 

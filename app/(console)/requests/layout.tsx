@@ -1,5 +1,5 @@
 import type { ReactElement, ReactNode } from 'react';
-import { Environments } from '@/app/_client/environments.tsx';
+import { Environments } from '@/components/policies/policies-provider.tsx';
 
 export default function RequestsLayout({ children }: { readonly children: ReactNode }): ReactElement {
   return <Environments>{children}</Environments>;

@@ -1,7 +1,7 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { requestsText } from '@/components/catalogue/requests.ts';
-import { InboxPage } from './client.tsx';
+import { InboxPage } from '@/components/change-requests/inbox-page.tsx';
 
 export const metadata: Metadata = { title: requestsText.title };
 

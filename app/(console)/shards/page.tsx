@@ -3,11 +3,11 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { shardsText } from '@/components/catalogue/shards.ts';
 import { namespaceFault } from '@/lib/contract/names.ts';
-import { moveTimesQuery, placementQuery, registryQuery } from '@/lib/queries/shards.ts';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { moveTimesQuery, placementQuery, registryQuery } from '@/components/shards/queries.ts';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { ShardsPage } from './client.tsx';
+import { ShardsPage } from '@/components/shards/shards-page.tsx';
 
 export const metadata: Metadata = { title: shardsText.title };
 

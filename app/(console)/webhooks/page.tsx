@@ -1,10 +1,10 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { administers } from '@/components/access/administers.ts';
+import { administers } from '@/components/shell/administers.ts';
 import { webhookText } from '@/components/catalogue/webhooks.ts';
 import { Page } from '@/components/ui/page.tsx';
 import { signedIn } from '@/app/_server/signed-in.ts';
-import { WebhooksPage } from './client.tsx';
+import { WebhooksPage } from '@/components/webhooks/webhooks-page.tsx';
 
 export const metadata: Metadata = { title: webhookText.title };
 

@@ -1,4 +1,4 @@
-import { serveThroughApi } from '@/app/_server/api-door.ts';
+import { serveThroughApi } from '@/app/_server/api-proxy.ts';
 
 /** The REST API through Next. The same application handles the requests of the node's own port. */
 export {

@@ -1,4 +1,4 @@
-import { currentAddress } from '@/components/paths.ts';
+import { currentAddress } from '@/components/shell/paths.ts';
 
 /** Redirects addresses of the console's first version to the current pages. */
 export function GET(request: Request): Response {

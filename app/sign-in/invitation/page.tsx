@@ -3,8 +3,8 @@ import { connection } from 'next/server';
 import type { ReactElement } from 'react';
 import { signInText } from '../../../components/catalogue/sign-in.ts';
 import { nodeHandle } from '../../_server/node-handle.ts';
-import { Card } from '../card.tsx';
-import { AcceptInvitation } from '../client.tsx';
+import { Card } from '@/components/shell/sign-in/sign-in-card.tsx';
+import { AcceptInvitation } from '@/components/shell/sign-in/sign-in-page.tsx';
 
 const { title, lead } = signInText.invitation;
 

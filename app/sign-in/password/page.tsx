@@ -2,8 +2,8 @@ import type { Metadata } from 'next';
 import { connection } from 'next/server';
 import type { ReactElement } from 'react';
 import { signInText } from '../../../components/catalogue/sign-in.ts';
-import { Card } from '../card.tsx';
-import { ChangePassword } from './client.tsx';
+import { Card } from '@/components/shell/sign-in/sign-in-card.tsx';
+import { ChangePassword } from '@/components/shell/sign-in/change-password-page.tsx';
 
 const { title, lead } = signInText.change;
 

@@ -1,4 +1,4 @@
-import { serveThroughApi } from '@/app/_server/api-door.ts';
+import { serveThroughApi } from '@/app/_server/api-proxy.ts';
 
 /** The key-value protocol of Consul through Next. The same application handles the requests to `/api`. */
 export {

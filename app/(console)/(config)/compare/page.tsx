@@ -1,7 +1,7 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { compareText } from '@/components/catalogue/compare.ts';
-import { ComparePage } from './client.tsx';
+import { ComparePage } from '@/components/entries/compare/compare-page.tsx';
 
 export const metadata: Metadata = { title: compareText.title };
 

@@ -2,12 +2,12 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { workText } from '@/components/catalogue/config-work.ts';
-import type { SearchWhere } from '@/lib/queries/search.ts';
-import { searchQuery } from '@/lib/queries/search.ts';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import type { SearchWhere } from '@/components/entries/search/queries.ts';
+import { searchQuery } from '@/components/entries/search/queries.ts';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { SearchPage } from './client.tsx';
+import { SearchPage } from '@/components/entries/search/search-page.tsx';
 
 interface Props {
   readonly searchParams: Promise<Record<string, string | string[] | undefined>>;

@@ -1,7 +1,7 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { accessText } from '@/components/catalogue/access.ts';
-import { OwnKeysPage } from './client.tsx';
+import { OwnKeysPage } from '@/components/identity/own-keys-page.tsx';
 
 export const metadata: Metadata = { title: accessText.tabs.own };
 

@@ -1,14 +1,14 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { accessText } from '@/components/catalogue/access.ts';
-import { administers } from '@/components/access/administers.ts';
+import { administers } from '@/components/shell/administers.ts';
 import { signedIn } from '@/app/_server/signed-in.ts';
-import { NoAccess } from '../client.tsx';
-import { PeoplePage } from './client.tsx';
+import { NoAccess } from '@/components/identity/api-keys-page.tsx';
+import { UsersPage } from '@/components/identity/users-page.tsx';
 
 export const metadata: Metadata = { title: accessText.tabs.people };
 
 export default async function Page(): Promise<ReactElement> {
   const who = await signedIn();
-  return who.kind === 'signed-in' && administers(who.session) ? <PeoplePage /> : <NoAccess />;
+  return who.kind === 'signed-in' && administers(who.session) ? <UsersPage /> : <NoAccess />;
 }

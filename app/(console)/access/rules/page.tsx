@@ -1,10 +1,10 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { accessText } from '@/components/catalogue/access.ts';
-import { administers } from '@/components/access/administers.ts';
+import { administers } from '@/components/shell/administers.ts';
 import { signedIn } from '@/app/_server/signed-in.ts';
-import { NoAccess } from '../client.tsx';
-import { AccessRulesPage } from './client.tsx';
+import { NoAccess } from '@/components/identity/api-keys-page.tsx';
+import { AccessRulesPage } from '@/components/identity/access-rules-page.tsx';
 
 export const metadata: Metadata = { title: accessText.tabs.rules };
 

@@ -2,9 +2,9 @@ import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { requestsText } from '@/components/catalogue/requests.ts';
-import { namespaceOfSegments, paths } from '@/components/paths.ts';
-import type { EntryAddress } from '../../(config)/_parts/entry-address.ts';
-import { RequestPage } from './client.tsx';
+import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
+import type { EntryAddress } from '@/components/entries/entry-address.ts';
+import { RequestPage } from '@/components/change-requests/request-page.tsx';
 
 export const metadata: Metadata = { title: requestsText.title };
 

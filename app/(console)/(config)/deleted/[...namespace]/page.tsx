@@ -2,12 +2,12 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { historyText } from '@/components/catalogue/history.ts';
-import { namespaceOfSegments } from '@/components/paths.ts';
-import { deletedQuery } from '@/lib/queries/history.ts';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { namespaceOfSegments } from '@/components/shell/paths.ts';
+import { deletedQuery } from '@/components/entries/queries/history.ts';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { DeletedPage } from './client.tsx';
+import { DeletedPage } from '@/components/entries/history/deleted-page.tsx';
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;

@@ -1,13 +1,13 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { entryQuery } from '@/lib/queries/entries.ts';
-import type { EntryAddress } from '../../_parts/entry-address.ts';
-import { entryOfAddress } from '../../_parts/entry-address.ts';
-import { EntryPage } from './client.tsx';
+import { entryQuery } from '@/components/entries/queries/entries.ts';
+import type { EntryAddress } from '@/components/entries/entry-address.ts';
+import { entryOfAddress } from '@/components/entries/entry-address.ts';
+import { EntryPage } from '@/components/entries/editor/entry-page.tsx';
 
 export async function generateMetadata(address: EntryAddress): Promise<Metadata> {
   const { namespace, key } = await entryOfAddress(address);

@@ -1,17 +1,17 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { historyText } from '@/components/catalogue/history.ts';
-import { auditQuery } from '@/lib/queries/audit.ts';
-import { namespaceOfSegments } from '@/components/paths.ts';
-import { changesQuery, historyQuery } from '@/lib/queries/history.ts';
-import type { EntryAddress } from '../../_parts/entry-address.ts';
-import { entryOfAddress } from '../../_parts/entry-address.ts';
-import { HistoryPage } from './client.tsx';
-import { NamespaceHistoryPage } from './namespace-history.tsx';
+import { auditQuery } from '@/components/audit/queries.ts';
+import { namespaceOfSegments } from '@/components/shell/paths.ts';
+import { changesQuery, historyQuery } from '@/components/entries/queries/history.ts';
+import type { EntryAddress } from '@/components/entries/entry-address.ts';
+import { entryOfAddress } from '@/components/entries/entry-address.ts';
+import { HistoryPage } from '@/components/entries/history/entry-history-page.tsx';
+import { NamespaceHistoryPage } from '@/components/entries/history/namespace-history-page.tsx';
 
 export async function generateMetadata(address: EntryAddress): Promise<Metadata> {
   const whole = await namespaceAlone(address);

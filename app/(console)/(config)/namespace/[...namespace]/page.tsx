@@ -2,13 +2,13 @@ import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { Hydrate } from '@/app/_client/hydrate.tsx';
+import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { namespaceOfSegments, paths } from '@/components/paths.ts';
-import { entriesQuery } from '@/lib/queries/entries.ts';
-import { namespaceQuery } from '@/lib/queries/namespaces.ts';
-import { NamespacePage } from './client.tsx';
+import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
+import { entriesQuery } from '@/components/entries/queries/entries.ts';
+import { namespaceQuery } from '@/components/shell/queries/namespaces.ts';
+import { NamespacePage } from '@/components/entries/table/namespace-page.tsx';
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;

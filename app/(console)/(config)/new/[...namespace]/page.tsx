@@ -1,8 +1,8 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { entryText } from '@/components/catalogue/entry.ts';
-import { namespaceOfSegments } from '@/components/paths.ts';
-import { NewEntryPage } from './client.tsx';
+import { namespaceOfSegments } from '@/components/shell/paths.ts';
+import { NewEntryPage } from '@/components/entries/editor/new-entry-page.tsx';
 
 export const metadata: Metadata = { title: entryText.entry.new };
 

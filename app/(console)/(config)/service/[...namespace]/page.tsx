@@ -1,7 +1,7 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { namespaceOfSegments } from '@/components/paths.ts';
-import { ServicePage } from './client.tsx';
+import { namespaceOfSegments } from '@/components/shell/paths.ts';
+import { ServicePage } from '@/components/entries/service/service-page.tsx';
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;

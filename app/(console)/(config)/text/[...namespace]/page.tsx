@@ -1,8 +1,8 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { text } from '@/components/catalogue.ts';
-import { namespaceOfSegments } from '@/components/paths.ts';
-import { TextPage } from './client.tsx';
+import { namespaceOfSegments } from '@/components/shell/paths.ts';
+import { TextPage } from '@/components/entries/text/text-page.tsx';
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;

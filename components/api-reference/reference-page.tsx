@@ -1,0 +1,107 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { ExternalLink } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { useMemo, useSyncExternalStore } from 'react';
+import { useAddress } from '../shell/navigation/use-address.ts';
+import { referenceText } from '../catalogue/reference.ts';
+import { paths } from '../shell/paths.ts';
+import { ResponsePanel } from './response-panel.tsx';
+import { Method } from './method.tsx';
+import type { ApiDocument, Operation } from './openapi.ts';
+import { findOperations, readDocument } from './openapi.ts';
+import { OperationDoc } from './operation-doc.tsx';
+import { OperationList } from './operation-list.tsx';
+import { TryPanel } from './try-panel.tsx';
+import { Badge } from '../ui/badge.tsx';
+import { buttonStyle } from '../ui/button.tsx';
+import { Page } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { openapiQuery } from '../identity/queries.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import type { FirstFailure } from '../shell/reads/read-state.ts';
+import { readState } from '../shell/reads/read-state.ts';
+import { useTryRequest } from './use-try-request.ts';
+
+/** Page with the reference of the API, from the document that the node provides. */
+export function ReferencePage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
+  const { reader } = useConsole();
+  const options = openapiQuery(reader);
+  const query = useQuery(options);
+  const document = useMemo(() => (query.data === undefined ? null : readDocument(query.data.data)), [query.data]);
+  const state = readState(query, failure);
+  return (
+    <Page
+      fit="full"
+      title={referenceText.title}
+      lead={referenceText.lead}
+      actions={
+        <a href="/api/v1/openapi.json" target="_blank" rel="noreferrer" className={buttonStyle()}>
+          <ExternalLink aria-hidden />
+          {referenceText.document}
+        </a>
+      }
+    >
+      {state.failure === null && state.waiting === null ? null : (
+        <div className="border-b p-3">
+          <ReadNotices state={state} queryKey={options.queryKey} data={query.data} />
+        </div>
+      )}
+      {document === null ? state.failure === null ? <SkeletonLines lines={8} className="p-4" /> : null : <Operations document={document} />}
+    </Page>
+  );
+}
+
+const hrefOf = (id: string): string => `${paths.reference}?op=${encodeURIComponent(id)}`;
+
+function Operations({ document }: { readonly document: ApiDocument }): ReactElement | null {
+  const { query, write } = useAddress();
+  const asked = query.get('op');
+  const { operations } = document;
+  const current = operations.find(({ id }) => id === asked) ?? findOperations(operations, '')[0];
+  if (current === undefined) return null;
+  return (
+    <div className="flex min-h-0 flex-1 flex-col lg:flex-row">
+      <OperationList operations={operations} current={current.id} hrefOf={hrefOf} onChoose={(id) => write(hrefOf(id), 'push')} />
+      <OperationView key={current.id} operation={current} document={document} />
+    </div>
+  );
+}
+
+function OperationView({ operation, document }: { readonly operation: Operation; readonly document: ApiDocument }): ReactElement {
+  const { attempt, running, send, stop } = useTryRequest();
+  const origin = useOrigin();
+  return (
+    <div className="scroll-thin flex min-h-0 min-w-0 flex-1 flex-col gap-4 overflow-auto bg-ground px-4 py-3 *:shrink-0 sm:py-4">
+      <header>
+        <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
+          <Method method={operation.method} />
+          <h2 className="min-w-0 font-mono text-sm font-semibold break-all">{operation.path}</h2>
+          <span title={referenceText.right}>
+            <Badge>{referenceText.rights[operation.right] ?? operation.right}</Badge>
+          </span>
+        </div>
+        <p className="text-ink-soft">{operation.summary}</p>
+      </header>
+      <TryPanel operation={operation} schemas={document.schemas} origin={origin} running={running} onSend={send} onStop={stop} />
+      <ResponsePanel attempt={attempt} />
+      <OperationDoc operation={operation} schemas={document.schemas} />
+    </div>
+  );
+}
+
+const never = (): (() => void) => () => undefined;
+
+/**
+ * Returns the address of this console. The server does not know under which address it is reached, so its render contains the name of a
+ * variable instead.
+ */
+function useOrigin(): string {
+  return useSyncExternalStore(
+    never,
+    () => location.origin,
+    () => '',
+  );
+}

@@ -1,0 +1,332 @@
+'use client';
+
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { Download, Eraser, Radio } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { Suspense, useMemo, useRef, useState } from 'react';
+import { useAddress } from '../shell/navigation/use-address.ts';
+import { administers } from '../shell/administers.ts';
+import { AuditFilters } from './audit-filters.tsx';
+import { AuditTable } from './audit-table.tsx';
+import type { NamedField } from './describe.ts';
+import { filterText, mergeEvents, NAMED_FIELDS, namesLike } from './describe.ts';
+import type { Change } from './event-detail.tsx';
+import { EventDetail } from './event-detail.tsx';
+import { auditText } from '../catalogue/audit.ts';
+import { EmptyState } from '../ui/empty-state.tsx';
+import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
+import { paths } from '../shell/paths.ts';
+import { Moment, useZoneChoice } from '../ui/time.tsx';
+import { Button } from '../ui/button.tsx';
+import { cx } from '../ui/cx.ts';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { Page } from '../ui/page.tsx';
+import { isForPage, usePageKeys } from '../ui/page-keys.ts';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { AuditEvent } from '../../lib/contract/model.ts';
+import type { AuditFilter } from './filter.ts';
+import { AUDIT_FIELDS, auditFilterFrom } from './filter.ts';
+import { auditQuery } from './queries.ts';
+import { revisionQuery } from '../entries/queries/history.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { useLive } from '../shell/live/live-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import type { FirstFailure } from '../shell/reads/read-state.ts';
+import { readState } from '../shell/reads/read-state.ts';
+import { useLoadMore } from '../shell/queries/use-load-more.ts';
+import { useAuditTail } from './use-audit-tail.ts';
+import { useExport } from './use-export.tsx';
+import { useDocumentChange } from './use-document-change.ts';
+import { isConfmanError } from '../../lib/client/errors.ts';
+
+const RedactDialog = lazyPart(async () => (await import('./redact-dialog.tsx')).RedactDialog);
+
+/** Page with all changes to the cluster. They can be filtered, followed live, opened and exported. */
+export function AuditPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
+  const { reader } = useConsole();
+  const { query: address, write } = useAddress();
+  // The filter stays the same object as long as its content is the same. Whether the page follows new events is not part of it.
+  const asked = JSON.stringify(auditFilterFrom((name) => address.get(name)));
+  const filter = useMemo(() => JSON.parse(asked) as AuditFilter, [asked]);
+  const following = address.get('live') !== 'off';
+  const options = auditQuery(reader, filter);
+  const list = useInfiniteQuery(options);
+  const more = useLoadMore(list, options.queryKey);
+  const read = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const tail = useAuditTail(filter, following);
+  const events = useMemo(() => mergeEvents(tail.shown, read), [tail.shown, read]);
+  const [open, setOpen] = useState<string | null>(null);
+  const exporting = useExport(filter);
+  const search = useSearchShortcut();
+  const { choice } = useZoneChoice();
+  const state = readState(list, failure);
+  const groups = useLive().status?.groups.length ?? 1;
+
+  // The address is read here because it may already contain a selection that is not rendered yet.
+  const go = (next: (now: AuditFilter) => AuditFilter, live?: boolean): void => {
+    const now = new URLSearchParams(window.location.search);
+    const filtered = next(auditFilterFrom((name) => now.get(name)));
+    write(addressOf(filtered, live ?? now.get('live') !== 'off'));
+  };
+  const change = (part: AuditFilter): void => go((now) => auditFilterFrom((name) => ({ ...now, ...part })[name as keyof AuditFilter]));
+  const clear = (): void => go(() => ({}));
+
+  return (
+    <Page
+      fit="full"
+      title={auditText.title}
+      lead={groups > 1 ? auditText.leadGroups(groups) : auditText.lead}
+      beside={list.data?.pages[0] === undefined ? null : <FreshnessBadge read={list.data.pages[0].meta} />}
+      actions={
+        <>
+          <LiveSwitch on={following} onChange={(on) => go((now) => now, on)} />
+          <Redact />
+          <Button onClick={exporting.start} disabled={exporting.running} title={auditText.exportTitle}>
+            <Download aria-hidden />
+            {auditText.export}
+          </Button>
+        </>
+      }
+      below={<AuditFilters filter={filter} utc={choice === 'utc'} search={search} onChange={change} onClear={clear} />}
+    >
+      {exporting.notice}
+      {state.waiting === null && state.failure === null ? null : (
+        <div className="border-b p-3">
+          <ReadNotices state={state} queryKey={options.queryKey} data={list.data} />
+        </div>
+      )}
+      {following ? <Fresh count={tail.waiting.length} capped={tail.capped} onShow={tail.show} /> : null}
+      <div className="scroll-thin relative min-h-0 flex-1 overflow-auto">
+        {list.data === undefined ? (
+          state.failure === null ? (
+            <SkeletonLines lines={10} className="p-4" />
+          ) : null
+        ) : events.length === 0 && !list.hasNextPage ? (
+          <Nothing filter={filter} onClear={clear} onFilter={change} />
+        ) : (
+          <>
+            <AuditTable
+              events={events}
+              grouped={groups > 1}
+              open={open}
+              onOpen={setOpen}
+              renderDetail={(event) => <Detail event={event} filter={filter} onFilter={change} />}
+            />
+            <End
+              found={events.length > 0}
+              filtered={Object.keys(filter).length > 0}
+              oldestKept={list.data.pages.at(-1)?.data.oldestKept ?? null}
+              loading={more.isLoading}
+              onMore={more.load}
+            />
+          </>
+        )}
+      </div>
+    </Page>
+  );
+}
+
+function Redact(): ReactElement | null {
+  const [isOpen, setOpen] = useState(false);
+  if (!administers(useConsole().session)) return null;
+  return (
+    <>
+      <Button look="quiet" onClick={() => setOpen(true)}>
+        <Eraser aria-hidden />
+        {auditText.redact}
+      </Button>
+      <Suspense>{isOpen ? <RedactDialog onClose={() => setOpen(false)} /> : null}</Suspense>
+    </>
+  );
+}
+
+function addressOf(filter: AuditFilter, live: boolean): string {
+  const parameters = new URLSearchParams();
+  for (const field of AUDIT_FIELDS) if (filter[field] !== undefined) parameters.set(field, filter[field]);
+  if (!live) parameters.set('live', 'off');
+  const query = parameters.toString();
+  return query === '' ? paths.audit : `${paths.audit}?${query}`;
+}
+
+/** Focuses the search when `/` is pressed, unless the reader is typing. */
+function useSearchShortcut() {
+  const field = useRef<HTMLInputElement>(null);
+  usePageKeys((event) => {
+    if (event.key !== '/' || !isForPage(event)) return;
+    event.preventDefault();
+    field.current?.focus();
+  });
+  return field;
+}
+
+function LiveSwitch({ on, onChange }: { readonly on: boolean; readonly onChange: (on: boolean) => void }): ReactElement {
+  const { connection, partial } = useLive();
+  const lost = on && (connection === 'lost' || partial);
+  return (
+    <Button
+      role="switch"
+      aria-checked={on}
+      onClick={() => onChange(!on)}
+      title={lost ? (connection === 'lost' ? auditText.lost : auditText.partial) : on ? auditText.liveOn : auditText.liveOff}
+      className={cx(on && !lost && 'border-ok/40 bg-ok-wash text-ok', lost && 'border-warn/40 bg-warn-wash text-warn')}
+    >
+      <Radio aria-hidden />
+      {auditText.live}
+    </Button>
+  );
+}
+
+/** Number of new events. They are only counted until the reader asks for them, so that the list does not move while somebody reads it. */
+function Fresh({ count, capped, onShow }: { readonly count: number; readonly capped: boolean; readonly onShow: () => void }): ReactElement {
+  return (
+    <output className={cx('block shrink-0 bg-surface', count > 0 && 'border-b')}>
+      {count === 0 ? null : (
+        <button
+          type="button"
+          onClick={onShow}
+          className="flex w-full items-center justify-center gap-2 bg-accent-wash px-4 py-1.5 text-sm font-medium text-accent hover:underline"
+        >
+          {auditText.fresh(count, capped)}
+          <span aria-hidden>·</span>
+          {auditText.showFresh}
+        </button>
+      )}
+    </output>
+  );
+}
+
+interface NothingProps {
+  readonly filter: AuditFilter;
+  readonly onClear: () => void;
+  readonly onFilter: (part: AuditFilter) => void;
+}
+
+function Nothing({ filter, onClear, onFilter }: NothingProps): ReactElement {
+  const filters = filterText(filter);
+  if (filters === '') return <EmptyState title={auditText.empty} lead={auditText.emptyHint} />;
+  return (
+    <EmptyState title={auditText.noMatch} lead={auditText.noMatchHint(filters)}>
+      <div className="flex flex-col items-center gap-3">
+        {NAMED_FIELDS.map((field) =>
+          filter[field] === undefined ? null : <Suggestions key={field} field={field} asked={filter[field]} onFilter={onFilter} />,
+        )}
+        <Button onClick={onClear}>{auditText.clear}</Button>
+      </div>
+    </EmptyState>
+  );
+}
+
+const SUGGESTED = 5;
+
+/** Similar names for a field in which only a complete name matches. */
+function Suggestions({
+  field,
+  asked,
+  onFilter,
+}: {
+  readonly field: NamedField;
+  readonly asked: string;
+  readonly onFilter: (part: AuditFilter) => void;
+}): ReactElement | null {
+  const { reader } = useConsole();
+  const { data } = useInfiniteQuery(auditQuery(reader, { search: asked }));
+  const names = namesLike(data?.pages.flatMap((page) => page.data.items) ?? [], field, asked).slice(0, SUGGESTED);
+  if (names.length === 0) return null;
+  return (
+    <div className="flex flex-wrap items-center justify-center gap-2 text-sm text-ink-soft">
+      {auditText.didYouMean(auditText[field])}
+      {names.map((name) => (
+        <Button key={name} size="sm" onClick={() => onFilter({ [field]: name })} className="font-mono">
+          {name}
+        </Button>
+      ))}
+    </div>
+  );
+}
+
+interface EndProps {
+  readonly found: boolean;
+  readonly filtered: boolean;
+  readonly oldestKept: string | null;
+  readonly loading: boolean;
+  readonly onMore: (() => void) | null;
+}
+
+function End({ found, filtered, oldestKept, loading, onMore }: EndProps): ReactElement {
+  return (
+    <div className="flex items-center gap-3 p-4 text-xs text-ink-faint sm:px-6">
+      {onMore === null ? (
+        <p>
+          {filtered ? auditText.endFiltered : auditText.end}
+          {oldestKept === null ? null : (
+            <>
+              {' '}
+              {auditText.kept} <Moment time={oldestKept} />
+            </>
+          )}
+        </p>
+      ) : (
+        <>
+          {found ? null : <p>{auditText.looking}</p>}
+          <Button size="sm" onClick={onMore} disabled={loading}>
+            {loading ? auditText.loadingMore : found ? auditText.more : auditText.lookOn}
+          </Button>
+        </>
+      )}
+    </div>
+  );
+}
+
+interface DetailProps {
+  readonly event: AuditEvent;
+  readonly filter: AuditFilter;
+  readonly onFilter: (part: AuditFilter) => void;
+}
+
+function Detail({ event, filter, onFilter }: DetailProps): ReactElement {
+  const { nonce } = useConsole();
+  const ofEntry = useChange(event);
+  const change = useDocumentChange(event) ?? ofEntry;
+  const { namespace, key } = event;
+  // Several people may have the same name, so people are filtered by their id.
+  const actor = event.actorEmail === undefined ? event.actor : (event.actorId ?? event.actor);
+  return (
+    <EventDetail
+      event={event}
+      change={change}
+      nonce={nonce}
+      actions={
+        <>
+          {namespace !== null && key !== null && filter.key !== key ? (
+            <Button size="sm" look="quiet" onClick={() => onFilter({ namespace, key })}>
+              {auditText.detail.onlyKey}
+            </Button>
+          ) : null}
+          {filter.actor === actor ? null : (
+            <Button size="sm" look="quiet" onClick={() => onFilter({ actor })}>
+              {auditText.detail.onlyActor}
+            </Button>
+          )}
+        </>
+      }
+    />
+  );
+}
+
+/** Returns both sides of the change that an event describes. */
+function useChange({ action, namespace, key, oldRevision, newRevision }: AuditEvent): Change {
+  const { reader } = useConsole();
+  const about = namespace !== null && key !== null && newRevision !== null;
+  const after = useQuery({ ...revisionQuery(reader, namespace ?? '', key ?? '', newRevision ?? 0), enabled: about });
+  const before = useQuery({
+    ...revisionQuery(reader, namespace ?? '', key ?? '', oldRevision ?? 0),
+    enabled: about && oldRevision !== null,
+  });
+  if (oldRevision !== null && (action === 'config.purged' || isConfmanError(before.error, 'revision-purged')))
+    return { kind: 'purged', revision: oldRevision };
+  if (!about) return { kind: 'none' };
+  if (isConfmanError(after.error, 'revision-purged')) return { kind: 'purged', revision: newRevision };
+  if (after.error !== null || before.error !== null) return { kind: 'gone' };
+  if (after.data === undefined || (oldRevision !== null && before.data === undefined)) return { kind: 'loading' };
+  return { kind: 'change', before: before.data?.data ?? null, after: after.data.data };
+}

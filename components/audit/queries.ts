@@ -1,0 +1,26 @@
+import { infiniteQueryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../lib/client/types.ts';
+import type { AuditList } from '../../lib/contract/schemas/audit.ts';
+import type { AuditFilter } from './filter.ts';
+import { keys } from '../shell/queries/keys.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import { failuresOf } from '../shell/queries/retry.ts';
+
+const PAGE = 100;
+
+/**
+ * Query for the audit events, newest first. All pages show the same state. They are never read again automatically, because new events
+ * arrive by the event stream.
+ */
+export function auditQuery(reader: Reader, filter: AuditFilter) {
+  return infiniteQueryOptions({
+    queryKey: keys.audit(filter),
+    initialPageParam: undefined as string | undefined,
+    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<AuditList>> =>
+      reader.client
+        .audit({ ...reader.options(failuresOf(client, queryKey)), ...filter, subtree: true, limit: PAGE, cursor: pageParam, signal })
+        .page(),
+    getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
+    refetchOnWindowFocus: false,
+  });
+}

@@ -1,0 +1,86 @@
+'use client';
+
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { useSearchParams } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { readState } from '../shell/reads/read-state.ts';
+import { useLoadMore } from '../shell/queries/use-load-more.ts';
+import { requestsText } from '../catalogue/requests.ts';
+import { EmptyState } from '../ui/empty-state.tsx';
+import { EnvironmentBadge } from '../policies/environment.tsx';
+import { paths } from '../shell/paths.ts';
+import { RequestBadges } from './request-badges.tsx';
+import { Ago } from '../ui/time.tsx';
+import { Button } from '../ui/button.tsx';
+import { LinkTabs } from '../ui/link-tabs.tsx';
+import { Link } from '../ui/link.tsx';
+import { Page, Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { useHydrated } from '../ui/use-hydrated.ts';
+import { requestsQuery } from './queries.ts';
+
+const FILTERS = ['waiting', 'open', 'draft', 'published', 'closed'] as const;
+
+/** The inbox of change requests. */
+export function InboxPage(): ReactElement {
+  const { reader } = useConsole();
+  const asked = useSearchParams().get('show');
+  const waiting = useInfiniteQuery(requestsQuery(reader, 'waiting')).data?.pages[0]?.data.items.length;
+  const hydrated = useHydrated();
+  const filter = FILTERS.find((each) => each === asked) ?? (hydrated && waiting === 0 ? 'open' : 'waiting');
+  const options = requestsQuery(reader, filter);
+  const list = useInfiniteQuery(options);
+  const more = useLoadMore(list, options.queryKey);
+  const requests = hydrated ? list.data?.pages.flatMap(({ data }) => data.items) : undefined;
+  return (
+    <Page
+      title={requestsText.title}
+      lead={requestsText.lead}
+      below={
+        <LinkTabs
+          label={requestsText.title}
+          className="-mb-3 border-b-0"
+          tabs={FILTERS.map((each) => ({
+            href: `${paths.requests}?show=${each}`,
+            label: requestsText.filters[each],
+            current: each === filter,
+          }))}
+        />
+      }
+    >
+      <ReadNotices state={readState(list, null)} queryKey={options.queryKey} data={list.data} />
+      {requests === undefined ? (
+        <SkeletonLines />
+      ) : requests.length === 0 ? (
+        <EmptyState title={requestsText.empty} lead={requestsText.emptyHint} />
+      ) : (
+        <Panel flush>
+          <ul className="divide-y">
+            {requests.map((request) => (
+              <li key={paths.request(request)}>
+                <Link href={paths.request(request)} className="flex flex-col gap-1 px-4 py-3 -outline-offset-2 hover:bg-ink/4">
+                  <span className="flex flex-wrap items-center gap-2">
+                    <span className="min-w-0 font-medium break-words">{request.title}</span>
+                    <RequestBadges request={request} />
+                    <EnvironmentBadge namespace={request.namespace} />
+                  </span>
+                  <span className="text-xs break-words text-ink-soft">
+                    {request.namespace} #{request.number} · {request.author.name} · <Ago time={request.createdAt} /> ·{' '}
+                    {requestsText.size(request.changeCount, request.commentCount)}
+                  </span>
+                </Link>
+              </li>
+            ))}
+          </ul>
+        </Panel>
+      )}
+      {more.load === null ? null : (
+        <Button className="mt-3" disabled={more.isLoading} onClick={more.load}>
+          {requestsText.more}
+        </Button>
+      )}
+    </Page>
+  );
+}

@@ -1,0 +1,38 @@
+import { GitPullRequest } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { isActive } from '../../lib/contract/rollouts.ts';
+import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
+import { requestsText } from '../catalogue/requests.ts';
+import { leafOf } from '../../lib/changes/stages.ts';
+import { paths } from '../shell/paths.ts';
+import { Link } from '../ui/link.tsx';
+import { RequestBadges } from './request-badges.tsx';
+
+const SHOWN_MAX = 3;
+
+/** Links to the open change requests of a table's namespaces. Rollouts come first, because some clients already run their values. */
+export function OpenRequests({ requests }: { readonly requests: readonly RequestSummary[] }): ReactElement {
+  const sorted = requests.toSorted((a, b) => Number(isActive(b.rollout?.state)) - Number(isActive(a.rollout?.state)));
+  const row = 'flex min-h-8 items-center gap-2 px-4 text-sm -outline-offset-2 hover:bg-ink/4';
+  return (
+    <nav aria-label={requestsText.openHere} className="shrink-0 border-t bg-ground">
+      {sorted.slice(0, SHOWN_MAX).map((request) => (
+        <Link key={paths.request(request)} href={paths.request(request)} className={row}>
+          <GitPullRequest className="size-3.5 shrink-0 text-accent" aria-hidden />
+          <span className="truncate">
+            <span className="font-medium">
+              {leafOf(request.namespace)} #{request.number}
+            </span>{' '}
+            {request.title}
+          </span>
+          <RequestBadges request={request} />
+        </Link>
+      ))}
+      {sorted.length > SHOWN_MAX ? (
+        <Link href={`${paths.requests}?show=open`} className={row}>
+          {requestsText.moreOpen(sorted.length - SHOWN_MAX)}
+        </Link>
+      ) : null}
+    </nav>
+  );
+}

@@ -1,0 +1,251 @@
+'use client';
+
+import { Ellipsis, MessageSquare, Pencil, X, Eye } from 'lucide-react';
+import type { ReactElement, ReactNode } from 'react';
+import { useState } from 'react';
+import { SchemaHint } from '../entries/editor/schema-hint.tsx';
+import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { restrictedText } from '../catalogue/restricted.ts';
+import { mayReveal } from '../../lib/contract/restricted.ts';
+import { text } from '../catalogue.ts';
+import { changeText } from '../catalogue/change.ts';
+import { entryText } from '../catalogue/entry.ts';
+import { requestsText } from '../catalogue/requests.ts';
+import { EditList } from '../entries/review/edit-list.tsx';
+import type { Edit } from '../../lib/changes/edit.ts';
+import { storedOf } from '../../lib/changes/edit.ts';
+import { Secret } from '../policies/secret-masking.tsx';
+import { CodeEditor } from '../ui/editor/code-editor.tsx';
+import { ConflictDialog } from '../entries/editor/conflict-dialog.tsx';
+import { Button } from '../ui/button.tsx';
+import { fieldText, TextArea } from '../ui/field.tsx';
+import type { MenuPart } from '../ui/menu.tsx';
+import { Menu } from '../ui/menu.tsx';
+import { useNonce } from '../ui/nonce.tsx';
+import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
+import type { EntryType } from '../../lib/contract/model.ts';
+import type { ChangeRequest, RequestEdit } from '../../lib/contract/schemas/change-requests.ts';
+import { currentEntries } from '../entries/queries/change.ts';
+import { StepDialog, StepError } from './step-dialog.tsx';
+import type { RequestProps } from './use-request-step.ts';
+import { useRequestStep } from './use-request-step.ts';
+import { RevealedChanges } from './revealed-changes.tsx';
+
+const words = requestsText;
+
+type Change = ChangeRequest['changes'][number];
+type Operation = NonNullable<RequestEdit['operations']>[number];
+interface Open {
+  readonly kind: 'comment' | 'edit' | 'resolve' | 'reveal';
+  readonly change: Change;
+}
+
+function editOf(
+  { namespace, outOfDate, allowed }: ChangeRequest,
+  { op, key, base, value, type, description, revision, restricted, purged, basePurged }: Change,
+): Edit {
+  // A base that is no longer available must not look like a new key.
+  const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, purged: basePurged, value: '…', type: type ?? 'text' }) };
+  const warning =
+    allowed.includes('edit') && outOfDate.includes(key)
+      ? words.changedSince
+      : revision > 0 && base === null && restricted !== true && basePurged !== true
+        ? words.noBase
+        : undefined;
+  return {
+    namespace,
+    key,
+    before,
+    after: op === 'delete' ? null : op === 'describe' ? before : { restricted, purged, value: value ?? '', type: type ?? 'text' },
+    description: description ?? undefined,
+    warning,
+  };
+}
+
+function operationFor({ op, key, revision, value, type, description }: Change): Operation {
+  if (op === 'put') return { op, key, revision, value: value ?? '', type: type ?? undefined, description: description ?? undefined };
+  return op === 'delete' ? { op, key, revision } : { op, key, revision, description: description ?? '' };
+}
+
+/** The diff of a change request, where single changes are commented on, edited, merged or removed. */
+export function RequestChanges(props: RequestProps): ReactElement {
+  const { request, iteration } = props;
+  const { error, run } = useRequestStep(props);
+  const [open, setOpen] = useState<Open | null>(null);
+  const reveals = mayReveal(useConsole().session.grants, request.namespace);
+  const edits = request.allowed.includes('edit');
+  const onClose = (): void => setOpen(null);
+  // A request cannot be empty.
+  const drop = (key: string): void =>
+    run(async (api) =>
+      request.changes.length === 1
+        ? api.close(request, { iteration })
+        : api.edit(request, { iteration, operations: [{ op: 'drop', key }] }),
+    );
+  const renderActions = ({ key }: Edit): ReactNode => {
+    const change = request.changes.find((each) => each.key === key);
+    if (change === undefined) return null;
+    const parts: MenuPart[] = [
+      { kind: 'action', label: words.comment, Icon: MessageSquare, onChoose: () => setOpen({ kind: 'comment', change }) },
+    ];
+    if (reveals && change.restricted === true)
+      parts.push({ kind: 'action', label: restrictedText.reveal, Icon: Eye, onChoose: () => setOpen({ kind: 'reveal', change }) });
+    if (edits && change.op === 'put')
+      parts.push({ kind: 'action', label: words.editValue, Icon: Pencil, onChoose: () => setOpen({ kind: 'edit', change }) });
+    if (edits && request.changes.length > 1) parts.push({ kind: 'action', label: words.drop, Icon: X, onChoose: () => drop(key) });
+    return (
+      <span className="-my-1 ml-auto flex gap-1 self-center">
+        {edits && request.outOfDate.includes(key) ? (
+          <Button size="sm" look="primary" aria-label={words.resolveKey(key)} onClick={() => setOpen({ kind: 'resolve', change })}>
+            {words.resolve}
+          </Button>
+        ) : null}
+        <Menu
+          parts={parts}
+          trigger={
+            <Button size="icon-sm" look="quiet" aria-label={text.table.actionsFor(key)}>
+              <Ellipsis aria-hidden />
+            </Button>
+          }
+        />
+      </span>
+    );
+  };
+  return (
+    <>
+      <StepError error={error} />
+      <EditList
+        namespace={request.namespace}
+        edits={request.changes.map((change) => editOf(request, change))}
+        renderActions={renderActions}
+      />
+      {open?.kind === 'comment' ? (
+        <StepDialog
+          {...props}
+          title={words.commentOn(open.change.key)}
+          submit={words.comment}
+          onClose={onClose}
+          call={async (api, form) => api.comment(request, { iteration, key: open.change.key, text: fieldText(form, 'text') })}
+        >
+          <TextArea required name="text" aria-label={words.comment} rows={4} maxLength={COMMENT_CHARS_MAX} />
+        </StepDialog>
+      ) : null}
+      {open?.kind === 'reveal' ? <RevealedChanges request={request} editOf={editOf} onClose={onClose} /> : null}
+      {open?.kind === 'edit' ? <EditChange {...props} change={open.change} onClose={onClose} /> : null}
+      {open?.kind === 'resolve' ? (
+        <ResolveChange
+          {...props}
+          change={open.change}
+          onClose={onClose}
+          onDrop={() => {
+            drop(open.change.key);
+            onClose();
+          }}
+        />
+      ) : null}
+    </>
+  );
+}
+
+interface ChangeProps extends RequestProps {
+  readonly change: Change;
+  readonly onClose: () => void;
+}
+
+function EditChange({ change, error = null, ...props }: ChangeProps & { readonly error?: Error | null }): ReactElement {
+  const { request, iteration } = props;
+  const nonce = useNonce();
+  const [value, setValue] = useState(change.value ?? '');
+  const type = change.type ?? 'text';
+  return (
+    <StepDialog
+      {...props}
+      title={change.key}
+      lead={words.voids}
+      submit={entryText.review.save}
+      call={async (api) => {
+        if (change.restricted === true && value === '') throw new Error(restrictedText.enterAgain);
+        return api.edit(request, { iteration, operations: [operationFor({ ...change, value })] });
+      }}
+    >
+      {change.restricted === true ? <p className="text-sm text-ink-soft">{restrictedText.enterAgain}</p> : null}
+      <StepError error={value === change.value ? error : null} />
+      <div className="flex h-64 flex-col overflow-hidden rounded-md border">
+        <Secret namespace={request.namespace} entryKey={change.key} values={[change.value]}>
+          <CodeEditor
+            value={value}
+            type={type}
+            readOnly={false}
+            label={entryText.entry.valueLabel}
+            nonce={nonce}
+            takesFocus
+            onChange={setValue}
+            onFault={() => undefined}
+            onSave={() => document.activeElement?.closest('form')?.requestSubmit()}
+          />
+        </Secret>
+      </div>
+      <SchemaHint namespace={request.namespace} entryKey={change.key} content={{ value, type }} />
+    </StepDialog>
+  );
+}
+
+/** Merges an out-of-date change with the current entry. The result is a new iteration. */
+function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly onDrop: () => void }): ReactElement | null {
+  const { request, iteration, onClose } = props;
+  const { namespace } = request;
+  const { key } = change;
+  const nonce = useNonce();
+  const { pending, error, run } = useRequestStep(props);
+  const [message, setMessage] = useState('');
+  const [merged, setMerged] = useState<Change | null>(null);
+  const { data, notice } = useSnapshot(async (reader) => currentEntries(reader, [{ namespace, key }]));
+  const theirs = data?.[0];
+  if (theirs === undefined) return notice;
+  // The merged text stays editable if it could not be saved.
+  if (merged !== null && !pending) return <EditChange {...props} change={merged} error={error} />;
+  const rebased: Change = { ...change, revision: theirs?.revision ?? 0, base: theirs && storedOf(theirs) };
+  const { before, after } = editOf(request, change);
+  if (change.op !== 'put' || after === null) {
+    const operation: Operation = theirs === null ? { op: 'drop', key } : operationFor(rebased);
+    return (
+      <StepDialog
+        {...props}
+        title={words.resolveKey(key)}
+        lead={words.voids}
+        submit={theirs === null ? words.drop : words.keep}
+        call={async (api) => api.edit(request, { iteration, operations: [operation] })}
+      >
+        {theirs === null ? changeText.deletedSince : <EditList namespace={namespace} edits={[editOf(request, rebased)]} />}
+      </StepDialog>
+    );
+  }
+  // Values that were not read cannot be merged.
+  if (change.restricted === true || theirs?.restricted === true) return <EditChange {...props} change={rebased} />;
+  const save = (value: string, type: EntryType): void => {
+    run(async (api) => {
+      try {
+        const receipt = await api.edit(request, { iteration, operations: [operationFor({ ...rebased, value, type })] });
+        return message.trim() === '' ? receipt : await api.comment(request, { iteration: receipt.data.iteration, key, text: message });
+      } catch (failure) {
+        setMerged({ ...rebased, value, type });
+        throw failure;
+      }
+    }, onClose);
+  };
+  return (
+    <ConflictDialog
+      namespace={namespace}
+      draft={{ ...after, base: before, newer: null }}
+      theirs={theirs}
+      nonce={nonce}
+      message={message}
+      onMessage={setMessage}
+      onClose={onClose}
+      onSave={save}
+      onEdit={(value, type) => setMerged({ ...rebased, value, type })}
+      onTakeTheirs={onDrop}
+    />
+  );
+}

@@ -1,0 +1,203 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { Check } from 'lucide-react';
+import type { ReactElement, ReactNode } from 'react';
+import { useState } from 'react';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { readState } from '../shell/reads/read-state.ts';
+import { entryText } from '../catalogue/entry.ts';
+import { requestsText } from '../catalogue/requests.ts';
+import { serviceText } from '../catalogue/service.ts';
+import { paths } from '../shell/paths.ts';
+import { RequestBadges } from './request-badges.tsx';
+import { RequestTimeline } from './request-timeline.tsx';
+import { Ago } from '../ui/time.tsx';
+import { Button } from '../ui/button.tsx';
+import { Field, fieldText, TextArea } from '../ui/field.tsx';
+import { Link } from '../ui/link.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { Page, Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { RequestName } from '../../lib/client/resources/change-requests.ts';
+import { COMMENT_CHARS_MAX, TITLE_CHARS_MAX } from '../../lib/contract/change-requests.ts';
+import type { ChangeRequest, RequestReview } from '../../lib/contract/schemas/change-requests.ts';
+import { requestQuery } from './queries.ts';
+import { VersionLine } from '../entries/version-line.tsx';
+import { RequestActions } from './request-actions.tsx';
+import { RequestChanges } from './request-changes.tsx';
+import { RequestDetails } from './request-details.tsx';
+import { RequestRollout } from './request-rollout.tsx';
+import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
+import type { RequestProps } from './use-request-step.ts';
+import { useRequestStep } from './use-request-step.ts';
+
+const words = requestsText;
+
+/** Page of one change request. */
+export function RequestPage(name: RequestName): ReactElement {
+  const options = requestQuery(useConsole().reader, name);
+  const query = useQuery(options);
+  const notices = <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={query.data} />;
+  if (query.data === undefined)
+    return (
+      <Page title={`${name.namespace} #${name.number}`}>
+        {notices}
+        {query.isError ? null : <SkeletonLines lines={6} />}
+      </Page>
+    );
+  return (
+    <>
+      <LoadedRequest request={query.data.data} notices={notices} />
+      <footer>
+        <VersionLine read={query.data.meta} namespaces={[name.namespace]}>
+          {false}
+        </VersionLine>
+      </footer>
+    </>
+  );
+}
+
+function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; readonly notices: ReactNode }): ReactElement {
+  const { session } = useConsole();
+  const { namespace, title, description } = request;
+  const [read, setRead] = useState(request.iteration);
+  const [editing, setEditing] = useState(false);
+  const editedByOthers =
+    read < request.iteration &&
+    request.steps
+      .filter(({ kind }) => kind === 'edit')
+      .slice(read - request.iteration)
+      .some(({ actor }) => actor.id !== session.actor.id);
+  const iteration = editedByOthers ? read : request.iteration;
+  const props = { request, iteration };
+  return (
+    <Page
+      title={
+        <>
+          {title} <span className="font-normal text-ink-faint">#{request.number}</span>
+        </>
+      }
+      beside={<RequestBadges request={request} />}
+      lead={
+        <>
+          {request.author.name} · <Ago time={request.createdAt} /> ·{' '}
+          <Link href={paths.namespace(namespace)} className="underline underline-offset-2">
+            {namespace}
+          </Link>
+        </>
+      }
+      actions={
+        request.allowed.includes('edit') ? (
+          <Button aria-label={words.editTitle} onClick={() => setEditing(true)}>
+            {words.edit}
+          </Button>
+        ) : undefined
+      }
+    >
+      <div className="grid grid-cols-1 items-start gap-4 lg:grid-cols-[minmax(0,1fr)_18rem]">
+        <div className="flex flex-col gap-4">
+          {notices}
+          {editedByOthers ? (
+            <Notice
+              look="warn"
+              live="assertive"
+              title={words.edited}
+              actions={
+                <Button size="sm" onClick={() => setRead(request.iteration)}>
+                  {words.seen}
+                </Button>
+              }
+            />
+          ) : null}
+          <RequestActions {...props} />
+          {request.rollout === undefined ? null : <RequestRollout {...props} />}
+          {description === '' ? null : (
+            <Panel>
+              <p className="text-sm break-words whitespace-pre-wrap">{description}</p>
+            </Panel>
+          )}
+          <RequestChanges {...props} />
+          <Panel title={words.activity}>
+            <RequestTimeline steps={request.steps} />
+            <CommentBox {...props} />
+          </Panel>
+        </div>
+        <RequestDetails {...props} />
+      </div>
+      {editing ? (
+        <StepDialog
+          {...props}
+          title={words.editTitle}
+          lead={words.voids}
+          submit={entryText.review.save}
+          onClose={() => setEditing(false)}
+          call={async (api, form) =>
+            api.edit(request, { iteration, title: fieldText(form, 'title'), description: fieldText(form, 'description') })
+          }
+        >
+          <RequiredField label={words.titleField} name="title" maxLength={TITLE_CHARS_MAX} defaultValue={title} />
+          <Field label={serviceText.entry.description}>
+            {(control) => <TextArea {...control} name="description" rows={5} maxLength={COMMENT_CHARS_MAX} defaultValue={description} />}
+          </Field>
+        </StepDialog>
+      ) : null}
+    </Page>
+  );
+}
+
+function CommentBox(props: RequestProps): ReactElement {
+  const { request, iteration } = props;
+  const { actor } = useConsole().session;
+  const { error, run } = useRequestStep(props);
+  const [typed, setTyped] = useState('');
+  const wrote = request.steps.some((step) => (step.kind === 'create' || step.kind === 'edit') && step.actor.id === actor.id);
+  const mine = request.reviews.find(({ reviewer }) => reviewer.id === actor.id)?.verdict;
+  const review = (verdict: RequestReview['verdict']): void =>
+    run(
+      async (api) => api.review(request, { iteration, verdict, text: typed.trim() }),
+      () => setTyped(''),
+    );
+  return (
+    <div className="mt-4 flex flex-col gap-2">
+      <TextArea
+        aria-label={words.comment}
+        placeholder={words.comment}
+        rows={2}
+        maxLength={COMMENT_CHARS_MAX}
+        value={typed}
+        onChange={(event) => setTyped(event.target.value)}
+      />
+      <StepError error={error} />
+      <div className="flex flex-wrap items-center justify-end gap-2">
+        {request.state === 'open' && request.requirements.length > 0 && (wrote || actor.kind !== 'person') ? (
+          <p className="mr-auto text-xs text-ink-soft">{wrote ? words.ownRequest : words.usersOnly}</p>
+        ) : null}
+        <Button
+          disabled={typed.trim() === ''}
+          onClick={() =>
+            run(
+              async (api) => api.comment(request, { iteration, text: typed.trim() }),
+              () => setTyped(''),
+            )
+          }
+        >
+          {words.comment}
+        </Button>
+        {mine !== undefined && request.state === 'open' ? <Button onClick={() => review('withdraw')}>{words.withdraw}</Button> : null}
+        {request.allowed.includes('review') ? (
+          <>
+            {mine === 'request-changes' ? null : <Button onClick={() => review('request-changes')}>{words.requestChanges}</Button>}
+            {mine === 'approve' ? null : (
+              <Button look="primary" onClick={() => review('approve')}>
+                <Check aria-hidden />
+                {words.approve}
+              </Button>
+            )}
+          </>
+        ) : null}
+      </div>
+    </div>
+  );
+}

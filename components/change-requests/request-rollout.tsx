@@ -1,0 +1,127 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { useConsole } from '../shell/console-provider.tsx';
+import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
+import { changeText } from '../catalogue/change.ts';
+import { requestsText } from '../catalogue/requests.ts';
+import { rolloutsText } from '../catalogue/rollouts.ts';
+import { RolloutInstances, RolloutStages } from '../rollouts/rollout-progress.tsx';
+import { Button } from '../ui/button.tsx';
+import { fieldText } from '../ui/field.tsx';
+import { Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { RolloutAction } from '../../lib/contract/rollouts.ts';
+import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import { rolloutQuery } from './queries.ts';
+import type { StepDialogProps } from './step-dialog.tsx';
+import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
+import type { RequestProps } from './use-request-step.ts';
+import { useRequestStep } from './use-request-step.ts';
+
+const words = rolloutsText;
+
+/** The latest rollout of a change request: what it waits for, its stages and its instances. */
+export function RequestRollout(props: RequestProps): ReactElement {
+  const { data, error } = useQuery(rolloutQuery(useConsole().reader, props.request));
+  const rollout = data?.data;
+  const remainingMs = rollout?.bakeRemainingMs ?? 0;
+  return (
+    <Panel title={words.title}>
+      <div className="flex flex-col gap-4">
+        <StepError error={error} />
+        {rollout === undefined ? (
+          <SkeletonLines lines={3} />
+        ) : (
+          <>
+            <div className="flex flex-wrap items-center gap-2">
+              <p className="mr-auto min-w-0 text-sm break-words first-letter:uppercase">
+                <output>{rollout.status}</output>
+                {remainingMs > 0 ? <span className="text-ink-soft"> · {words.remaining(remainingMs)}</span> : null}
+              </p>
+              {props.request.allowed.includes('close') ? <RolloutControls {...props} rollout={rollout} /> : null}
+            </div>
+            <RolloutStages rollout={rollout} />
+            <RolloutInstances rollout={rollout} />
+          </>
+        )}
+      </div>
+    </Panel>
+  );
+}
+
+function actionsOf({ state, cause }: Rollout): readonly RolloutAction[] {
+  if (state === 'running') return ['advance', 'pause', 'rollback'];
+  if (state !== 'paused') return [];
+  return cause === 'unaffected' ? ['advance', 'resume', 'rollback'] : ['resume', 'rollback'];
+}
+
+function RolloutControls({ rollout, ...props }: RequestProps & { readonly rollout: Rollout }): ReactElement {
+  const { request } = props;
+  const { id, plan, state } = rollout;
+  const { pending, error, run } = useRequestStep(props);
+  const [asking, setAsking] = useState(false);
+  const isRequired = useRolloutPreviews([request.namespace]).get(request.namespace)?.required === true;
+  const needsReason = (action: RolloutAction): boolean =>
+    action === 'advance' && isRequired && plan.bake !== 'manual' && state === 'running';
+  return (
+    <>
+      {actionsOf(rollout)
+        .filter((action) => !needsReason(action) || request.allowed.includes('emergency'))
+        .map((action) => (
+          <Button
+            key={action}
+            size="sm"
+            look={action === 'rollback' ? 'danger' : undefined}
+            aria-disabled={pending}
+            onClick={() => (needsReason(action) ? setAsking(true) : run(async (api) => api.controlRollout(request, { id, action })))}
+          >
+            {words.actions[action]}
+          </Button>
+        ))}
+      <div className="basis-full empty:hidden">
+        <StepError error={error} />
+      </div>
+      {asking ? (
+        <StepDialog
+          {...props}
+          title={words.actions.advance}
+          lead={words.emergencyLead}
+          submit={words.actions.advance}
+          onClose={() => setAsking(false)}
+          call={async (api, form) => api.controlRollout(request, { id, action: 'advance', emergency: fieldText(form, 'reason') })}
+        >
+          <RequiredField label={requestsText.reason} name="reason" />
+        </StepDialog>
+      ) : null}
+    </>
+  );
+}
+
+interface StartProps extends RequestProps {
+  readonly preview: RolloutPreview;
+  /** Whether the name of the namespace has to be typed. */
+  readonly guarded: boolean;
+  readonly onClose: () => void;
+}
+
+/** Asks for the plan of a rollout, and starts it. */
+export function StartRolloutDialog({ preview: { plan, required, instances, otherReaders }, guarded, ...props }: StartProps): ReactElement {
+  const { request, iteration } = props;
+  const call: StepDialogProps['call'] = async (api, form) => {
+    const rollout = { stages: fieldText(form, 'stages').split(',').map(Number), bake: fieldText(form, 'bake') };
+    return api.publish(request, { iteration, whenApproved: true, rollout }, { confirm: guarded ? fieldText(form, 'name') : undefined });
+  };
+  const lead = `${words.audience(instances, otherReaders)} ${request.approved ? '' : words.afterApproval}`;
+  return (
+    <StepDialog {...props} title={words.start} lead={lead} submit={words.start} call={call}>
+      <RequiredField label={words.stagesField} name="stages" defaultValue={plan.stages.join(', ')} readOnly={required} />
+      <RequiredField label={words.bakeField} name="bake" defaultValue={plan.bake} readOnly={required} />
+      {guarded ? (
+        <RequiredField label={changeText.confirm(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
+      ) : null}
+    </StepDialog>
+  );
+}

@@ -1,0 +1,281 @@
+'use client';
+
+import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { Download, Plus } from 'lucide-react';
+import { Link } from '../ui/link.tsx';
+import type { ReactElement } from 'react';
+import { Suspense, useEffect, useState, useSyncExternalStore } from 'react';
+import { clusterText } from '../catalogue/cluster.ts';
+import { membersText } from '../catalogue/members.ts';
+import { GroupsOverview } from './groups-overview.tsx';
+import { JoinProgress } from './join-progress.tsx';
+import { joiningNodes } from './joining.ts';
+import { LagCharts } from './lag-charts.tsx';
+import { ReplicationDiagram } from './replication-diagram.tsx';
+import { NodeTable, ReplicaTable } from './replica-table.tsx';
+import { firstGroup } from '../shell/live/cluster-summary.ts';
+import { timelineOf } from './timeline.ts';
+import { TimelineList } from './timeline-list.tsx';
+import { HealthCard } from './health-card.tsx';
+import { paths } from '../shell/paths.ts';
+import { ageText, useNow } from '../ui/time.tsx';
+import { Button, buttonStyle } from '../ui/button.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { Page, Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
+import { clusterAuditQuery, encryptionQuery, journalsQuery } from './queries.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import type { LiveState } from '../shell/live/live-stream.ts';
+import { useLive } from '../shell/live/live-provider.tsx';
+import { useMayAct } from '../shell/use-may-act.ts';
+import { useVisible } from '../ui/use-visible.ts';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
+
+const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
+const TransferDialog = lazyPart(async () => (await import('./transfer-leadership-dialog.tsx')).TransferDialog);
+const AddDialog = lazyPart(async () => (await import('./add-node-dialog.tsx')).AddDialog);
+const RemoveDialog = lazyPart(async () => (await import('./remove-node-dialog.tsx')).RemoveDialog);
+
+/** A change of members whose dialog is open. */
+type MemberWork = { readonly kind: 'add' } | { readonly kind: 'replace' | 'remove'; readonly node: string };
+
+/** Time for which the picture shows that an entry was committed. */
+const BUSY_MS = 2_000;
+
+/** Page with the state of the cluster, its history, and actions on it. */
+export function ClusterPage(): ReactElement {
+  const live = useLive();
+  const now = useNow(1000);
+  const nowMs = Math.max(now, live.statusAtMs ?? 0);
+  const [groupId, setGroupId] = useState('default');
+  const [backingUp, setBackingUp] = useState(false);
+  const mayAct = useMayAct();
+  const { status } = live;
+  const group = status === null ? undefined : (status.groups.find(({ id }) => id === groupId) ?? firstGroup(status));
+  const ageMs = live.statusAtMs === null ? null : nowMs - live.statusAtMs;
+  return (
+    <Page
+      title={clusterText.title}
+      beside={
+        ageMs === null ? undefined : (
+          <span className="tnum text-xs text-ink-faint">
+            {live.connection === 'live' && ageMs < 3000 ? clusterText.live : clusterText.asOf(ageText(ageMs))}
+          </span>
+        )
+      }
+      actions={
+        mayAct ? (
+          <Button onClick={() => setBackingUp(true)}>
+            <Download aria-hidden />
+            {clusterText.backup.action}
+          </Button>
+        ) : null
+      }
+    >
+      <div className="flex flex-col gap-4">
+        {live.connection === 'lost' ? (
+          <Notice look="warn" live="polite" title={clusterText.lostTitle}>
+            {clusterText.lostBody(ageText(ageMs ?? 0))}
+          </Notice>
+        ) : null}
+        {status === null ? <Unknown /> : <HealthCard status={status} live={live.connection === 'live'} />}
+        {status === null || status.groups.length < 2 || group === undefined ? null : (
+          <Panel
+            title={clusterText.groups}
+            flush
+            actions={
+              <Link href={paths.shards()} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
+                {clusterText.toShards}
+              </Link>
+            }
+          >
+            <GroupsOverview status={status} chosen={group.id} onChoose={setGroupId} />
+            <p className="px-4 py-2.5 text-xs text-ink-faint">{clusterText.groupsHint}</p>
+          </Panel>
+        )}
+        {status === null || group === undefined ? null : (
+          <GroupView key={group.id} status={status} group={group} live={live} nowMs={nowMs} />
+        )}
+      </div>
+      {backingUp ? (
+        <Suspense>
+          <BackupDialog onClose={() => setBackingUp(false)} />
+        </Suspense>
+      ) : null}
+    </Page>
+  );
+}
+
+function Unknown(): ReactElement {
+  return (
+    <Panel title={clusterText.unknownTitle}>
+      <p className="mb-4 text-sm text-ink-soft">{clusterText.unknownBody}</p>
+      <SkeletonLines lines={8} />
+    </Panel>
+  );
+}
+
+function GroupView({
+  status,
+  group,
+  live,
+  nowMs,
+}: {
+  readonly status: ClusterStatus;
+  readonly group: GroupStatus;
+  readonly live: LiveState;
+  readonly nowMs: number;
+}): ReactElement {
+  const mayAct = useMayAct();
+  const visible = useVisible();
+  const busy = useBusy(group, nowMs);
+  const [handTo, setHandTo] = useState<string | null>(null);
+  const seenIndex = useSeenIndex(group.id);
+  const nodes = status.nodes.map(({ id }) => id);
+  return (
+    <>
+      <Panel title={clusterText.picture.title}>
+        <ReplicationDiagram status={status} group={group} seenIndex={seenIndex} busy={busy} />
+      </Panel>
+      <Panel title={clusterText.replicas.title} flush>
+        <ReplicaTable status={status} group={group} onMakeLeader={mayAct ? setHandTo : null} />
+        <p className="px-4 py-2.5 text-xs text-ink-faint">
+          {clusterText.replicas.hint} {mayAct ? null : clusterText.adminOnly}
+        </p>
+      </Panel>
+      <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} />
+      <Members status={status} mayAct={mayAct} />
+      <Encryption />
+      <Timeline status={status} group={group} />
+      {handTo === null ? null : (
+        <Suspense>
+          <TransferDialog group={group.id} from={group.leader} to={handTo} onClose={() => setHandTo(null)} />
+        </Suspense>
+      )}
+    </>
+  );
+}
+
+function Encryption(): ReactElement {
+  const { data, error } = useQuery(encryptionQuery(useConsole().reader));
+  const fallback = error === null ? <SkeletonLines lines={3} /> : <p className="text-sm text-ink-soft">{error.message}</p>;
+  return <EncryptionPanel status={error === null ? data : undefined} fallback={fallback} />;
+}
+
+/** The nodes, the progress of newly added ones, and actions for administrators. */
+function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly mayAct: boolean }): ReactElement {
+  const { command } = useConsole();
+  const [work, setWork] = useState<MemberWork | null>(null);
+  const close = (): void => setWork(null);
+  return (
+    <>
+      {joiningNodes(status).map((joining) => (
+        <Panel key={joining.node} title={membersText.joining.title(joining.node, joining.replaces)}>
+          <JoinProgress
+            status={status}
+            joining={joining}
+            door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
+            program={command}
+          />
+          {joining.behind === 0 ? <p className="mt-3 text-xs text-ink-faint">{membersText.joining.reserve}</p> : null}
+        </Panel>
+      ))}
+      <Panel
+        title={clusterText.nodes.title}
+        flush
+        actions={
+          mayAct ? (
+            <Button size="sm" onClick={() => setWork({ kind: 'add' })}>
+              <Plus aria-hidden />
+              {membersText.add}
+            </Button>
+          ) : undefined
+        }
+      >
+        <NodeTable
+          status={status}
+          actions={
+            mayAct
+              ? { onReplace: (node) => setWork({ kind: 'replace', node }), onRemove: (node) => setWork({ kind: 'remove', node }) }
+              : null
+          }
+        />
+      </Panel>
+      {work === null ? null : (
+        <Suspense>
+          {work.kind === 'remove' ? (
+            <RemoveDialog status={status} node={work.node} onClose={close} />
+          ) : (
+            <AddDialog status={status} replaces={work.kind === 'add' ? null : work.node} onClose={close} />
+          )}
+        </Suspense>
+      )}
+    </>
+  );
+}
+
+/**
+ * Returns the index of the newest entry in a group that this browser has seen. The server does not know it, and the first render in the
+ * browser must be the same as the server's.
+ */
+function useSeenIndex(group: string): number | null {
+  const { reader } = useConsole();
+  return useSyncExternalStore(
+    // There is nothing to subscribe to. The index is read again with every status, which is often enough.
+    () => () => undefined,
+    () => {
+      const seen = reader.client.session.token.find(({ group: id }) => id === group);
+      return seen === undefined ? null : Number(seen.index);
+    },
+    () => null,
+  );
+}
+
+/** Returns whether an entry was committed just now, by this browser's clock. */
+function useBusy(group: GroupStatus, nowMs: number): boolean {
+  const [last, setLast] = useState({ id: group.id, commit: group.commitIndex, atMs: 0 });
+  if (last.id !== group.id || last.commit !== group.commitIndex)
+    setLast({ id: group.id, commit: group.commitIndex, atMs: last.id === group.id ? nowMs : 0 });
+  return nowMs - last.atMs < BUSY_MS;
+}
+
+function Timeline({ status, group }: { readonly status: ClusterStatus; readonly group: GroupStatus }): ReactElement {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const nodes = status.nodes.map(({ id }) => id);
+  const journals = useQuery(journalsQuery(reader, group.id, nodes));
+  const audit = useQuery(clusterAuditQuery(reader));
+
+  // A change in the status means that the journals of the nodes contain new events.
+  const news = [
+    group.term,
+    group.leader,
+    ...status.nodes.map(({ id, state }) => `${id}=${state}`),
+    ...group.members.map(({ node, role, voter }) => `${node}=${role}/${voter}`),
+  ].join(' ');
+  const [told, setTold] = useState(news);
+  useEffect(() => {
+    if (told === news) return;
+    // oxlint-disable-next-line react/set-state-in-effect -- remembers the value that the effect has handled
+    setTold(news);
+    void queries.invalidateQueries({ queryKey: keys.journals(group.id) });
+    void queries.invalidateQueries({ queryKey: keys.clusterAudit() });
+  }, [told, news, queries, group.id]);
+
+  const silent = journals.data?.filter(({ journal }) => journal === null).map(({ node }) => node) ?? [];
+  return (
+    <Panel title={clusterText.timeline.title} flush>
+      {journals.data === undefined && audit.data === undefined ? (
+        <SkeletonLines lines={5} className="p-4" />
+      ) : (
+        <TimelineList items={timelineOf(journals.data ?? [], audit.data ?? [])} />
+      )}
+      <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
+        {clusterText.timeline.hint} {silent.length === 0 ? null : clusterText.timeline.silent(silent)}
+      </p>
+    </Panel>
+  );
+}

@@ -1,0 +1,86 @@
+import { type UseQueryOptions, queryOptions } from '@tanstack/react-query';
+import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
+import type { LabState } from '../../lib/contract/schemas/cluster.ts';
+import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
+import { keys } from '../shell/queries/keys.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
+
+/** Time limit for one node, so that a dead one does not delay the others' answers. */
+const NODE_MS = 1500;
+const AGAIN_MS = 30_000;
+
+/** The journal of one node, and the time at which it was read. */
+export interface HeardJournal {
+  readonly node: string;
+  /** The journal; null if the node could not be asked. */
+  readonly journal: ReplicaJournal | null;
+  /** Time of the answer, in milliseconds since 1970 by the clock of the asking machine. */
+  readonly heardAtMs: number;
+}
+
+/** Query for the journals of a group's replicas. Each node is asked for its own. */
+export function journalsQuery(reader: Reader, group: string, nodes: readonly string[]) {
+  return queryOptions({
+    queryKey: keys.journals(group),
+    refetchInterval: AGAIN_MS,
+    queryFn: ({ signal }): Promise<readonly HeardJournal[]> =>
+      Promise.all(
+        nodes.map(async (node) => {
+          try {
+            const { data } = await reader.client.cluster.journal(group, { node, retry: false, timeoutMs: NODE_MS, signal });
+            return { node, journal: data, heardAtMs: Date.now() };
+          } catch (error) {
+            if (signal.aborted) throw error;
+            return { node, journal: null, heardAtMs: Date.now() };
+          }
+        }),
+      ),
+  });
+}
+
+const ENCRYPTION_POLL_MS = 3000;
+
+/** Query for the encryption status. It waits for no version, so that it works on a node that is behind. */
+export function encryptionQuery(reader: Reader): UseQueryOptions<EncryptionStatus> {
+  return {
+    queryKey: keys.encryption(),
+    refetchInterval: ENCRYPTION_POLL_MS,
+    staleTime: 0,
+    queryFn: async ({ signal }) => (await reader.client.cluster.encryption({ consistency: 'eventual', signal })).data,
+  };
+}
+
+const ACTIONS: readonly AuditAction[] = ['cluster.formed', 'member.added', 'member.removed', 'cluster.level-raised'];
+const EVENTS_PER_ACTION = 20;
+
+/** Query for the audit events about the cluster itself. */
+export function clusterAuditQuery(reader: Reader) {
+  return queryOptions({
+    queryKey: keys.clusterAudit(),
+    queryFn: async ({ signal }): Promise<readonly AuditEvent[]> => {
+      const pages = await Promise.all(
+        ACTIONS.map((action) => reader.client.audit({ ...reader.options(0), action, limit: EVENTS_PER_ACTION, signal }).page()),
+      );
+      return pages.flatMap(({ data }) => data.items);
+    },
+  });
+}
+
+/** Query for the faults that are injected into each node; null for a node that could not be asked. Only for administrators in lab mode. */
+export function labQuery(reader: Reader, nodes: readonly string[]) {
+  return queryOptions({
+    queryKey: [...keys.lab(), ...nodes],
+    queryFn: ({ signal }): Promise<readonly { readonly node: string; readonly lab: LabState | null }[]> =>
+      Promise.all(
+        nodes.map(async (node) => {
+          try {
+            return { node, lab: (await reader.client.lab.state({ node, retry: false, timeoutMs: NODE_MS, signal })).data };
+          } catch (error) {
+            if (signal.aborted) throw error;
+            return { node, lab: null };
+          }
+        }),
+      ),
+  });
+}

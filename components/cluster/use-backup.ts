@@ -1,0 +1,96 @@
+'use client';
+
+import { useEffect, useRef, useState } from 'react';
+import type { Problem as ProblemBody } from '../../lib/contract/schemas/problem.ts';
+
+export type Backup =
+  | { readonly kind: 'idle' }
+  | { readonly kind: 'running'; readonly bytes: number; readonly ofBytes: number | null }
+  | {
+      readonly kind: 'done';
+      readonly name: string;
+      readonly bytes: number;
+      readonly version: string | null;
+      readonly keysAtRisk: readonly string[];
+    }
+  | { readonly kind: 'failed'; readonly message: string }
+  /** No majority of the nodes answers. One node can still back up what it has. */
+  | { readonly kind: 'no-quorum' };
+
+export interface BackingUp {
+  readonly state: Backup;
+  /** @param mode `eventual` takes what the answering node has, without a quorum */
+  readonly start: (mode: 'linearizable' | 'eventual') => void;
+  readonly cancel: () => void;
+}
+
+/** Downloads a backup of the cluster. It is saved as a file only when it is complete, because a partial file would look like a backup. */
+export function useBackup(): BackingUp {
+  const [state, setState] = useState<Backup>({ kind: 'idle' });
+  const running = useRef<AbortController | null>(null);
+  useEffect(() => () => running.current?.abort(), []);
+
+  const fetchAll = async (mode: string, signal: AbortSignal): Promise<Backup> => {
+    const headers = { accept: 'application/octet-stream', 'x-confman-consistency': mode };
+    const answer = await fetch('/api/v1/backup', { method: 'POST', headers, signal });
+    if (!answer.ok || answer.body === null) return failureOf(answer);
+    const length = answer.headers.get('content-length');
+    const ofBytes = length === null ? null : Number(length);
+    let bytes = 0;
+    const counted = answer.body.pipeThrough(
+      new TransformStream<Uint8Array, Uint8Array>({
+        transform(chunk, controller) {
+          bytes += chunk.byteLength;
+          setState({ kind: 'running', bytes, ofBytes });
+          controller.enqueue(chunk);
+        },
+      }),
+    );
+    const blob = await new Response(counted).blob();
+    if (ofBytes !== null && blob.size !== ofBytes) return { kind: 'failed', message: `${blob.size} of ${ofBytes} bytes came` };
+    const name = /filename="([^"]+)"/.exec(answer.headers.get('content-disposition') ?? '')?.[1] ?? 'cluster.confman-backup';
+    save(blob, name);
+    const keysAtRisk = answer.headers.get('x-confman-keys-at-risk')?.split(',') ?? [];
+    return { kind: 'done', name, bytes: blob.size, version: answer.headers.get('x-confman-version'), keysAtRisk };
+  };
+
+  return {
+    state,
+    start: (mode) => {
+      if (running.current !== null) return;
+      const ending = new AbortController();
+      running.current = ending;
+      setState({ kind: 'running', bytes: 0, ofBytes: null });
+      fetchAll(mode, ending.signal)
+        .then(setState, (error: unknown) =>
+          setState(
+            ending.signal.aborted ? { kind: 'idle' } : { kind: 'failed', message: error instanceof Error ? error.message : String(error) },
+          ),
+        )
+        .finally(() => {
+          running.current = null;
+        });
+    },
+    cancel: () => running.current?.abort(),
+  };
+}
+
+async function failureOf(answer: Response): Promise<Backup> {
+  try {
+    const { code, title, detail } = (await answer.json()) as Partial<ProblemBody>;
+    if (code === 'read-index-timeout') return { kind: 'no-quorum' };
+    return { kind: 'failed', message: detail !== undefined && detail !== '' ? detail : (title ?? `HTTP ${answer.status}`) };
+  } catch {
+    return { kind: 'failed', message: `HTTP ${answer.status}` };
+  }
+}
+
+function save(blob: Blob, name: string): void {
+  const url = URL.createObjectURL(blob);
+  const link = document.createElement('a');
+  link.href = url;
+  link.download = name;
+  link.click();
+  // The browser has started to save the file by then.
+  setTimeout(() => URL.revokeObjectURL(url), 60_000);
+}

@@ -1,0 +1,94 @@
+'use client';
+
+import { useTheme } from 'next-themes';
+import { usePathname } from 'next/navigation';
+import type { ReactElement, ReactNode } from 'react';
+import { Suspense, useState } from 'react';
+import { ReviewHost } from './entries/review/review-host.tsx';
+import { InboxCount } from './change-requests/inbox-count.tsx';
+import { text } from './catalogue.ts';
+import { paths } from './shell/paths.ts';
+import type { ThemeName } from './shell/navigation/account-menu.tsx';
+import { AccountMenu } from './shell/navigation/account-menu.tsx';
+import { PaletteButton } from './shell/navigation/palette-button.tsx';
+import { ReadingMenu } from './shell/reads/reading-menu.tsx';
+import { TopBar } from './shell/navigation/top-bar.tsx';
+import { useTypeAhead } from './shell/navigation/type-ahead.ts';
+import { lazyPart, sidePart } from './ui/lazy-part.ts';
+import { MissingNotice } from './ui/missing-notice.tsx';
+import { ToastHost } from './ui/toast-host.tsx';
+import { useConsole } from './shell/console-provider.tsx';
+import { LiveStatus, useLive } from './shell/live/live-provider.tsx';
+
+const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
+const RestoredNotice = sidePart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
+
+/** Frame of every page: the bar, the strip and important notices. */
+export function Shell({ children }: { readonly children: ReactNode }): ReactElement {
+  const { clusterId, clusterName, session, choice, setChoice, dropped, dismissDropped, reader } = useConsole();
+  const path = usePathname();
+  const { theme, setTheme } = useTheme();
+  const { status } = useLive();
+  const [commanding, setCommanding] = useState(false);
+  const [typed, setTyped] = useState('');
+  const close = (): void => {
+    setCommanding(false);
+    setTyped('');
+  };
+
+  useTypeAhead({ active: commanding, onType: setTyped, onClose: close });
+
+  const signOut = async (atProvider = false): Promise<void> => {
+    let next = paths.signIn();
+    try {
+      const { data } = await reader.client.signIn.signOut();
+      if (atProvider) next = data.provider ?? next;
+    } finally {
+      location.assign(next);
+    }
+  };
+
+  return (
+    <div className="flex h-dvh flex-col">
+      <a
+        href="#content"
+        className="absolute top-2 left-2 z-50 -translate-y-20 rounded-md bg-accent px-3 py-1.5 text-on-accent focus:translate-y-0"
+      >
+        {text.skipToContent}
+      </a>
+      <TopBar inbox={<InboxCount />} clusterName={clusterName} clusterId={clusterId} path={path} role={session.role}>
+        <LiveStatus place="bar" />
+        <PaletteButton onOpen={() => setCommanding(true)} />
+        <ReadingMenu choice={choice} nodes={status?.nodes.map(({ id }) => id) ?? []} onChange={setChoice} />
+        <AccountMenu
+          session={session}
+          theme={themeName(theme)}
+          onTheme={setTheme}
+          onSignOut={() => void signOut()}
+          onSignOutAtProvider={() => void signOut(true)}
+        />
+      </TopBar>
+      <LiveStatus place="strip" />
+      {dropped.length === 0 ? null : (
+        <Suspense>
+          <RestoredNotice dropped={dropped} onDismiss={dismissDropped} />
+        </Suspense>
+      )}
+      <div id="content" tabIndex={-1} className="flex min-h-0 flex-1 flex-col outline-none">
+        {children}
+      </div>
+      <ReviewHost />
+      <ToastHost />
+      <MissingNotice />
+      {commanding ? (
+        <Suspense fallback={<div aria-hidden className="fixed inset-0 z-40 bg-black/45" />}>
+          <Palette query={typed} onQuery={setTyped} onClose={close} onSignOut={() => void signOut()} />
+        </Suspense>
+      ) : null}
+    </div>
+  );
+}
+
+function themeName(theme: string | undefined): ThemeName {
+  return theme === 'light' || theme === 'dark' ? theme : 'system';
+}

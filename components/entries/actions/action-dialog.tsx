@@ -1,0 +1,180 @@
+'use client';
+
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useMemo, useState } from 'react';
+import { Review } from '../review/review.tsx';
+import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
+import { useDeleteNamespace, useEditNamespace, useExport } from './use-namespace-actions.ts';
+import { importEdits, useImport } from '../import-export/use-import.ts';
+import { usePolicy } from '../../policies/use-policy.ts';
+import { workText } from '../../catalogue/config-work.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { storedOf } from '../../../lib/changes/edit.ts';
+import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
+import { EditNamespaceDialog } from './edit-namespace-dialog.tsx';
+import { ExportDialog } from '../import-export/export-dialog.tsx';
+import { ImportPreview } from '../import-export/import-preview.tsx';
+import { usePolicies } from '../../policies/environment.tsx';
+import { ImportSourceFields } from '../import-export/import-source.tsx';
+import { inheritedRules } from '../../policies/inherited-rules.tsx';
+import { PolicyDialog } from '../../policies/policy-dialog.tsx';
+import { paths } from '../../shell/paths.ts';
+import { CheckField } from '../../ui/form-fields.tsx';
+import { toast } from '../../ui/toast.ts';
+import type { Entry, Namespace } from '../../../lib/contract/model.ts';
+import { currentEntries, LATEST } from '../queries/change.ts';
+import type { ListedEntry } from '../queries/entries.ts';
+import { ConnectDialog } from '../clients/connect-dialog.tsx';
+import { CopyEntry } from './copy-entry-dialog.tsx';
+import { CopyNamespace } from './copy-namespace-dialog.tsx';
+import { NewKey } from './new-key-dialog.tsx';
+import { NewService } from './new-service-dialog.tsx';
+
+/** An action that opens a dialog, with the entries that it concerns. */
+export type Work =
+  | { readonly kind: 'import' | 'policy' | 'duplicate-namespace' | 'rename-namespace' | 'new-service' }
+  | { readonly kind: 'new-key' | 'connect'; readonly environments: readonly string[] }
+  /** `only` contains the keys to export; null for all entries. */
+  | { readonly kind: 'export'; readonly only: ReadonlySet<string> | null; readonly count: number }
+  | { readonly kind: 'delete'; readonly entries: readonly Entry[] }
+  | { readonly kind: 'copy' | 'rename'; readonly key: string }
+  | { readonly kind: 'edit-namespace' | 'delete-namespace'; readonly about: Namespace };
+
+export interface ActionDialogProps {
+  readonly namespace: string;
+  readonly work: Work;
+  readonly onClose: () => void;
+  /** Called when entries were deleted or renamed, so that the selection is outdated. */
+  readonly onChanged: () => void;
+}
+
+/** Dialog for an action. It is loaded when the first one is opened. */
+export function ActionDialog({ work, ...props }: ActionDialogProps): ReactElement {
+  switch (work.kind) {
+    case 'import':
+      return <Import {...props} />;
+    case 'new-service':
+      return <NewService parent={props.namespace} onClose={props.onClose} />;
+    case 'new-key':
+      return <NewKey environments={work.environments} onClose={props.onClose} />;
+    case 'connect':
+      return <ConnectDialog environments={work.environments} onClose={props.onClose} />;
+    case 'policy':
+      return <Policy {...props} />;
+    case 'export':
+      return <Export {...props} only={work.only} count={work.count} />;
+    case 'delete':
+      return <BulkDelete {...props} entries={work.entries} />;
+    case 'copy':
+    case 'rename':
+      return <CopyEntry {...props} rename={work.kind === 'rename'} entryKey={work.key} />;
+    case 'duplicate-namespace':
+    case 'rename-namespace':
+      return <CopyNamespace {...props} rename={work.kind === 'rename-namespace'} />;
+    case 'edit-namespace':
+      return <EditNamespace {...props} about={work.about} />;
+    case 'delete-namespace':
+      return <DeleteNamespace {...props} about={work.about} />;
+  }
+}
+
+type Props = Omit<ActionDialogProps, 'work'>;
+
+function Import({ namespace, onClose }: Props): ReactElement {
+  const { source, setSource, ...preview } = useImport(namespace);
+  const [overwrite, setOverwrite] = useState(true);
+  const policies = usePolicies();
+  const { separator } = preview;
+  const edits = useMemo(
+    () => importEdits(namespace, preview.plan, { overwrite, separator, policies }),
+    [namespace, preview.plan, overwrite, separator, policies],
+  );
+  const changed = preview.plan?.filter(({ kind }) => kind === 'changed').length ?? 0;
+  const words = workText.import;
+  return (
+    <Review edits={edits} title={words.title} split lead={words.lead(namespace)} submit={words.submit(edits.length)} onClose={onClose}>
+      <ImportSourceFields source={source} onSource={setSource} />
+      <ImportPreview {...preview} />
+      {changed === 0 ? null : (
+        <CheckField checked={overwrite} onChange={setOverwrite}>
+          {words.overwrite(changed)}
+        </CheckField>
+      )}
+    </Review>
+  );
+}
+
+function Export({
+  namespace,
+  onClose,
+  only,
+  count,
+}: Props & { readonly only: ReadonlySet<string> | null; readonly count: number }): ReactElement {
+  const { pending, error, run } = useExport(namespace, only, (exported) => {
+    onClose();
+    toast({ title: workText.export.done(exported) });
+  });
+  return <ExportDialog namespace={namespace} count={count} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
+}
+
+function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readonly entries: readonly ListedEntry[] }): ReactElement {
+  // Undo needs whole values, and a list has only the start of long ones.
+  const { data: edits = [], notice } = useSnapshot(async (reader) => {
+    const long = await currentEntries(
+      reader,
+      entries.filter(({ truncated }) => truncated),
+    );
+    return [...entries.filter(({ truncated }) => !truncated), ...long].flatMap((entry): readonly Edit[] =>
+      entry === null ? [] : [{ namespace, key: entry.key, before: storedOf(entry), after: null }],
+    );
+  });
+  const { title, lead, submit, done } = workText.bulkDelete;
+  return (
+    <Review
+      edits={edits}
+      title={title(entries.map(({ key }) => key))}
+      lead={lead}
+      submit={submit(entries.length)}
+      done={done(edits.length)}
+      onDone={onChanged}
+      onClose={onClose}
+    >
+      {notice ?? undefined}
+    </Review>
+  );
+}
+
+function EditNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {
+  const { pending, error, run } = useEditNamespace(namespace, () => {
+    onClose();
+    toast({ title: workText.editNamespace.saved });
+  });
+  return <EditNamespaceDialog about={about} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
+}
+
+function Policy({ namespace, onClose }: Props): ReactElement | null {
+  const { data, notice } = useSnapshot(async ({ client }) => {
+    // The list omits what a policy says about namespaces that the user may not read, so it must not be the source of an edit.
+    const [one, all] = await Promise.all([client.policies.get(namespace, LATEST), client.policies.list(LATEST)]);
+    return { own: one.data.own, all: all.data.items };
+  }, null);
+  const own = data?.own ?? null;
+  const work = usePolicy(namespace, own, () => {
+    onClose();
+    toast({ title: workText.policy.saved });
+  });
+  if (data === undefined) return notice;
+  const inherited = inheritedRules(namespace, (from) => data.all.find(({ path }) => path === from)?.policy ?? undefined);
+  return <PolicyDialog {...work} path={namespace} policy={own?.policy ?? {}} inherited={inherited} onClose={onClose} />;
+}
+
+function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {
+  const router = useRouter();
+  const { pending, error, run } = useDeleteNamespace(namespace, () => {
+    onClose();
+    toast({ title: workText.editNamespace.deleted(namespace) });
+    router.push(paths.home);
+  });
+  return <DeleteNamespaceDialog about={about} pending={pending} error={error} onSubmit={() => run()} onClose={onClose} />;
+}

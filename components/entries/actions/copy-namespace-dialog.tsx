@@ -1,0 +1,132 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useMemo, useState } from 'react';
+import { Review } from '../review/review.tsx';
+import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { updatePolicy } from '../../policies/policy-writes.ts';
+import { useMayIn } from '../../shell/permissions.ts';
+import { restrictedText } from '../../catalogue/restricted.ts';
+import { workText } from '../../catalogue/config-work.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { storedOf } from '../../../lib/changes/edit.ts';
+import { useNeedsApproval, useNeedsRollout, usePolicyOf } from '../../policies/environment.tsx';
+import { paths } from '../../shell/paths.ts';
+import { CheckField, NameField } from '../../ui/form-fields.tsx';
+import { toast } from '../../ui/toast.ts';
+import { namespaceFault } from '../../../lib/contract/names.ts';
+import { isRestrictedKey } from '../../../lib/contract/policy.ts';
+import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
+import { LATEST, unlessMissing } from '../queries/change.ts';
+import { keys } from '../../shell/queries/keys.ts';
+
+const words = workText.copyNamespace;
+
+export interface CopyNamespaceProps {
+  readonly rename: boolean;
+  readonly namespace: string;
+  readonly onClose: () => void;
+}
+
+/** Duplicates a namespace. A rename also takes the policy along, and deletes the source once every entry is copied. */
+export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps): ReactElement {
+  const { reader } = useConsole();
+  const { namespaces, policies } = reader.client;
+  const router = useRouter();
+  const queries = useQueryClient();
+  const policyOf = usePolicyOf();
+  const start = namespace.slice(0, namespace.lastIndexOf('/') + 1);
+  const [target, setTarget] = useState(start);
+  const [withSecrets, setWithSecrets] = useState(true);
+  const may = useMayIn();
+  const administers = may('admin', target);
+  const { data, notice } = useSnapshot(async ({ client }) => ({
+    about: (await namespaces.get(namespace, LATEST)).data,
+    policy: (await policies.get(namespace, LATEST)).data,
+    taken: (await namespaces.list({ limit: 1000 }).all()).map((each) => each.namespace),
+    entries: await client.config.list(namespace, { limit: 1000, restricted: 'omit' }).all(),
+  }));
+  // The source must not be deleted while its copy is only proposed.
+  const underReview =
+    [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
+    rename;
+  const fault =
+    (underReview ? words.underReview : namespaceFault(target)) ??
+    (data?.taken.includes(target) === true
+      ? workText.newNamespace.exists
+      : may(rename ? 'admin' : 'editor', target)
+        ? null
+        : words.forbidden(target));
+  const edits = useMemo((): readonly Edit[] => {
+    if (data === undefined || fault !== null) return [];
+    const [source, destination] = [masksAmong(policyOf(namespace), data.entries), masksAmong(policyOf(target), data.entries)];
+    return data.entries.flatMap((entry) => {
+      const { key, value } = entry;
+      const secret = isSecretKey(source, key, value);
+      // An administrator's copy gets the patterns of the source, but not the path that some of them match.
+      const isCarried = administers && isRestrictedKey({ restricted: source.restricted }, key);
+      const isExposed = entry.restricted === true && !isCarried && !isRestrictedKey(destination, key);
+      const warning = isExposed
+        ? restrictedText.exposed
+        : secret && !administers && !isSecretKey(destination, key, value)
+          ? workText.copyEntry.unmasked
+          : undefined;
+      const copy: Edit = { namespace: target, key, before: null, after: storedOf(entry), description: entry.description, secret, warning };
+      if (rename) return [copy, { namespace, key, before: storedOf(entry), after: null }];
+      return secret && !withSecrets ? [] : [copy];
+    });
+  }, [data, fault, policyOf, namespace, target, administers, rename, withSecrets]);
+
+  const prepare = async (): Promise<void> => {
+    if (!administers || data === undefined) return;
+    await namespaces.put(target, { description: data.about.description, owner: data.about.owner });
+    // Patterns that the target does not inherit become part of its own policy.
+    const [source, destination] = [policyOf(namespace), policyOf(target)];
+    const lost = (list: 'own' | 'secret' | 'restricted'): string[] =>
+      (source[list] ?? []).filter(({ from }) => !(destination[list] ?? []).some((kept) => kept.from === from)).map(({ value }) => value);
+    const carried = rename ? data.policy.own?.policy : null;
+    if (!carried && lost('own').length + lost('secret').length + lost('restricted').length === 0) return;
+    await updatePolicy(reader, target, (policy) => ({
+      ...carried,
+      // The target's own policy may already protect namespaces below it.
+      ...policy,
+      ...(policy.schemas && carried?.schemas ? { schemas: [...policy.schemas, ...carried.schemas] } : {}),
+      except: policy.except,
+      review: policy.review ?? (carried?.review && { ...carried.review, except: undefined }),
+      own: [...new Set([...(policy.own ?? []), ...lost('own')])],
+      secret: [...new Set([...(policy.secret ?? []), ...lost('secret')])],
+      restricted: lost('restricted').length === 0 ? policy.restricted : [...new Set([...(policy.restricted ?? []), ...lost('restricted')])],
+    }));
+    await queries.invalidateQueries({ queryKey: keys.policies() });
+  };
+  const deleteSource = async (): Promise<void> => {
+    const left = await unlessMissing(namespaces.get(namespace, LATEST));
+    if (left === null) return;
+    if (left.entries === 0) await namespaces.delete(namespace, { confirm: namespace });
+    else toast({ look: 'bad', title: words.kept(namespace) });
+  };
+  return (
+    <Review
+      {...words[rename ? 'rename' : 'duplicate'](namespace, target)}
+      {...(rename ? { deletes: namespace, finish: deleteSource } : {})}
+      edits={edits}
+      ready={data !== undefined && fault === null && (administers || edits.length > 0)}
+      indivisible
+      undoable={false}
+      prepare={prepare}
+      onDone={() => router.push(paths.namespace(target))}
+      onClose={onClose}
+    >
+      <NameField first label={words.path} value={target} error={target === start && !underReview ? null : fault} onChange={setTarget} />
+      {rename ? null : (
+        <CheckField checked={withSecrets} onChange={setWithSecrets}>
+          {words.withSecrets}
+        </CheckField>
+      )}
+      {notice}
+    </Review>
+  );
+}

@@ -1,0 +1,64 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { workText } from '../../catalogue/config-work.ts';
+import type { NewNamespace } from './new-namespace-dialog.tsx';
+import { NewNamespaceDialog } from './new-namespace-dialog.tsx';
+import { ConfmanError } from '../../../lib/client/errors.ts';
+import { refreshAfterWrite } from '../review/submit.ts';
+import { useOwnWrite } from '../review/use-own-write.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+
+export interface CreateNamespaceProps {
+  readonly onClose: () => void;
+  readonly onCreated: (namespace: string) => void;
+}
+
+/** Dialog that creates a namespace. It does not change an existing one. Afterwards the tree and the namespace are read again. */
+export function CreateNamespace({ onClose, onCreated }: CreateNamespaceProps): ReactElement {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const wrote = useOwnWrite();
+  const mutation = useMutation({
+    mutationFn: async ({ namespace, description, owner }: NewNamespace) => {
+      if (await exists(namespace)) throw new NamespaceExistsError();
+      return reader.client.namespaces.put(namespace, {
+        ...(description === '' ? {} : { description }),
+        ...(owner === '' ? {} : { owner }),
+      });
+    },
+    onSuccess: ({ data, meta }, { namespace }) => {
+      wrote(meta, { namespace, revisions: [], record: data });
+      refreshAfterWrite(queries, [namespace]);
+      onCreated(namespace);
+    },
+  });
+
+  async function exists(namespace: string): Promise<boolean> {
+    try {
+      await reader.client.namespaces.get(namespace, reader.options(1));
+      return true;
+    } catch (error) {
+      if (error instanceof ConfmanError && error.status === 404) return false;
+      throw error;
+    }
+  }
+
+  const { error } = mutation;
+  return (
+    <NewNamespaceDialog
+      open
+      onOpenChange={(open) => {
+        if (!open) onClose();
+      }}
+      pending={mutation.isPending}
+      error={error === null ? null : error instanceof NamespaceExistsError ? workText.newNamespace.exists : error.message}
+      onSubmit={(namespace) => mutation.mutate(namespace)}
+    />
+  );
+}
+
+class NamespaceExistsError extends Error {
+  override readonly name = 'NamespaceExistsError';
+}

@@ -1,0 +1,105 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { Review } from '../review/review.tsx';
+import { text } from '../../catalogue.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { EnvironmentBadge } from '../../policies/environment.tsx';
+import { leafOf } from '../../../lib/changes/stages.ts';
+import { Field, NativeSelect, TextArea, TextInput } from '../../ui/field.tsx';
+import { CheckField, NameField } from '../../ui/form-fields.tsx';
+import type { EntryType } from '../../../lib/contract/model.ts';
+import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { isKey, keyFault } from '../../../lib/contract/names.ts';
+import { suggestType } from '../../../lib/values/suggest-type.ts';
+
+const words = serviceText.newKey;
+
+/** Adds a key to several environments. One whose field is empty gets the value of the first. */
+export function NewKey({
+  environments,
+  onClose,
+}: {
+  readonly environments: readonly string[];
+  readonly onClose: () => void;
+}): ReactElement {
+  const [key, setKey] = useState('');
+  const [description, setDescription] = useState('');
+  const [chosenType, setType] = useState<EntryType | ''>('');
+  const [values, setValues] = useState<ReadonlyMap<string, string>>(new Map());
+  const [targets, setTargets] = useState(environments);
+  const [first = ''] = targets;
+  const valueIn = (namespace: string): string => values.get(namespace) || (values.get(first) ?? '');
+  const suggestions = new Set(targets.map((namespace) => suggestType(valueIn(namespace))));
+  const suggested = suggestions.size === 1 ? suggestType(valueIn(first)) : 'text';
+  const type = chosenType || suggested;
+  const edits = isKey(key)
+    ? targets.map((namespace): Edit => ({
+        namespace,
+        key,
+        before: null,
+        after: { value: valueIn(namespace), type },
+        description: description.trim() || undefined,
+      }))
+    : [];
+  return (
+    <Review title={words.title} edits={edits} onClose={onClose}>
+      <NameField
+        first
+        label={entryText.entry.keyLabel}
+        placeholder="db/pool-size"
+        value={key}
+        error={key === '' ? null : keyFault(key)}
+        onChange={setKey}
+      />
+      <div className="grid gap-3 sm:grid-cols-3">
+        {environments.map((namespace) => (
+          <div key={namespace} className="flex flex-col gap-1">
+            <CheckField
+              checked={targets.includes(namespace)}
+              onChange={(on) => setTargets(environments.filter((each) => (each === namespace ? on : targets.includes(each))))}
+            >
+              <span className="font-medium">{leafOf(namespace)}</span>
+              <EnvironmentBadge namespace={namespace} />
+            </CheckField>
+            <TextArea
+              rows={1}
+              aria-label={words.value(leafOf(namespace))}
+              disabled={!targets.includes(namespace)}
+              placeholder={
+                namespace === first ? entryText.entry.valueLabel : targets.includes(namespace) ? words.sameAs(leafOf(first)) : ''
+              }
+              value={values.get(namespace) ?? ''}
+              onChange={(event) => setValues(new Map(values).set(namespace, event.target.value))}
+              spellCheck={false}
+              autoCapitalize="none"
+              className="field-sizing-content max-h-40 resize-none font-mono"
+            />
+          </div>
+        ))}
+      </div>
+      <div className="grid gap-3 sm:grid-cols-3">
+        <Field label={entryText.entry.typeLabel}>
+          {(control) => (
+            <NativeSelect {...control} value={chosenType} onChange={(event) => setType(event.target.value as EntryType | '')}>
+              <option value="">{words.suggested(text.types[suggested])}</option>
+              {ENTRY_TYPES.map((each) => (
+                <option key={each} value={each}>
+                  {text.types[each]}
+                </option>
+              ))}
+            </NativeSelect>
+          )}
+        </Field>
+        <Field label={words.description} className="sm:col-span-2">
+          {(control) => (
+            <TextInput {...control} value={description} maxLength={2000} onChange={(event) => setDescription(event.target.value)} />
+          )}
+        </Field>
+      </div>
+    </Review>
+  );
+}

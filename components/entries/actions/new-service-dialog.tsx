@@ -1,0 +1,101 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useMemo, useState } from 'react';
+import { Review } from '../review/review.tsx';
+import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
+import { useOwnWrite } from '../review/use-own-write.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { updatePolicy } from '../../policies/policy-writes.ts';
+import { importEdits, useImport } from '../import-export/use-import.ts';
+import { text } from '../../catalogue.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import { ImportPreview } from '../import-export/import-preview.tsx';
+import { usePolicies } from '../../policies/environment.tsx';
+import { ImportSourceFields } from '../import-export/import-source.tsx';
+import { isProduction, leafOf } from '../../../lib/changes/stages.ts';
+import { paths } from '../../shell/paths.ts';
+import { CheckField, NameField } from '../../ui/form-fields.tsx';
+import { namespaceFault } from '../../../lib/contract/names.ts';
+import { LATEST } from '../queries/change.ts';
+import { keys } from '../../shell/queries/keys.ts';
+
+const words = serviceText.create;
+
+/** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
+export function NewService({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }): ReactElement {
+  const { reader } = useConsole();
+  const router = useRouter();
+  const queries = useQueryClient();
+  const start = parent === '' ? '' : `${parent}/`;
+  const [service, setService] = useState(start);
+  const [listed, setListed] = useState('dev, staging, prod');
+  const [labelled, setLabelled] = useState(true);
+  const { source, setSource, ...preview } = useImport(null);
+  const { data: existing, notice } = useSnapshot(async ({ client }) => client.namespaces.list({ ...LATEST, limit: 1000 }).all());
+  const environments = useMemo(
+    () => [...new Set(listed.split(/[\s,/]+/).filter(Boolean))].map((name) => `${service}/${name}`),
+    [listed, service],
+  );
+  const production = environments.filter(isProduction);
+  const taken = existing?.find(({ namespace }) => environments.includes(namespace));
+  const nameFault = namespaceFault(service) ?? (taken === undefined ? null : words.exists(taken.namespace));
+  const listFault =
+    environments.length === 0 ? words.noEnvironment : nameFault === null ? (environments.map(namespaceFault).find(Boolean) ?? null) : null;
+  const valid = existing !== undefined && nameFault === null && listFault === null;
+  const policies = usePolicies();
+  const { separator } = preview;
+  const edits = useMemo(
+    () =>
+      valid ? environments.flatMap((namespace) => importEdits(namespace, preview.plan, { overwrite: false, separator, policies })) : [],
+    [valid, environments, preview.plan, separator, policies],
+  );
+  const wrote = useOwnWrite();
+  const prepare = async (): Promise<void> => {
+    for (const namespace of environments) {
+      const { data, meta } = await reader.client.namespaces.put(namespace);
+      wrote(meta, { namespace, revisions: [], record: data });
+    }
+    for (const namespace of labelled ? production : [])
+      await updatePolicy(reader, namespace, (policy) => ({ ...policy, label: 'production', colour: 'red', protected: true }));
+    for (const queryKey of [keys.policies(), keys.namespaces()]) void queries.invalidateQueries({ queryKey });
+  };
+  return (
+    <Review
+      split
+      title={text.home.newService}
+      lead={words.lead}
+      edits={edits}
+      message={words.message}
+      submit={words.submit}
+      done={words.done(service)}
+      ready={valid && !preview.comparing && preview.fault === null}
+      undoable={false}
+      prepare={prepare}
+      onDone={() => router.push(`${paths.service(service)}?connect=1`)}
+      onClose={onClose}
+    >
+      <div className="grid gap-3 sm:grid-cols-2">
+        <NameField
+          first
+          label={words.name}
+          placeholder="payments"
+          value={service}
+          error={service === start ? null : nameFault}
+          onChange={setService}
+        />
+        <NameField label={serviceText.environments} hint={words.environmentsHint} value={listed} error={listFault} onChange={setListed} />
+      </div>
+      {production.length === 0 ? null : (
+        <CheckField checked={labelled} onChange={setLabelled}>
+          {words.production(production.map(leafOf).join(', '))}
+        </CheckField>
+      )}
+      <ImportSourceFields source={source} onSource={setSource} />
+      <ImportPreview {...preview} />
+      {notice}
+    </Review>
+  );
+}

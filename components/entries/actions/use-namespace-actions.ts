@@ -1,0 +1,87 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { TransferFormat } from '../import-export/parse-import.ts';
+import { exportName, writeExport } from '../import-export/write-export.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import { refreshAfterWrite } from '../review/submit.ts';
+import { useOwnWrite } from '../review/use-own-write.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+
+/** State of a mutation. */
+export interface Working<T> {
+  readonly pending: boolean;
+  readonly error: string | null;
+  readonly run: (input: T) => void;
+}
+
+/** Changes the description and the owner of a namespace. */
+export function useEditNamespace(namespace: string, onDone: () => void): Working<{ readonly description: string; readonly owner: string }> {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const wrote = useOwnWrite();
+  const mutation = useMutation({
+    mutationFn: (about: { readonly description: string; readonly owner: string }) => reader.client.namespaces.put(namespace, about),
+    onSuccess: ({ data, meta }) => {
+      wrote(meta, { namespace, revisions: [], record: data });
+      refreshAfterWrite(queries, [namespace]);
+      onDone();
+    },
+  });
+  return { pending: mutation.isPending, error: mutation.error?.message ?? null, run: (about) => mutation.mutate(about) };
+}
+
+/** Deletes a namespace with its entries. */
+export function useDeleteNamespace(namespace: string, onDone: () => void): Working<void> {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const wrote = useOwnWrite();
+  const mutation = useMutation({
+    // The dialog has already asked the reader to type the name.
+    mutationFn: () => reader.client.namespaces.delete(namespace, { confirm: namespace }),
+    onSuccess: ({ meta }) => {
+      onDone();
+      wrote(meta, { namespace, revisions: null, record: null });
+      void queries.invalidateQueries({ queryKey: keys.namespaces() });
+    },
+  });
+  return { pending: mutation.isPending, error: mutation.error?.message ?? null, run: () => mutation.mutate() };
+}
+
+/** Exports entries of a namespace with their values to a file. */
+export function useExport(namespace: string, only: ReadonlySet<string> | null, onDone: (count: number) => void): Working<TransferFormat> {
+  const { reader } = useConsole();
+  const mutation = useMutation({
+    mutationFn: async (format: TransferFormat) => {
+      const all = await reader.client.config.list(namespace, { ...reader.options(1), values: true, limit: 1000 }).all();
+      const chosen = await Promise.all(
+        all
+          .filter(({ key }) => only?.has(key) ?? true)
+          .map(async (entry) =>
+            entry.restricted === true
+              ? { ...entry, value: (await reader.client.config.getRevision(namespace, entry.key, entry.revision)).data.value }
+              : entry,
+          ),
+      );
+      const content = writeExport(
+        format,
+        namespace,
+        chosen.map(({ key, type, value, description }) => ({ key, type, description, value: value ?? '' })),
+      );
+      download(exportName(namespace, format), content);
+      return chosen.length;
+    },
+    onSuccess: onDone,
+  });
+  return { pending: mutation.isPending, error: mutation.error?.message ?? null, run: (format) => mutation.mutate(format) };
+}
+
+function download(name: string, content: string): void {
+  const url = URL.createObjectURL(new Blob([content], { type: 'text/plain;charset=utf-8' }));
+  const link = document.createElement('a');
+  link.href = url;
+  link.download = name;
+  link.click();
+  // The browser has started to save the file by then.
+  setTimeout(() => URL.revokeObjectURL(url), 10_000);
+}

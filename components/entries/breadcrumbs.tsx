@@ -1,0 +1,37 @@
+import { ChevronLeft } from 'lucide-react';
+import { Link } from '../ui/link.tsx';
+import type { ReactElement, ReactNode } from 'react';
+import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
+import { paths } from '../shell/paths.ts';
+
+export interface CrumbsProps {
+  readonly namespace: string;
+  /** Actions on the subject of the page. */
+  readonly actions?: ReactNode;
+  readonly children: ReactNode;
+}
+
+/** Link back to the namespace, in its colour, with the subject of the page. */
+export function Breadcrumbs({ namespace, actions, children }: CrumbsProps): ReactElement {
+  return (
+    <>
+      <EnvironmentLine namespace={namespace} />
+      <div className="flex items-start gap-3 border-b px-4 py-3">
+        <div className="min-w-0 flex-1">
+          <div className="flex items-center gap-2">
+            <Link
+              href={paths.namespace(namespace)}
+              className="-ml-1 inline-flex min-w-0 items-center gap-0.5 rounded-sm pr-1 text-xs text-ink-soft hover:text-ink"
+            >
+              <ChevronLeft className="size-3.5 shrink-0" aria-hidden />
+              <span className="truncate">{namespace}</span>
+            </Link>
+            <EnvironmentBadge namespace={namespace} />
+          </div>
+          {children}
+        </div>
+        {actions}
+      </div>
+    </>
+  );
+}

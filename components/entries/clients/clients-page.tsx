@@ -1,0 +1,100 @@
+'use client';
+
+import { useSearchParams } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import { readState } from '../../shell/reads/read-state.ts';
+import { text } from '../../catalogue.ts';
+import { historyText } from '../../catalogue/history.ts';
+import { readersText } from '../../catalogue/readers.ts';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import { ReadersCount } from './readers-count.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Ago } from '../../ui/time.tsx';
+import { Badge } from '../../ui/badge.tsx';
+import { buttonStyle } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
+import { Link } from '../../ui/link.tsx';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { Table, Td, Th } from '../../ui/table.tsx';
+import type { ReaderRow } from '../../../lib/contract/schemas/readers.ts';
+import { formatBareToken, parseToken } from '../../../lib/contract/token.ts';
+import { readersQuery } from './queries.ts';
+import { useClients } from './clients-link.tsx';
+import { NamespaceHeader } from '../namespace-header.tsx';
+import { RequestsBar } from '../../change-requests/requests-bar.tsx';
+
+const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad' } as const;
+
+/** Page with the clients of a namespace, or of one of its keys: what each runs, and since when. */
+export function ClientsPage({ namespace }: { readonly namespace: string }): ReactElement {
+  const { reader } = useConsole();
+  const key = useSearchParams().get('key') ?? undefined;
+  const query = useClients(namespace, key, undefined);
+  const list = query.data?.data;
+  return (
+    <>
+      <NamespaceHeader namespace={namespace} current="clients" />
+      <div className="px-4 py-3 empty:hidden">
+        <ReadNotices state={readState(query, null)} queryKey={readersQuery(reader, namespace, key, undefined).queryKey} data={query.data} />
+      </div>
+      {list === undefined ? (
+        query.isError ? null : (
+          <SkeletonLines className="p-4" />
+        )
+      ) : list.readers.length + list.missing.length === 0 ? (
+        <EmptyState title={readersText.none} lead={key === undefined ? readersText.noneHint : readersText.noneForKey} />
+      ) : (
+        <div className="scroll-thin min-h-0 flex-1 overflow-auto">
+          <div className="flex min-h-13 flex-wrap items-center gap-3 border-b px-4 py-2 text-sm">
+            {key === undefined ? null : <span className="font-mono font-medium">{key}</span>}
+            <ReadersCount list={list} />
+            {key === undefined ? null : (
+              <Link href={paths.clients(namespace)} className={cx(buttonStyle({ size: 'sm' }), 'ml-auto')}>
+                {readersText.allKeys}
+              </Link>
+            )}
+          </div>
+          <Table label={text.namespaceTabs.clients} className="whitespace-nowrap">
+            <thead>
+              <tr>
+                {Object.values(readersText.columns).map((column) => (
+                  <Th key={column}>{column}</Th>
+                ))}
+              </tr>
+            </thead>
+            <tbody>
+              {list.readers.map((row) => (
+                <ClientRow key={row.name} row={row} />
+              ))}
+            </tbody>
+          </Table>
+        </div>
+      )}
+      <RequestsBar namespaces={[namespace]} />
+    </>
+  );
+}
+
+function ClientRow({ row }: { readonly row: ReaderRow }): ReactElement {
+  const { name, revision, has, since, reportedAt, connected } = row;
+  const state = row.stalled ? 'stalled' : (row.state ?? 'told');
+  return (
+    <tr className="tnum text-ink-soft">
+      <Td className="font-mono text-[0.8125rem] text-ink">{name}</Td>
+      <Td>
+        <Badge tone={TONES[state]}>{readersText.states[state]}</Badge> {connected ? null : <Badge>{readersText.disconnected}</Badge>}
+      </Td>
+      <Td>
+        {revision !== null
+          ? historyText.revision(revision)
+          : has === null
+            ? text.cluster.unknown
+            : text.freshness.version(formatBareToken(parseToken(has)))}
+      </Td>
+      <Td>{since === null ? null : <Ago time={since} />}</Td>
+      <Td>{reportedAt === null ? readersText.never : <Ago time={reportedAt} />}</Td>
+    </tr>
+  );
+}

@@ -1,0 +1,59 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { text } from '../../catalogue.ts';
+import { Secret } from '../../policies/secret-masking.tsx';
+import { Ago } from '../../ui/time.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Notice } from '../../ui/notice.tsx';
+import { DiffView } from '../../ui/editor/diff-view.tsx';
+import type { Seen } from './changed-since.ts';
+
+export interface ChangedNoticeProps {
+  /** Version of the entry that the reader knows. */
+  readonly seen: Seen;
+  /** Current version, saved by somebody else. */
+  readonly entry: Entry;
+  readonly nonce: string;
+  readonly onSeen: () => void;
+}
+
+/** Notice that somebody else has changed the entry while it was open: who, when, why, and what is different. */
+export function ChangedNotice({ seen, entry, nonce, onSeen }: ChangedNoticeProps): ReactElement {
+  const { value = '', type, updatedBy, updatedAt, message } = entry;
+  return (
+    <div className="flex shrink-0 flex-col gap-2">
+      <Notice
+        look="info"
+        live="polite"
+        title={
+          <>
+            {entryText.entry.changedBy(updatedBy)} <Ago time={updatedAt} />
+          </>
+        }
+        actions={
+          <Button size="sm" onClick={onSeen}>
+            {text.dismiss}
+          </Button>
+        }
+      >
+        {message === '' ? null : `“${message}”`}
+        {type === seen.type ? null : ` ${entryText.review.typeChange(text.types[seen.type], text.types[type])}`}
+      </Notice>
+      {value === seen.value ? null : (
+        <Secret namespace={entry.namespace} entryKey={entry.key} values={[seen.value, value]}>
+          <DiffView
+            before={seen.value}
+            after={value}
+            beforeLabel={entryText.entry.asSeen}
+            afterLabel={entryText.entry.asNow}
+            type={type}
+            nonce={nonce}
+          />
+        </Secret>
+      )}
+    </div>
+  );
+}

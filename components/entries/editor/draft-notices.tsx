@@ -1,0 +1,141 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { entryText } from '../../catalogue/entry.ts';
+import { appliedOn } from '../../shell/live/cluster-summary.ts';
+import { ChangedNotice } from './changed-notice.tsx';
+import type { Seen } from './changed-since.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { Ago } from '../../ui/time.tsx';
+import { useConsole } from '../../shell/console-provider.tsx';
+import type { SaveOutcome } from '../review/save-outcome.ts';
+import { SavedNotice } from './saved-notice.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Notice } from '../../ui/notice.tsx';
+import { parseToken } from '../../../lib/contract/token.ts';
+import { useLive } from '../../shell/live/live-provider.tsx';
+
+export interface DraftNoticesProps {
+  readonly readOnly: boolean;
+  /** Whether the entry does not exist yet. */
+  readonly isNew: boolean;
+  /** Whether the shown text is a draft that was kept in this browser. */
+  readonly restored: boolean;
+  /** Shows another draft of the entry that this browser keeps; null if there is none. */
+  readonly onOther: (() => void) | null;
+  /** Latest version of the entry that this page has read. */
+  readonly entry: Entry | null;
+  /**
+   * Version that the reader saw before somebody else changed the entry, if the reader was not editing it; null if nobody has changed it.
+   */
+  readonly since: Seen | null;
+  /** Whether somebody has changed the entry while the reader was editing it. */
+  readonly newer: boolean;
+  /** Whether the entry was deleted while the page was open. */
+  readonly gone: boolean;
+  readonly outcome: SaveOutcome;
+  readonly onDiscard: () => void;
+  readonly onMerge: () => void;
+  /** Called when the reader has seen the change that somebody else has made. */
+  readonly onSeen: () => void;
+}
+
+/** Notices about the draft and the last save. */
+export function DraftNotices({
+  readOnly,
+  isNew,
+  restored,
+  onOther,
+  entry,
+  since,
+  newer,
+  gone,
+  outcome,
+  onDiscard,
+  onMerge,
+  onSeen,
+}: DraftNoticesProps): ReactElement {
+  const { nonce } = useConsole();
+  return (
+    <>
+      {readOnly ? <Notice look="info" title={isNew ? entryText.entry.mayNotCreate : entryText.entry.readOnly} /> : null}
+      {restored ? (
+        <Notice
+          look="info"
+          live="polite"
+          title={entryText.entry.draftRestored}
+          actions={
+            <Button size="sm" onClick={onDiscard}>
+              {entryText.entry.discard}
+            </Button>
+          }
+        />
+      ) : null}
+      {onOther === null || readOnly ? null : (
+        <Notice
+          look="info"
+          live="polite"
+          title={entryText.entry.otherDraft}
+          actions={
+            <Button size="sm" onClick={onOther}>
+              {entryText.entry.showOther}
+            </Button>
+          }
+        />
+      )}
+      {!newer || entry === null ? null : (
+        <Notice
+          look="warn"
+          live="polite"
+          title={
+            <>
+              {entryText.entry.changedMeanwhile(entry.updatedBy)} <Ago time={entry.updatedAt} />
+            </>
+          }
+          actions={
+            <>
+              <Button size="sm" onClick={onDiscard}>
+                {entryText.entry.takeTheirs}
+              </Button>
+              <Button size="sm" look="primary" onClick={onMerge}>
+                {entryText.conflict.review}
+              </Button>
+            </>
+          }
+        >
+          {entryText.entry.newerBody}
+        </Notice>
+      )}
+      {gone ? (
+        <Notice look="warn" live="polite" title={entryText.conflict.goneNotice}>
+          {readOnly ? null : entryText.conflict.goneNoticeBody}
+        </Notice>
+      ) : null}
+      {since === null || entry === null ? null : <ChangedNotice seen={since} entry={entry} nonce={nonce} onSeen={onSeen} />}
+      {outcome.kind === 'saved' ? (
+        <Saved version={outcome.version} replayed={outcome.replayed} overtaken={since !== null || newer} />
+      ) : null}
+    </>
+  );
+}
+
+interface SavedProps {
+  readonly version: string;
+  readonly replayed: boolean;
+  /** Whether the entry has changed since. After a restore this may mean that the save is lost, and the notice must say so. */
+  readonly overtaken: boolean;
+}
+
+/** Live notice that a save is committed, and on how many nodes it can already be read. */
+function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | null {
+  const { status } = useLive();
+  const lineage = status?.cluster.lineage ?? null;
+  const [then, setThen] = useState({ version, lineage });
+  if (then.version !== version || (then.lineage === null && lineage !== null)) setThen({ version, lineage });
+  const restored = then.lineage !== null && lineage !== null && then.lineage !== lineage;
+  if (overtaken && !restored) return null;
+  const element = parseToken(version)[0];
+  const spread = status === null || element === undefined ? null : appliedOn(status, element.group, Number(element.index));
+  return <SavedNotice version={version} replayed={replayed} restored={restored} spread={spread} />;
+}

@@ -1,0 +1,225 @@
+'use client';
+
+import { Check, TriangleAlert, WandSparkles } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { useEffect, useRef, useState } from 'react';
+import type { ValueFault } from '../../../lib/values/fault.ts';
+import { text } from '../../catalogue.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { AllowedSelect } from './allowed-values.tsx';
+import { Button } from '../../ui/button.tsx';
+import { TextInput } from '../../ui/field.tsx';
+import { Kbd } from '../../ui/kbd.tsx';
+import { Switch } from '../../ui/switch.tsx';
+import { checkValue, formatValue } from '../../ui/editor/check-value.ts';
+import { CodeEditor } from '../../ui/editor/code-editor.tsx';
+import type { Editor } from '../../ui/editor/codemirror.ts';
+import type { Draft } from './draft.ts';
+import { isDirty } from './draft.ts';
+
+export interface EditorCardProps {
+  /** Values that the key's schemas allow, if they list them. */
+  readonly allowed: readonly string[] | null;
+  readonly schemaFault: ValueFault | null;
+  readonly draft: Draft;
+  readonly readOnly: boolean;
+  readonly nonce: string;
+  /** Whether another problem has to be solved before the entry can be saved. */
+  readonly blocked: boolean;
+  /** Whether the value gets the focus as soon as it is loaded. */
+  readonly takesFocus: boolean;
+  readonly onChange: (value: string) => void;
+  readonly onReview: () => void;
+  readonly onDiscard: () => void;
+}
+
+/** Card with the editor of a value, the result of its validation, and its actions. */
+export function EditorCard(props: EditorCardProps): ReactElement {
+  const { draft, readOnly, nonce, blocked, takesFocus, onChange, onReview, onDiscard } = props;
+  const [fault, setFault] = useState<ValueFault | null>(null);
+  const [refused, setRefused] = useState(false);
+  const editor = useRef<Editor | null>(null);
+  const dirty = isDirty(draft);
+  const formats = draft.type === 'json' || draft.type === 'yaml';
+
+  const format = async (): Promise<void> => {
+    const formatted = await formatValue(draft.type, draft.value);
+    if (formatted !== null) onChange(formatted);
+    editor.current?.focus();
+  };
+
+  /** Opens the review. If the node would refuse the value, jumps to the mistake instead. */
+  const review = async (): Promise<void> => {
+    const found = await checkValue(draft.type, draft.value);
+    setFault(found);
+    setRefused(found !== null);
+    if (found === null) onReview();
+    else editor.current?.goTo(found.line, found.column);
+  };
+
+  return (
+    <div className="flex min-h-28 flex-1 flex-col overflow-hidden rounded-lg border bg-surface shadow-card focus-within:border-accent">
+      {draft.type === 'boolean' || draft.type === 'number' || props.allowed !== null ? (
+        <PlainValue
+          allowed={props.allowed}
+          draft={draft}
+          readOnly={readOnly}
+          takesFocus={takesFocus}
+          onChange={(value) => {
+            onChange(value);
+            setRefused(false);
+            void checkValue(draft.type, value).then(setFault);
+          }}
+          onSave={() => void review()}
+        />
+      ) : (
+        <CodeEditor
+          value={draft.value}
+          type={draft.type}
+          readOnly={readOnly}
+          label={entryText.entry.valueLabel}
+          nonce={nonce}
+          takesFocus={takesFocus}
+          onChange={onChange}
+          onFault={(found) => {
+            setFault(found);
+            if (found === null) setRefused(false);
+          }}
+          onSave={() => void review()}
+          onReady={(ready) => {
+            editor.current = ready;
+          }}
+        />
+      )}
+      <div className="flex flex-wrap items-center gap-2 border-t bg-sunken px-3 py-2">
+        <Validity
+          fault={(draft.type === 'text' ? null : fault) ?? props.schemaFault}
+          type={text.types[draft.type]}
+          plain={draft.type === 'text'}
+          refused={refused}
+          onGo={(found) => editor.current?.goTo(found.line, found.column)}
+        />
+        {readOnly ? null : (
+          <div className="ml-auto flex flex-wrap items-center gap-2">
+            <output className="text-xs text-ink-faint">
+              {dirty ? entryText.entry.changedNow : draft.base === null ? null : entryText.entry.unchanged}
+            </output>
+            {formats ? (
+              <Button size="sm" look="quiet" onClick={() => void format()}>
+                <WandSparkles aria-hidden />
+                {entryText.entry.format}
+              </Button>
+            ) : null}
+            {dirty && draft.base !== null ? (
+              <Button size="sm" onClick={onDiscard}>
+                {entryText.entry.discard}
+              </Button>
+            ) : null}
+            <Button
+              size="sm"
+              look="primary"
+              disabled={blocked || (!dirty && draft.base !== null)}
+              onClick={() => void review()}
+              aria-keyshortcuts="Control+S"
+            >
+              {entryText.entry.review}
+              <Kbd>Ctrl S</Kbd>
+            </Button>
+          </div>
+        )}
+      </div>
+    </div>
+  );
+}
+
+interface PlainValueProps extends Pick<EditorCardProps, 'allowed'> {
+  readonly draft: Draft;
+  readonly readOnly: boolean;
+  readonly takesFocus: boolean;
+  readonly onChange: (value: string) => void;
+  readonly onSave: () => void;
+}
+
+/** Switch for a boolean value, or field for a number. Neither needs the code editor. */
+function PlainValue({ draft: { value, type }, allowed, readOnly, takesFocus, onChange, onSave }: PlainValueProps): ReactElement {
+  const place = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (takesFocus) place.current?.querySelector<HTMLElement>('input, select, button')?.focus();
+  }, [takesFocus]);
+  return (
+    <div ref={place} className="flex flex-1 items-start p-4">
+      {type === 'boolean' && (value === 'true' || value === 'false') ? (
+        <Switch
+          label={entryText.entry.valueLabel}
+          checked={value === 'true'}
+          disabled={readOnly}
+          words={value}
+          onChange={(on) => onChange(String(on))}
+        />
+      ) : allowed !== null ? (
+        <AllowedSelect
+          allowed={allowed}
+          value={value}
+          aria-label={entryText.entry.valueLabel}
+          disabled={readOnly}
+          onChange={(event) => onChange(event.target.value)}
+          className="max-w-xs font-mono"
+        />
+      ) : (
+        <TextInput
+          aria-label={entryText.entry.valueLabel}
+          value={value}
+          readOnly={readOnly}
+          inputMode={type === 'number' ? 'decimal' : undefined}
+          onChange={(event) => onChange(event.target.value)}
+          onKeyDown={(event) => {
+            if (event.key !== 'Enter' && !(event.key === 's' && (event.ctrlKey || event.metaKey))) return;
+            event.preventDefault();
+            onSave();
+          }}
+          className="max-w-xs font-mono"
+        />
+      )}
+    </div>
+  );
+}
+
+function Validity({
+  fault,
+  type,
+  plain,
+  refused,
+  onGo,
+}: {
+  readonly fault: ValueFault | null;
+  readonly type: string;
+  readonly plain: boolean;
+  /** Whether the reader wanted to review the value although it is invalid. */
+  readonly refused: boolean;
+  readonly onGo: (fault: ValueFault) => void;
+}): ReactElement | null {
+  if (plain && fault === null) return <span className="text-xs text-ink-faint max-sm:hidden">{entryText.entry.editorHelp}</span>;
+  if (fault === null) {
+    return (
+      <span className="inline-flex items-center gap-1 text-xs text-ok">
+        <Check className="size-3.5" aria-hidden />
+        {entryText.entry.valid(type)}
+      </span>
+    );
+  }
+  return (
+    <span role={refused ? 'alert' : undefined} className="min-w-0">
+      <button
+        type="button"
+        onClick={() => onGo(fault)}
+        className="inline-flex min-w-0 items-center gap-1 rounded-sm text-left text-xs text-bad hover:underline"
+      >
+        <TriangleAlert className="size-3.5 shrink-0" aria-hidden />
+        <span>
+          {refused ? `${entryText.entry.notYet} ` : null}
+          {entryText.entry.firstProblem(fault.line, fault.detail)}
+        </span>
+      </button>
+    </span>
+  );
+}

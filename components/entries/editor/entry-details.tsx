@@ -1,0 +1,216 @@
+'use client';
+
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { openReview } from '../review/proposal.ts';
+import { refreshAfterWrite } from '../review/submit.ts';
+import { useOwnWrite } from '../review/use-own-write.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { useMay } from '../../shell/permissions.ts';
+import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { text } from '../../catalogue.ts';
+import { changeText } from '../../catalogue/change.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { readersText } from '../../catalogue/readers.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import { storedOf } from '../../../lib/changes/edit.ts';
+import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
+import { environmentsOf, leafOf, serviceOf } from '../../../lib/changes/stages.ts';
+import { ReadersCount } from '../clients/readers-count.tsx';
+import { RevisionValue } from '../history/revision-value.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Ago } from '../../ui/time.tsx';
+import { Badge } from '../../ui/badge.tsx';
+import { Button, buttonStyle } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
+import { TextArea } from '../../ui/field.tsx';
+import { Link } from '../../ui/link.tsx';
+import { Panel } from '../../ui/page.tsx';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { entryQuery } from '../queries/entries.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import { useClients } from '../clients/clients-link.tsx';
+
+const words = serviceText.entry;
+const ROWS_MAX = 5;
+const ROW = 'flex min-h-9 items-center gap-3 px-4 py-1.5 text-sm -outline-offset-2 hover:bg-ink/4';
+
+interface Props {
+  readonly entry: Entry;
+}
+
+/** What helps to judge a value: its description, the other environments, its recent history and its clients. */
+export function EntryDetails({ entry }: Props): ReactElement {
+  return (
+    <div className="grid shrink-0 grid-cols-1 items-start gap-3 lg:grid-cols-2">
+      <div className="flex flex-col gap-3">
+        <DescriptionPanel entry={entry} />
+        <OtherEnvironments entry={entry} />
+      </div>
+      <div className="flex flex-col gap-3">
+        <EntryClients entry={entry} />
+        <RecentHistory entry={entry} />
+      </div>
+    </div>
+  );
+}
+
+function ViewAll({ href, of }: { readonly href: string; readonly of: string }): ReactElement {
+  return (
+    <Link href={href} aria-label={`${words.all}: ${of}`} className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), '-mr-2')}>
+      {words.all}
+    </Link>
+  );
+}
+
+function DescriptionPanel({ entry }: Props): ReactElement {
+  const { namespace, key, description = '' } = entry;
+  const needsApproval = useNeedsApproval()(namespace, [entry]);
+  const propose = (next: string): void =>
+    openReview({ edits: [{ namespace, key, before: storedOf(entry), after: storedOf(entry), description: next.trim() }] });
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const writes = useMay('editor', namespace);
+  const [typed, setTyped] = useState<string | null>(null);
+  const wrote = useOwnWrite();
+  const save = useMutation({
+    mutationFn: async (next: string) =>
+      reader.client.config.batch(namespace, { operations: [{ op: 'describe', key, description: next.trim() }] }),
+    onSuccess: ({ meta }, next) => {
+      const { value = null, updatedBy: author, updatedAt: time } = entry;
+      wrote(meta, { namespace, revisions: [{ ...entry, value, author, time, deleted: false, description: next.trim() }] });
+      refreshAfterWrite(queries, [namespace]);
+      setTyped(null);
+    },
+  });
+  return (
+    <Panel
+      title={words.description}
+      actions={
+        writes ? (
+          <Button
+            look="quiet"
+            size="sm"
+            className="-mr-2"
+            aria-label={words.editDescription}
+            onClick={() => setTyped(typed ?? description)}
+          >
+            {words.edit}
+          </Button>
+        ) : null
+      }
+    >
+      {typed === null ? (
+        <p className={cx('text-sm break-words whitespace-pre-wrap', description === '' && 'text-ink-faint')}>
+          {description || words.noDescription}
+        </p>
+      ) : (
+        <div className="flex flex-wrap items-center gap-2">
+          <TextArea
+            // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has asked for this field
+            autoFocus
+            aria-label={words.description}
+            rows={3}
+            maxLength={2000}
+            value={typed}
+            onChange={(event) => setTyped(event.target.value)}
+          />
+          <output className={cx('flex-1 text-xs', save.isError ? 'text-bad' : 'text-ink-faint')}>
+            {save.error?.message ?? words.quiet}
+          </output>
+          <Button size="sm" onClick={() => setTyped(null)}>
+            {text.cancel}
+          </Button>
+          <Button size="sm" look="primary" disabled={save.isPending} onClick={() => (needsApproval ? propose(typed) : save.mutate(typed))}>
+            {needsApproval ? changeText.propose : entryText.review.save}
+          </Button>
+        </div>
+      )}
+    </Panel>
+  );
+}
+
+function OtherEnvironments({ entry }: Props): ReactElement | null {
+  const service = serviceOf(entry.namespace);
+  const others = environmentsOf(service, useNamespaceNames() ?? []).filter((name) => name !== entry.namespace);
+  if (service === '' || others.length === 0) return null;
+  return (
+    <Panel
+      flush
+      title={words.others}
+      actions={<ViewAll of={words.others} href={`${paths.service(service)}?filter=${encodeURIComponent(entry.key)}`} />}
+    >
+      <ul className="divide-y">
+        {others.slice(-ROWS_MAX).map((namespace) => (
+          <OtherValue key={namespace} namespace={namespace} entryKey={entry.key} />
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+function OtherValue({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement {
+  const { reader } = useConsole();
+  const { data, error } = useQuery(entryQuery(reader, namespace, entryKey));
+  return (
+    <li>
+      <Link href={paths.entry(namespace, entryKey)} className={ROW}>
+        <span className="w-24 shrink-0 truncate font-medium">{leafOf(namespace)}</span>
+        <span className="min-w-0 flex-1">
+          {isConfmanError(error, 'entry-not-found') ? (
+            <Badge tone="warn">{text.table.missingValue}</Badge>
+          ) : (
+            data && <RevisionValue revision={data.data} />
+          )}
+        </span>
+        <EnvironmentBadge namespace={namespace} />
+      </Link>
+    </li>
+  );
+}
+
+function RecentHistory({ entry: { namespace, key } }: Props): ReactElement {
+  const { reader } = useConsole();
+  const { data } = useQuery({
+    queryKey: [...keys.history(namespace, key), 'recent'],
+    queryFn: async ({ signal }) => reader.client.config.history(namespace, key, { ...reader.options(1), limit: ROWS_MAX, signal }).page(),
+  });
+  return (
+    <Panel flush title={words.history} actions={<ViewAll of={words.history} href={paths.history(namespace, key)} />}>
+      <ul className="min-h-9 divide-y">
+        {data?.data.items.map((revision) => (
+          <li key={revision.revision}>
+            <Link href={paths.change(namespace, revision.version)} className={ROW}>
+              <span className="min-w-0 flex-1">
+                <RevisionValue revision={revision} />
+                <span className="block truncate text-xs">{revision.message}</span>
+              </span>
+              <span className="tnum max-w-1/2 truncate text-xs text-ink-faint">
+                {revision.author} · <Ago time={revision.time} />
+              </span>
+            </Link>
+          </li>
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+function EntryClients({ entry: { namespace, key, version } }: Props): ReactElement {
+  const list = useClients(namespace, key, version).data?.data;
+  return (
+    <Panel title={text.namespaceTabs.clients} actions={<ViewAll of={text.namespaceTabs.clients} href={paths.clients(namespace, key)} />}>
+      <p className="min-h-5 text-sm text-ink-faint">
+        {list?.version !== version ? (
+          readersText.checking
+        ) : list.readers.length + list.missing.length === 0 ? (
+          readersText.noneForKey
+        ) : (
+          <ReadersCount list={list} />
+        )}
+      </p>
+    </Panel>
+  );
+}

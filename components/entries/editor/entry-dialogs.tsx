@@ -1,0 +1,153 @@
+'use client';
+
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { Suspense, useEffect, useRef, useState } from 'react';
+import { useConsole } from '../../shell/console-provider.tsx';
+import type { Saved, Saving } from './use-save.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import type { Base, Draft, DraftAction } from './draft.ts';
+import { SaveFailure } from '../review/save-failure.tsx';
+import { paths } from '../../shell/paths.ts';
+import { lazyPart } from '../../ui/lazy-part.ts';
+import { toast } from '../../ui/toast.ts';
+import type { Entry, EntryType } from '../../../lib/contract/model.ts';
+import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
+
+const ReviewDialog = lazyPart(async () => (await import('../review/review-dialog.tsx')).ReviewDialog);
+const ConflictDialog = lazyPart(async () => (await import('./conflict-dialog.tsx')).ConflictDialog);
+
+/** The open dialog. A merge stays with the version of its start, because a newer one would discard what was typed in it. */
+export type OpenDialog = 'review' | { readonly mergeWith: Entry | null } | null;
+
+export interface EntryDialogsProps {
+  readonly namespace: string;
+  readonly entryKey: string;
+  /** Latest version of the entry that this page has read. */
+  readonly entry: Entry | null;
+  readonly draft: Draft;
+  readonly act: (action: DraftAction) => void;
+  readonly saving: Saving;
+  readonly open: OpenDialog;
+  readonly onOpen: (open: OpenDialog) => void;
+  readonly onSaved: (saved: Saved, value: string, type: EntryType) => void;
+}
+
+/** Dialogs between typing and saving: the review, the merge if somebody else has saved first, and a new sign-in. */
+export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, open, onOpen, onSaved }: EntryDialogsProps): ReactElement {
+  const { nonce, session } = useConsole();
+  const router = useRouter();
+  const { outcome, save, reset } = saving;
+  usePreloadedDialogs(session.role !== 'viewer');
+  const asRollout = useRef(false);
+  const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : []);
+  const asDraft = useRef(false);
+  const [message, setMessage] = useState('');
+  // If somebody else has saved first, the merge opens instead of any other dialog.
+  const merging =
+    outcome.kind === 'conflict' ? { theirs: outcome.current } : open === null || open === 'review' ? null : { theirs: open.mergeWith };
+
+  const close = (): void => {
+    onOpen(null);
+    if (outcome.kind === 'conflict') reset();
+  };
+
+  const saveOnto = async (onto: Base | null, value: string, type: EntryType): Promise<void> => {
+    const saved = await save({ value, type, message: message.trim(), base: onto, draft: asDraft.current, rollout: asRollout.current });
+    if (saved === null) return;
+    onOpen(null);
+    if (saved.request !== undefined) {
+      act({ type: 'discarded' });
+      return router.push(paths.request(saved.request));
+    }
+    act({ type: 'saved', version: saved.version, value, entryType: type });
+    setMessage('');
+    onSaved(saved, value, type);
+  };
+
+  const failed = outcome.kind === 'refused' || outcome.kind === 'unknown';
+  const saveDraft = (): void => void saveOnto(draft.base, draft.value, draft.type);
+
+  // The entry may have changed again during a merge. After a conflict, the page may not have read yet what the server has reported.
+  const noticeNewer = (): void => {
+    const newest = outcome.kind === 'conflict' ? null : baseOf(entry);
+    if (newest !== null) act({ type: 'read', base: newest });
+  };
+
+  const take = (theirs: Entry | null, value: string, type: EntryType): Base | null => {
+    const onto = baseOf(theirs);
+    act({ type: 'merged', onto, value, entryType: type });
+    noticeNewer();
+    return onto;
+  };
+
+  const saveMerged = async (theirs: Entry | null, value: string, type: EntryType): Promise<void> => {
+    // The draft takes this text and its new base even if the save fails. The review then shows the result.
+    const onto = take(theirs, value, type);
+    onOpen('review');
+    await saveOnto(onto, value, type);
+  };
+
+  const takeTheirs = (theirs: Entry | null): void => {
+    act({ type: 'rebased', onto: baseOf(theirs) });
+    act({ type: 'discarded' });
+    noticeNewer();
+    close();
+    if (theirs === null) router.push(paths.namespace(namespace));
+    else toast({ title: entryText.conflict.dropped, detail: entryText.conflict.droppedHint });
+  };
+
+  return (
+    <Suspense>
+      {merging === null && open === 'review' ? (
+        <ReviewDialog
+          title={draft.base === null ? entryText.review.titleCreate : entryText.review.title}
+          edits={[{ namespace, key: entryKey, before: draft.base, after: draft }]}
+          notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} /> : null}
+          submit={entryText.review.save}
+          ready
+          rollouts={rollouts}
+          saving={outcome.kind === 'saving'}
+          locked={outcome.kind === 'unknown'}
+          message={message}
+          onMessage={setMessage}
+          onSubmit={(choices) => {
+            asDraft.current = choices.draft;
+            asRollout.current = choices.rollout === true;
+            saveDraft();
+          }}
+          onClose={close}
+        />
+      ) : null}
+      {merging === null ? null : (
+        <ConflictDialog
+          key={merging.theirs?.version ?? 'gone'}
+          namespace={namespace}
+          draft={draft}
+          theirs={merging.theirs}
+          nonce={nonce}
+          message={message}
+          onMessage={setMessage}
+          onClose={close}
+          onSave={(value, type) => void saveMerged(merging.theirs, value, type)}
+          onEdit={(value, type) => {
+            take(merging.theirs, value, type);
+            close();
+          }}
+          onTakeTheirs={() => takeTheirs(merging.theirs)}
+        />
+      )}
+    </Suspense>
+  );
+}
+
+/** Loads the dialogs in advance, because the node may be unavailable when they are needed. */
+function usePreloadedDialogs(wanted: boolean): void {
+  useEffect(() => {
+    if (wanted) for (const part of [ReviewDialog, ConflictDialog]) part.preload();
+  }, [wanted]);
+}
+
+export function baseOf(entry: Entry | null): Base | null {
+  return entry === null ? null : { version: entry.version, value: entry.value ?? '', type: entry.type };
+}

@@ -1,0 +1,179 @@
+'use client';
+
+import type { ReactElement, ReactNode } from 'react';
+import { useMemo, useState } from 'react';
+import { useSchemaFault } from './schema-hint.tsx';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { useValueFocus } from './focus-value.ts';
+import { useDraft } from './use-draft.ts';
+import { useMay } from '../../shell/permissions.ts';
+import type { Saved } from './use-save.ts';
+import { useSave } from './use-save.ts';
+import { text } from '../../catalogue.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { Secret } from '../../policies/secret-masking.tsx';
+import type { Draft } from './draft.ts';
+import { isDirty } from './draft.ts';
+import { EditorCard } from './editor-card.tsx';
+import type { Seen } from './changed-since.ts';
+import { changedSince, seenOf } from './changed-since.ts';
+import { paths } from '../../shell/paths.ts';
+import { useAllowedValues } from './allowed-values.tsx';
+import { cx } from '../../ui/cx.ts';
+import { NativeSelect } from '../../ui/field.tsx';
+import type { Entry, EntryType } from '../../../lib/contract/model.ts';
+import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+import { DraftNotices } from './draft-notices.tsx';
+import type { OpenDialog } from './entry-dialogs.tsx';
+import { baseOf, EntryDialogs } from './entry-dialogs.tsx';
+import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
+import { RolloutNotices } from '../../rollouts/rollout-notice.tsx';
+
+export interface EntryEditorProps {
+  readonly namespace: string;
+  readonly entryKey: string;
+  /** Entry that was read; null for a new one. */
+  readonly entry: Entry | null;
+  /** Whether the entry existed but has been deleted. */
+  readonly gone?: boolean | undefined;
+  /** Content beside the type, such as who has changed the entry when, and how fresh the data is. */
+  readonly about?: ReactNode;
+  /** Panels below the editor. */
+  readonly context?: ReactNode;
+  /** Notices above the editor about reading the entry. */
+  readonly notices?: ReactNode;
+  /** Why the entry cannot be saved yet; null if it can. */
+  readonly blocked?: string | null | undefined;
+  /** Called after a save. */
+  readonly onSaved?: (() => void) | undefined;
+}
+
+/** Everything that is needed to edit one entry: its type, its value, the review, the save and its result. */
+export function EntryEditor(props: EntryEditorProps): ReactElement {
+  const { namespace, entryKey, entry, gone = false, about, notices, blocked = null, onSaved } = props;
+  const { clusterId, nonce } = useConsole();
+  const base = useMemo(() => baseOf(entry), [entry]);
+  const name = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
+  const { draft, act, restored, hasOthers, showOther } = useDraft(name, base);
+  const saving = useSave(namespace, entryKey);
+  const [open, setOpen] = useState<OpenDialog>(null);
+  const readOnly = !useMay('editor', namespace);
+  const chosenByName = useValueFocus(paths.entry(namespace, entryKey));
+  const [revealed, setRevealed] = useState(false);
+  const [seen, setSeen] = useState<Seen | null>(() => (entry === null ? null : seenOf(entry)));
+  const see = (): void => setSeen(entry === null ? null : seenOf(entry));
+  const discard = (): void => {
+    act({ type: 'discarded' });
+    see();
+  };
+  const saved = ({ revision }: Saved, value: string, type: EntryType): void => {
+    setSeen({ revision, value, type });
+    onSaved?.();
+  };
+
+  const review = (): void => {
+    if (readOnly || blocked !== null || (draft.base !== null && !isDirty(draft) && !gone)) return;
+    saving.reset();
+    if (draft.newer !== null) return setOpen({ mergeWith: entry });
+    setOpen('review');
+    void saving.check({ value: draft.value, type: draft.type, message: '', base: draft.base });
+  };
+
+  const allowed = useAllowedValues(namespace, entryKey, draft.type);
+  const schemaFault = useSchemaFault(namespace, entryKey, isDirty(draft) ? draft : null);
+  const editor = (
+    <EditorCard
+      allowed={allowed}
+      schemaFault={schemaFault}
+      draft={draft}
+      readOnly={readOnly}
+      nonce={nonce}
+      blocked={blocked !== null}
+      takesFocus={chosenByName || revealed}
+      onChange={(value) => act({ type: 'typed', value })}
+      onReview={review}
+      onDiscard={discard}
+    />
+  );
+
+  const rollouts = useRolloutPreviews(readOnly ? [] : [namespace]);
+  return (
+    <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground px-4 py-3 sm:py-4">
+      <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
+        <TypeChoice type={draft.type} readOnly={readOnly} onChange={(entryType) => act({ type: 'type-chosen', entryType })} />
+        {about}
+      </div>
+      {notices}
+      <RolloutNotices previews={rollouts} entries={[{ namespace, key: entryKey }]} />
+      <DraftNotices
+        readOnly={readOnly}
+        isNew={entry === null}
+        restored={restored}
+        onOther={hasOthers ? showOther : null}
+        entry={entry}
+        since={draft.newer === null && changedSince(seen, entry) !== null ? seen : null}
+        newer={draft.newer !== null}
+        gone={gone}
+        outcome={saving.outcome}
+        onDiscard={discard}
+        onMerge={review}
+        onSeen={see}
+      />
+      <div className={cx('flex shrink-0 flex-col', heightOf(draft))}>
+        {entry === null ? (
+          editor
+        ) : (
+          <Secret
+            namespace={namespace}
+            entryKey={entryKey}
+            values={[entry.value]}
+            takesFocus={chosenByName}
+            onReveal={() => setRevealed(true)}
+          >
+            {editor}
+          </Secret>
+        )}
+      </div>
+      {props.context}
+      <EntryDialogs
+        namespace={namespace}
+        entryKey={entryKey}
+        entry={entry}
+        draft={draft}
+        act={act}
+        saving={saving}
+        open={open}
+        onOpen={setOpen}
+        onSaved={saved}
+      />
+    </div>
+  );
+}
+
+/** Returns a height for the editor that suits its value. */
+function heightOf({ base, type, value }: Draft): string {
+  if (type === 'boolean' || type === 'number') return '';
+  const lines = value.split('\n', 20).length + value.length / 100;
+  return lines > 9 ? 'h-[60vh]' : lines > 3 || base === null ? 'h-64' : 'h-36';
+}
+
+interface TypeChoiceProps {
+  readonly type: EntryType;
+  readonly readOnly: boolean;
+  readonly onChange: (type: EntryType) => void;
+}
+
+function TypeChoice({ type, readOnly, onChange }: TypeChoiceProps): ReactElement {
+  return (
+    <label className="flex items-center gap-2 text-sm">
+      <span className="text-ink-soft">{entryText.entry.typeLabel}</span>
+      <NativeSelect value={type} disabled={readOnly} onChange={(event) => onChange(event.target.value as EntryType)} className="w-auto">
+        {ENTRY_TYPES.map((each) => (
+          <option key={each} value={each}>
+            {text.types[each]}
+          </option>
+        ))}
+      </NativeSelect>
+    </label>
+  );
+}

@@ -1,0 +1,33 @@
+'use client';
+
+import { Copy, Ellipsis, PencilLine, Trash2 } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { text } from '../../catalogue.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { Button } from '../../ui/button.tsx';
+import { Menu } from '../../ui/menu.tsx';
+
+export interface EntryMenuProps {
+  readonly onCopy: () => void;
+  readonly onRename: () => void;
+  readonly onDelete: () => void;
+}
+
+/** Menu with actions on an entry as a whole. */
+export function EntryMenu({ onCopy, onRename, onDelete }: EntryMenuProps): ReactElement {
+  return (
+    <Menu
+      parts={[
+        { kind: 'action', label: text.select.copy, Icon: Copy, onChoose: onCopy },
+        { kind: 'action', label: text.select.rename, Icon: PencilLine, onChoose: onRename },
+        { kind: 'line' },
+        { kind: 'action', label: text.select.delete, Icon: Trash2, onChoose: onDelete },
+      ]}
+      trigger={
+        <Button size="icon" aria-label={entryText.entry.more} title={entryText.entry.more}>
+          <Ellipsis aria-hidden />
+        </Button>
+      }
+    />
+  );
+}

@@ -1,0 +1,146 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { Suspense, useState } from 'react';
+import { Breadcrumbs } from '../breadcrumbs.tsx';
+import { EntryTabs } from '../entry-tabs.tsx';
+import { EntryEditor } from './entry-editor.tsx';
+import type { Work } from '../actions/action-dialog.tsx';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import type { FirstFailure } from '../../shell/reads/read-state.ts';
+import { readState } from '../../shell/reads/read-state.ts';
+import { useMay } from '../../shell/permissions.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { useEnvironment } from '../../policies/environment.tsx';
+import { isRestrictedKey } from '../../../lib/contract/policy.ts';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import { EntryMenu } from './entry-menu.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Ago } from '../../ui/time.tsx';
+import { buttonStyle } from '../../ui/button.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
+import { Link } from '../../ui/link.tsx';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { entryQuery } from '../queries/entries.ts';
+import { MissingKey } from '../missing-key.tsx';
+import { VersionLine } from '../version-line.tsx';
+import { EntryDetails } from './entry-details.tsx';
+import { RestrictedEntry } from './restricted-entry.tsx';
+
+const ActionDialog = lazyPart(async () => (await import('../actions/action-dialog.tsx')).ActionDialog);
+
+export interface EntryPageProps {
+  readonly namespace: string;
+  readonly entryKey: string;
+  readonly failure: FirstFailure | null;
+}
+
+/** Page that shows and edits one entry. */
+export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): ReactElement {
+  const { reader } = useConsole();
+  const writes = useMay('editor', namespace);
+  const router = useRouter();
+  const [work, setWork] = useState<Work | null>(null);
+  const query = useQuery(entryQuery(reader, namespace, entryKey));
+  const entry = query.data?.data;
+  const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
+  const state = readState(query, failure);
+  const missing = state.failure?.code === 'entry-not-found' || state.failure?.code === 'namespace-not-found';
+  // Information about a deleted entry must not look as if it still existed. A draft for it is kept.
+  const notices = missing ? null : (
+    <ReadNotices state={state} queryKey={entryQuery(reader, namespace, entryKey).queryKey} data={query.data} />
+  );
+  return (
+    <>
+      <Breadcrumbs
+        namespace={namespace}
+        actions={
+          entry === undefined || missing || !writes ? null : (
+            <EntryMenu
+              onCopy={() => setWork({ kind: 'copy', key: entryKey })}
+              onRename={() => setWork({ kind: 'rename', key: entryKey })}
+              onDelete={() => setWork({ kind: 'delete', entries: [entry] })}
+            />
+          )
+        }
+      >
+        <h1 className="font-mono text-base font-semibold break-words">{entryKey}</h1>
+        <EntryTabs namespace={namespace} entryKey={entryKey} current="value" />
+      </Breadcrumbs>
+      {entry !== undefined && isRestricted && !missing ? (
+        <div className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto px-4 py-3 sm:py-4">
+          {notices}
+          <About entry={entry} />
+          <RestrictedEntry entry={entry} writes={writes} />
+          <EntryDetails entry={entry} />
+        </div>
+      ) : entry !== undefined && !isRestricted ? (
+        <EntryEditor
+          namespace={namespace}
+          entryKey={entryKey}
+          entry={entry}
+          gone={missing}
+          notices={notices}
+          about={<About entry={entry} />}
+          context={missing ? null : <EntryDetails entry={entry} />}
+        />
+      ) : missing ? (
+        <EmptyState title={entryText.entry.notFound} lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
+          <div className="flex flex-wrap justify-center gap-2">
+            {!writes ? null : (
+              <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ look: 'primary' })}>
+                {entryText.entry.createIt}
+              </Link>
+            )}
+            <Link href={paths.history(namespace, entryKey)} className={buttonStyle()}>
+              {entryText.entry.seeHistory}
+            </Link>
+          </div>
+        </EmptyState>
+      ) : (
+        <div className="flex min-h-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4">
+          {notices}
+          {state.failure === null ? <WorkbenchSkeleton /> : null}
+        </div>
+      )}
+      <VersionLine read={query.data?.meta} namespaces={[namespace]}>
+        {false}
+      </VersionLine>
+      {work === null ? null : (
+        <Suspense>
+          <ActionDialog
+            namespace={namespace}
+            work={work}
+            onClose={() => setWork(null)}
+            onChanged={() => {
+              if (work.kind === 'delete') router.push(paths.namespace(namespace));
+            }}
+          />
+        </Suspense>
+      )}
+    </>
+  );
+}
+
+function About({ entry }: { readonly entry: Entry }): ReactElement {
+  return (
+    <span className="tnum text-sm text-ink-soft">
+      {entryText.entry.revision(entry.revision)} · {entryText.entry.changed(entry.updatedBy)} <Ago time={entry.updatedAt} />
+      {entry.message === '' ? null : <span className="text-ink-faint"> “{entry.message}”</span>}
+    </span>
+  );
+}
+
+function WorkbenchSkeleton(): ReactElement {
+  return (
+    <div className="flex min-h-48 flex-1 flex-col gap-3 rounded-lg border bg-surface p-4" aria-hidden>
+      <span className="skeleton h-3 w-40" />
+      <span className="skeleton h-3 w-64" />
+      <span className="skeleton h-3 w-52" />
+      <span className="skeleton h-3 w-24" />
+    </div>
+  );
+}

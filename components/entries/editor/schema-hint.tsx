@@ -1,0 +1,69 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useEffect, useState } from 'react';
+import type { Content } from '../../../lib/changes/edit.ts';
+import { useSchemas } from '../../policies/environment.tsx';
+import { leafOf } from '../../../lib/changes/stages.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { ValueFault } from '../../../lib/values/fault.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+
+/** Pause in typing before a value is validated. */
+const REST_MS = 300;
+
+/** Validates a value against the schemas of its key with a dry run. Returns the first error; null if there is none, or none is known yet. */
+export function useSchemaFault(namespace: string, key: string, content: Content | null): ValueFault | null {
+  const { client } = useConsole().reader;
+  const schemas = useSchemas(namespace, key);
+  const [fault, setFault] = useState<(ValueFault & Content) | null>(null);
+  const { value, type } = content ?? {};
+  useEffect(() => {
+    if (schemas.length === 0 || value === undefined || type === undefined) return;
+    const abort = new AbortController();
+    const report = (error: unknown): void => {
+      if (abort.signal.aborted) return;
+      const first = isConfmanError(error, 'schema-mismatch') ? error.problem?.errors?.[0] : undefined;
+      setFault(
+        first === undefined
+          ? null
+          : {
+              value,
+              type,
+              line: first.line ?? 1,
+              column: first.column ?? 1,
+              offset: first.offset ?? 0,
+              detail: `${first.valuePointer ?? ''} ${first.detail}`.trim(),
+            },
+      );
+    };
+    const timer = setTimeout(
+      () =>
+        void client.config.dryRun(namespace, key, { value, type }, { retry: false, signal: abort.signal }).then(() => report(null), report),
+      REST_MS,
+    );
+    return () => {
+      clearTimeout(timer);
+      abort.abort();
+    };
+  }, [client, schemas, namespace, key, value, type]);
+  return schemas.length > 0 && fault?.value === value && fault?.type === type ? fault : null;
+}
+
+/** The schema error of a value that is being edited; nothing if it has none. */
+export function SchemaHint({
+  namespace,
+  entryKey,
+  content,
+}: {
+  readonly namespace: string;
+  readonly entryKey: string;
+  readonly content: Content | null;
+}): ReactElement | null {
+  const fault = useSchemaFault(namespace, entryKey, content);
+  return fault === null ? null : (
+    <p role="alert" className="text-xs text-bad">
+      <span className="font-mono">{entryKey}</span> ({leafOf(namespace)}): {fault.detail}
+    </p>
+  );
+}

@@ -1,0 +1,128 @@
+/**
+ * Keeps unsaved drafts in the browser, one for each tab, so that two tabs with the same entry never overwrite each other. A tab takes over
+ * the drafts that others have left.
+ */
+import type { Draft } from './draft.ts';
+import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
+
+/** The part of `localStorage` that drafts need. */
+export type DraftStorage = Pick<Storage, 'length' | 'key' | 'getItem' | 'setItem' | 'removeItem'>;
+
+interface Kept {
+  /** Name in the storage. */
+  readonly at: string;
+  readonly draft: Draft;
+  readonly savedMs: number;
+}
+
+/** Drafts of one entry. */
+export class StoredDrafts {
+  readonly #storage: DraftStorage;
+  readonly #name: string;
+  readonly #own: string;
+
+  /**
+   * @param name name of the entry's drafts
+   * @param tab name of this tab
+   */
+  constructor(storage: DraftStorage, name: string, tab: string) {
+    this.#storage = storage;
+    this.#name = name;
+    this.#own = `${name}#${tab}`;
+  }
+
+  /** Returns the draft of this tab, or takes over the newest one that another tab has left; null if there is none. */
+  take(): Draft | null {
+    const all = this.#all();
+    const own = all.find(({ at }) => at === this.#own);
+    const chosen = own ?? all[0];
+    if (chosen === undefined) return null;
+    // The same text may be there twice, because a tab that is still open keeps a draft that another one has taken over.
+    for (const { at, draft } of all) if (at !== this.#own && isSame(draft, chosen.draft)) this.#storage.removeItem(at);
+    if (own === undefined) this.keep(chosen.draft, chosen.savedMs);
+    return chosen.draft;
+  }
+
+  /**
+   * Leaves the draft of this tab to others, and takes over the oldest of theirs; null if there is none.
+   *
+   * @param freshName a name that no tab has
+   */
+  exchange(freshName: string): Draft | null {
+    const all = this.#all();
+    const own = all.find(({ at }) => at === this.#own);
+    const next = all.findLast(({ at }) => at !== this.#own);
+    if (next === undefined) return null;
+    if (own !== undefined) this.#write(`${this.#name}#${freshName}`, own.draft, own.savedMs);
+    this.#storage.removeItem(next.at);
+    this.keep(next.draft, next.savedMs);
+    return next.draft;
+  }
+
+  /** Number of drafts that are not the one of this tab. */
+  others(): number {
+    return this.#all().filter(({ at }) => at !== this.#own).length;
+  }
+
+  keep(draft: Draft | null, nowMs: number): void {
+    if (draft === null) this.#storage.removeItem(this.#own);
+    else this.#write(this.#own, draft, nowMs);
+  }
+
+  /** Whether an event of the storage says that another tab has taken over the draft of this one. */
+  isTaken({ key, newValue }: Pick<StorageEvent, 'key' | 'newValue'>): boolean {
+    return key === this.#own && newValue === null;
+  }
+
+  #write(at: string, draft: Draft, savedMs: number): void {
+    this.#storage.setItem(at, JSON.stringify({ ...draft, newer: null, savedMs }));
+  }
+
+  /** All drafts of the entry, newest first. */
+  #all(): readonly Kept[] {
+    const names = Array.from({ length: this.#storage.length }, (_, at) => this.#storage.key(at) ?? '');
+    return names
+      .filter((at) => at === this.#name || at.startsWith(`${this.#name}#`))
+      .flatMap((at) => parseKept(at, this.#storage.getItem(at)) ?? [])
+      .toSorted((a, b) => b.savedMs - a.savedMs);
+  }
+}
+
+function isSame(a: Draft, b: Draft): boolean {
+  return a.value === b.value && a.type === b.type && a.base?.version === b.base?.version;
+}
+
+function parseKept(at: string, text: string | null): Kept | null {
+  try {
+    const content: unknown = JSON.parse(text ?? 'null');
+    if (typeof content !== 'object' || content === null) return null;
+    const { base, value, type, savedMs = 0 } = content as Partial<Draft & { savedMs: number }>;
+    if (typeof value !== 'string' || type === undefined || !ENTRY_TYPES.includes(type)) return null;
+    if (base !== null && (typeof base !== 'object' || typeof base.version !== 'string' || typeof base.value !== 'string')) return null;
+    return { at, draft: { base, value, type, newer: null }, savedMs };
+  } catch {
+    return null;
+  }
+}
+
+const TAB_FIELD = 'confman_tab';
+let ownTab: string | null = null;
+
+export function newTabName(): string {
+  return Math.random().toString(36).slice(2);
+}
+
+/**
+ * Returns the name of this tab, which outlives a reload. While the page is open, the tab's storage does not contain it, because a browser
+ * that duplicates a tab copies that storage.
+ */
+export function tabName(): string {
+  if (ownTab !== null) return ownTab;
+  const name = sessionStorage.getItem(TAB_FIELD) ?? newTabName();
+  sessionStorage.removeItem(TAB_FIELD);
+  window.addEventListener('pagehide', () => sessionStorage.setItem(TAB_FIELD, name));
+  // The browser has kept this page and shows it again.
+  window.addEventListener('pageshow', ({ persisted }) => (persisted ? sessionStorage.removeItem(TAB_FIELD) : undefined));
+  ownTab = name;
+  return name;
+}

@@ -1,0 +1,101 @@
+'use client';
+
+import { useEffect, useEffectEvent, useReducer, useState } from 'react';
+import type { Base, Draft, DraftAction } from './draft.ts';
+import { draftReducer, isDirty, newDraft } from './draft.ts';
+import { StoredDrafts, newTabName, tabName } from './stored-drafts.ts';
+
+/** Pause after typing before the draft is stored. */
+const KEEP_MS = 300;
+
+export interface DraftState {
+  readonly draft: Draft;
+  readonly act: (action: DraftAction) => void;
+  /** Whether the shown text is a draft that was kept in this browser. */
+  readonly restored: boolean;
+  /** Whether the browser keeps other drafts of this entry, from other tabs. */
+  readonly hasOthers: boolean;
+  /** Shows another kept draft. The one that is shown now is kept. */
+  readonly showOther: () => void;
+}
+
+/**
+ * Keeps a draft in this browser until it is saved or discarded, so that a closed tab, a crash or an expired session loses nothing. Each tab
+ * has a draft of its own.
+ *
+ * @param name name of the draft, which is different for each cluster and entry
+ * @param base the entry that was read; null for a new one
+ */
+export function useDraft(name: string, base: Base | null): DraftState {
+  const [draft, act] = useReducer(draftReducer, base, (first) => newDraft(first));
+  const [restored, setRestored] = useState(false);
+  const [looked, setLooked] = useState(false);
+  const [hasOthers, setHasOthers] = useState(false);
+
+  const restore = useEffectEvent((from: string) => {
+    const kept = inStorage(from, (drafts) => drafts.take());
+    setLooked(true);
+    setHasOthers(inStorage(from, (drafts) => drafts.others() > 0) ?? false);
+    if (kept === null || !isDirty(kept) || (kept.value === draft.value && kept.type === draft.type)) return;
+    act({ type: 'restored', draft: kept });
+    setRestored(true);
+  });
+  // oxlint-disable-next-line react/set-state-in-effect -- the first render must be the same as that of the server, which has no storage
+  useEffect(() => restore(name), [name]);
+
+  useEffect(() => {
+    if (base !== null) act({ type: 'read', base });
+  }, [base]);
+
+  useEffect(() => {
+    // The stored draft must be read first. Otherwise it would be overwritten.
+    if (!looked) return;
+    const timer = setTimeout(() => keepDraft(name, draft), KEEP_MS);
+    return () => clearTimeout(timer);
+  }, [name, draft, looked]);
+
+  // When the page is closed, the draft is stored without a pause.
+  const keepNow = useEffectEvent(() => {
+    if (looked) keepDraft(name, draft);
+  });
+  // Another tab takes a draft that looks as if it was left. It is stored again, because this tab still has it.
+  const keepAgain = useEffectEvent((event: StorageEvent) => {
+    if (isDirty(draft) && inStorage(name, (drafts) => drafts.isTaken(event)) === true) keepNow();
+  });
+  useEffect(() => {
+    const onHide = (): void => keepNow();
+    const onStorage = (event: StorageEvent): void => keepAgain(event);
+    window.addEventListener('pagehide', onHide);
+    window.addEventListener('storage', onStorage);
+    return () => {
+      window.removeEventListener('pagehide', onHide);
+      window.removeEventListener('storage', onStorage);
+      onHide();
+    };
+  }, []);
+
+  const showOther = (): void => {
+    keepDraft(name, draft);
+    const other = inStorage(name, (drafts) => drafts.exchange(newTabName()));
+    setHasOthers(inStorage(name, (drafts) => drafts.others() > 0) ?? false);
+    if (other === null) return;
+    act({ type: 'discarded' });
+    act({ type: 'restored', draft: other });
+    setRestored(true);
+  };
+
+  return { draft, act, restored: restored && isDirty(draft), hasOthers, showOther };
+}
+
+/** Works with the kept drafts of an entry; null if the storage is disabled or full. The page still has the text then. */
+function inStorage<T>(name: string, work: (drafts: StoredDrafts) => T): T | null {
+  try {
+    return work(new StoredDrafts(localStorage, name, tabName()));
+  } catch {
+    return null;
+  }
+}
+
+function keepDraft(name: string, draft: Draft): void {
+  inStorage(name, (drafts) => drafts.keep(isDirty(draft) ? draft : null, Date.now()));
+}

@@ -1,0 +1,101 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { SavedBatch, StoredContent } from '../../../lib/changes/edit.ts';
+import type { SaveOutcome } from '../review/save-outcome.ts';
+import { ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
+import type { EntryType } from '../../../lib/contract/model.ts';
+import { currentEntries } from '../queries/change.ts';
+import { toastSaved } from '../review/saved-toast.ts';
+import { refreshAfterWrite, useSubmit } from '../review/submit.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+
+/** Time limit for a dry run. It is longer than an election. */
+const SAVE_MS = 12_000;
+
+export interface SaveRequest {
+  readonly value: string;
+  readonly type: EntryType;
+  readonly message: string;
+  readonly draft?: boolean | undefined;
+  readonly rollout?: boolean | undefined;
+  /** The entry as the user saw it; null if it must not exist. */
+  readonly base: StoredContent | null;
+}
+
+/** Result of a successful save. */
+export type Saved = Pick<SavedBatch, 'version' | 'revision' | 'request'>;
+
+export interface Saving {
+  readonly outcome: SaveOutcome;
+  /** Saves the entry. Returns null if it was not committed, or it is not certain. */
+  readonly save: (request: SaveRequest) => Promise<Saved | null>;
+  /** Asks the node whether it would accept the value. Only problems with the value itself are reported. */
+  readonly check: (request: SaveRequest) => Promise<void>;
+  readonly reset: () => void;
+}
+
+/** Saves an entry. A repeated request keeps its idempotency key, so it never writes twice, even if an answer was lost. */
+export function useSave(namespace: string, key: string): Saving {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
+  const submit = useSubmit();
+
+  const save = async ({ value, type, message, base, draft = false, rollout }: SaveRequest): Promise<Saved | null> => {
+    setOutcome({ kind: 'saving' });
+    try {
+      const saved = await submit({
+        namespace,
+        edits: [{ namespace, key, before: base, after: { value, type } }],
+        message,
+        confirmed: [],
+        draft,
+        rollout,
+      });
+      setOutcome(saved.request === undefined ? { kind: 'saved', version: saved.version, replayed: saved.replayed } : { kind: 'idle' });
+      refreshAfterWrite(queries, [namespace]);
+      toastSaved([saved]);
+      return saved;
+    } catch (error) {
+      // Unlike a write, a refused change request does not return the current entry.
+      const [current] = isConfmanError(error, 'out-of-date') ? await currentEntries(reader, [{ namespace, key }]).catch(() => []) : [];
+      setOutcome(current === undefined ? outcomeOf(error) : { kind: 'conflict', current });
+      return null;
+    }
+  };
+
+  const check = async ({ value, type }: SaveRequest): Promise<void> => {
+    try {
+      await reader.client.config.dryRun(namespace, key, { value, type }, { retry: false, timeoutMs: SAVE_MS });
+    } catch (error) {
+      // Other problems are reported when the entry is saved, if they still exist.
+      if (error instanceof ConfmanError && (error.status === 422 || error.status === 413)) setOutcome(outcomeOf(error));
+    }
+  };
+
+  return { outcome, save, check, reset: () => setOutcome({ kind: 'idle' }) };
+}
+
+/** Converts the error of a write to its outcome. */
+export function outcomeOf(error: unknown): SaveOutcome {
+  if (!(error instanceof ConfmanError)) return { kind: 'unknown', message: error instanceof Error ? error.message : String(error) };
+  const { code, message, problem } = error;
+  switch (code) {
+    case 'version-conflict':
+      return { kind: 'conflict', current: problem?.current ?? null };
+    case 'unauthenticated':
+      return { kind: 'signed-out' };
+    // The request may have been sent, but there was no answer, or none that tells the result.
+    case 'write-outcome-unknown':
+    case 'unreachable':
+    case 'deadline':
+    case 'invalid-answer':
+    case 'aborted':
+    case 'internal-error':
+      return { kind: 'unknown', message };
+    default:
+      return { kind: 'refused', code, message, problem };
+  }
+}

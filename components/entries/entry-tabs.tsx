@@ -1,0 +1,24 @@
+import type { ReactElement } from 'react';
+import { text } from '../catalogue.ts';
+import { paths } from '../shell/paths.ts';
+import { LinkTabs } from '../ui/link-tabs.tsx';
+
+export interface EntryTabsProps {
+  readonly namespace: string;
+  readonly entryKey: string;
+  readonly current: 'value' | 'history';
+}
+
+/** Tabs for the pages of one entry. */
+export function EntryTabs({ namespace, entryKey, current }: EntryTabsProps): ReactElement {
+  return (
+    <LinkTabs
+      label={text.entryTabs.label}
+      className="-mb-3 border-b-0"
+      tabs={[
+        { href: paths.entry(namespace, entryKey), label: text.entryTabs.value, current: current === 'value' },
+        { href: paths.history(namespace, entryKey), label: text.entryTabs.history, current: current === 'history' },
+      ]}
+    />
+  );
+}

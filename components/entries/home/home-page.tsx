@@ -1,0 +1,111 @@
+'use client';
+
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { Plus } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import { readState } from '../../shell/reads/read-state.ts';
+import { actionText } from '../../audit/describe.ts';
+import { text } from '../../catalogue.ts';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import { EnvironmentBadge } from '../../policies/environment.tsx';
+import { paths } from '../../shell/paths.ts';
+import { ServiceCards } from '../service/service-cards.tsx';
+import { Ago } from '../../ui/time.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Link } from '../../ui/link.tsx';
+import { Panel } from '../../ui/page.tsx';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { useHydrated } from '../../ui/use-hydrated.ts';
+import type { LatestChange } from '../queries/latest-changes.ts';
+import { latestQuery } from '../queries/latest-changes.ts';
+import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { useActionDialog } from '../actions/use-action-dialog.tsx';
+
+/** First page of the configuration: the services and their latest changes, or the way to the first service. */
+export function ConfigHome(): ReactElement {
+  const { reader, session, command } = useConsole();
+  const namespaces = useInfiniteQuery(namespacesQuery(reader)).data?.pages.flatMap(({ data }) => data.items);
+  const options = latestQuery(reader);
+  const latest = useQuery(options);
+  const [open, dialog] = useActionDialog('');
+  const hydrated = useHydrated();
+  const words = text.home;
+  const create =
+    session.role === 'admin' ? (
+      <Button look="primary" disabled={!hydrated} onClick={() => open({ kind: 'new-service' })}>
+        <Plus aria-hidden />
+        {words.newService}
+      </Button>
+    ) : null;
+  return (
+    <>
+      {namespaces?.length !== 0 ? (
+        <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4 sm:p-6">
+          <div className="mx-auto max-w-6xl">
+            <div className="mb-4 flex items-center justify-between gap-3">
+              <h1 className="text-xl font-semibold">{words.title}</h1>
+              {create}
+            </div>
+            <div className="mb-3 empty:hidden">
+              <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} />
+            </div>
+            <ServiceCards namespaces={namespaces ?? []} />
+            <Panel title={words.lead} flush className="mt-6">
+              {latest.data === undefined ? (
+                <SkeletonLines className="p-4" />
+              ) : (
+                <ul className="divide-y">
+                  {latest.data.data.map((change) => (
+                    <ChangeLine key={change.namespace} change={change} />
+                  ))}
+                </ul>
+              )}
+            </Panel>
+          </div>
+        </div>
+      ) : create === null ? (
+        <EmptyState heading="h1" title={words.nothingTitle} lead={words.nothingLead} />
+      ) : (
+        <EmptyState heading="h1" title={words.firstTitle} lead={words.firstLead}>
+          {create}
+          <p className="mt-6 mb-1 text-sm text-ink-soft">{words.orCli}</p>
+          <pre className="rounded-md border bg-sunken px-3 py-2 text-left font-mono text-xs whitespace-pre-wrap">
+            {command} put payments/dev greeting hello
+          </pre>
+        </EmptyState>
+      )}
+      {dialog}
+    </>
+  );
+}
+
+function ChangeLine({ change: { namespace, event, entries } }: { readonly change: LatestChange }): ReactElement {
+  return (
+    <li>
+      <Link
+        href={event.key === null ? paths.namespace(namespace) : paths.change(namespace, event.version)}
+        className="grid items-center gap-x-4 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4 lg:grid-cols-[16rem_1fr_auto]"
+      >
+        <span className="flex min-w-0 items-center gap-2">
+          <span className="truncate font-medium">{namespace}</span>
+          <EnvironmentBadge namespace={namespace} />
+        </span>
+        <span className="truncate text-ink-soft">
+          {entries > 1 ? (
+            text.home.changedTogether(entries)
+          ) : (
+            <>
+              {actionText(event.action)} <span className="font-mono text-[0.8125rem] text-ink">{event.key}</span>
+            </>
+          )}
+          {event.message === '' ? null : ` · “${event.message}”`}
+        </span>
+        <span className="tnum truncate text-xs text-ink-faint">
+          {event.actor} · <Ago time={event.time} />
+        </span>
+      </Link>
+    </li>
+  );
+}

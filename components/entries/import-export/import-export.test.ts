@@ -1,0 +1,105 @@
+import { strToU8, zipSync } from 'fflate';
+import { describe, expect, test } from 'vitest';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { inBatches } from '../../../lib/changes/batches.ts';
+import { decodeText, fileEntries, readTextFile } from './file-entries.ts';
+import { importOperations, planImport } from '../../../lib/changes/plan-import.ts';
+
+const entry = (key: string, value: string, type: Entry['type'] = 'text'): Entry => ({
+  namespace: 'shop',
+  key,
+  value,
+  type,
+  revision: 1,
+  version: '2:7',
+  createdAt: '',
+  updatedAt: '',
+  updatedBy: '',
+  message: '',
+});
+
+describe('a plan', () => {
+  test('says what is added, changed, equal and refused, and is carried out only against what was seen', async () => {
+    const rows = await planImport(
+      [
+        { key: 'new', value: '1', type: 'number' },
+        { key: 'same', value: 'x', type: 'text' },
+        { key: 'other', value: 'y', type: 'text' },
+        { key: 'bad', value: '{', type: 'json' },
+        { key: '/no', value: '', type: 'text' },
+        { key: 'new', value: '2', type: 'number' },
+      ],
+      [entry('same', 'x'), entry('other', 'z'), entry('untouched', 'u')],
+    );
+    expect(rows.map(({ key, kind }) => [key, kind])).toEqual([
+      ['new', 'refused'],
+      ['same', 'equal'],
+      ['other', 'changed'],
+      ['bad', 'refused'],
+      ['/no', 'refused'],
+      // Programs that read a file with equal names take the last one.
+      ['new', 'added'],
+    ]);
+    expect(importOperations(rows, true)).toEqual([
+      { op: 'put', key: 'other', value: 'y', type: 'text', ifMatch: '2:7' },
+      { op: 'put', key: 'new', value: '2', type: 'number', ifNoneMatch: '*' },
+    ]);
+    expect(importOperations(rows, false)).toHaveLength(1);
+  });
+
+  test('goes into batches that the API takes', () => {
+    const operations = Array.from({ length: 300 }, (_, at) => ({ op: 'delete' as const, key: `k${at}` }));
+    expect(inBatches(operations).map(({ length }) => length)).toEqual([128, 128, 44]);
+    const large = Array.from({ length: 5 }, (_, at) => ({ op: 'put' as const, key: `k${at}`, value: 'é'.repeat(600_000) }));
+    expect(inBatches(large).map(({ length }) => length)).toEqual([3, 2]);
+    expect(inBatches([])).toEqual([]);
+  });
+});
+
+test('files become entries of the type that their content has', async () => {
+  expect(
+    await fileEntries([
+      { path: 'a/b.json', text: '{"a": 1}' },
+      { path: 'a/c.json', text: '// comment\n{}' },
+      { path: 'd.yml', text: 'a: 1\n' },
+      { path: 'e.toml', text: 'a = 1' },
+      readTextFile('f.png', new Uint8Array([0x89, 0x50, 0x4e, 0x47, 0xff]).buffer),
+      readTextFile('g.env', new Uint8Array([0xff, 0xfe, 0x41, 0x00]).buffer),
+      { path: 'h.json', text: '\ufeff{}' },
+      { path: 'a/.git/config', text: '' },
+    ]),
+  ).toMatchObject([
+    { key: 'a/b.json', value: '{"a": 1}', type: 'json' },
+    { key: 'a/c.json', value: '// comment\n{}', type: 'text' },
+    { key: 'd.yml', value: 'a: 1\n', type: 'yaml' },
+    { key: 'e.toml', value: 'a = 1', type: 'text' },
+    { key: 'f.png', value: '', type: 'text', fault: 'it is a PNG picture, not text: encode it first, for example as base64' },
+    { key: 'g.env', value: '', type: 'text', fault: 'it is UTF-16, as Windows PowerShell writes it: save it as UTF-8' },
+    { key: 'h.json', value: '{}', type: 'json' },
+  ]);
+});
+
+test('a folder that the command line has exported comes back with its keys and types', async () => {
+  const text = '{"format": "confman-export-1", "files": {"db%2Furl": {"key": "db/url"}, "sub/pool": {"type": "number"}}}';
+  expect(
+    await fileEntries([
+      { path: '.confman.json', text },
+      { path: 'db%2Furl', text: 'postgres://db' },
+      { path: 'sub/pool', text: decodeText(new Uint8Array([0x35]).buffer) },
+    ]),
+  ).toMatchObject([
+    { key: 'db/url', value: 'postgres://db', type: 'text' },
+    { key: 'sub/pool', value: '5', type: 'number' },
+  ]);
+});
+
+test('archives of other systems come apart into their settings', async () => {
+  const apollo = zipSync({ 'ann/shop/PROD/shop+default+application.properties': strToU8('timeout=5') });
+  const nacos = zipSync({ 'G/limits.json': strToU8('{}'), '.meta.yml': strToU8('') });
+  const read = (bytes: Uint8Array) => readTextFile('export.zip', new Uint8Array(bytes).buffer);
+  expect(await fileEntries([read(apollo), read(nacos)])).toMatchObject([
+    { key: 'shop/PROD/timeout', value: '5', type: 'text' },
+    { key: 'G/limits.json', value: '{}', type: 'json' },
+  ]);
+  expect(await fileEntries([read(strToU8('PK'))])).toMatchObject([{ fault: 'export.zip is not a zip archive, or is damaged' }]);
+});

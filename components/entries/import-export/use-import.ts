@@ -1,0 +1,133 @@
+'use client';
+
+import { useEffect, useEffectEvent, useState } from 'react';
+import { workText } from '../../catalogue/config-work.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { storedOf } from '../../../lib/changes/edit.ts';
+import { shapeOf } from './import-shape.tsx';
+import type { ImportSource } from './import-source.tsx';
+import { emptySource, SOURCE_MIB_MAX } from './import-source.tsx';
+import { fileEntries } from './file-entries.ts';
+import { parseDocument } from './parse-import.ts';
+import { ConfmanError } from '../../../lib/client/errors.ts';
+import type { DocumentNote } from '../../../lib/values/entry.ts';
+import { policyInForce, type PolicyOf, schemasOfKey } from '../../../lib/contract/policy.ts';
+import { keysExpandingSecrets, masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
+import type { Policies } from '../../policies/environment.tsx';
+import type { Shape } from '../../../lib/values/shape.ts';
+import type { ImportRow } from '../../../lib/changes/plan-import.ts';
+import { planImport } from '../../../lib/changes/plan-import.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+
+/** Pause after typing before a pasted document is read. */
+const REST_MS = 400;
+
+export interface Importing extends Pick<Shape, 'separator'> {
+  readonly source: ImportSource;
+  readonly setSource: (source: ImportSource) => void;
+  readonly plan: readonly ImportRow[] | null;
+  readonly fault: string | null;
+  readonly notes?: readonly DocumentNote[] | undefined;
+  readonly comparing: boolean;
+}
+
+interface EditOptions extends Pick<Shape, 'separator'> {
+  readonly overwrite: boolean;
+  readonly policies: Policies;
+}
+
+/** Returns the edits of an import plan. */
+export function importEdits(
+  namespace: string,
+  plan: readonly ImportRow[] | null,
+  { overwrite, separator, policies }: EditOptions,
+): readonly Edit[] {
+  const policyOf: PolicyOf = (path) => policies.get(path);
+  const entries = (plan ?? []).map(({ wanted }) => wanted);
+  const masks = masksAmong(policyInForce(namespace, policyOf), entries);
+  const expanding = keysExpandingSecrets(masks, entries);
+  const escapeOf = (key: string, by: string): string | undefined => {
+    const own = schemasOfKey(namespace, policyOf, key).map(({ value }) => value);
+    const parents = key
+      .split(by)
+      .map((_, at, steps) => steps.slice(0, at).join(by))
+      .slice(1);
+    const parent = parents.find((one) => schemasOfKey(namespace, policyOf, one).some(({ value }) => !own.includes(value)));
+    return parent === undefined ? undefined : workText.import.escapes(parent);
+  };
+  return (plan ?? [])
+    .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
+    .map(({ key, now, wanted }) => ({
+      namespace,
+      key,
+      before: now && storedOf(now),
+      after: wanted,
+      description: wanted.description,
+      secret: expanding.has(key) || secrecyOf(masks, key, wanted.value) === 'whole',
+      warning: wanted.note ?? (typeof separator === 'string' ? escapeOf(key, separator) : undefined),
+    }));
+}
+
+/** Plans an import whenever its source changes. `namespace` is null for one that does not exist yet. */
+export function useImport(namespace: string | null): Importing {
+  const { reader } = useConsole();
+  const [source, setSourceState] = useState<ImportSource>(emptySource);
+  const [result, setResult] = useState<Pick<Importing, 'plan' | 'fault' | 'notes'>>({ plan: null, fault: null });
+  const [comparing, setComparing] = useState(false);
+
+  const setSource = (next: ImportSource): void => {
+    setSourceState(next);
+    setResult({ plan: null, fault: next.tooLarge ? workText.import.tooLarge(SOURCE_MIB_MAX) : null });
+    setComparing(!isEmpty(next));
+  };
+
+  const compare = useEffectEvent(async (from: ImportSource, signal: AbortSignal): Promise<void> => {
+    try {
+      const parsed =
+        from.kind === 'files'
+          ? { kind: 'entries' as const, entries: await fileEntries(from.files), notes: [] }
+          : await parseDocument(from.format, from.document, shapeOf(from));
+      if (signal.aborted) return;
+      if (parsed.kind === 'fault') {
+        setResult({ plan: null, fault: `${workText.import.unreadable(workText.import.formats[from.format])}: ${parsed.message}` });
+        return;
+      }
+      const plan = await planImport(parsed.entries, await existing(signal), { inferTypes: from.inferTypes && from.kind === 'document' });
+      if (!signal.aborted) setResult({ plan, fault: null, notes: parsed.notes });
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!(error instanceof ConfmanError)) throw error;
+      setResult({ plan: null, fault: error.message });
+    } finally {
+      if (!signal.aborted) setComparing(false);
+    }
+  });
+
+  async function existing(signal: AbortSignal) {
+    if (namespace === null) return [];
+    try {
+      return await reader.client.config.list(namespace, { ...reader.options(1), values: true, limit: 1000, signal }).all();
+    } catch (error) {
+      if (error instanceof ConfmanError && error.code === 'namespace-not-found') return [];
+      throw error;
+    }
+  }
+
+  useEffect(() => {
+    if (isEmpty(source)) return;
+    const ending = new AbortController();
+    const soon = setTimeout(() => void compare(source, ending.signal), REST_MS);
+    return () => {
+      clearTimeout(soon);
+      ending.abort();
+    };
+  }, [source]);
+
+  const shape = source.kind === 'files' ? {} : shapeOf(source);
+  const separator = shape.springProfiles === undefined ? shape.separator : '.';
+  return { source, setSource, separator, comparing, ...result };
+}
+
+function isEmpty({ kind, document, files }: ImportSource): boolean {
+  return kind === 'document' ? document.trim() === '' : files.length === 0;
+}

@@ -1,0 +1,21 @@
+'use client';
+
+import { useInfiniteQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { useConsole } from '../shell/console-provider.tsx';
+import { entryText } from '../catalogue/entry.ts';
+import { Ago } from '../ui/time.tsx';
+import { historyQuery } from './queries/history.ts';
+
+/** Says who deleted a missing key and when, if its history tells. */
+export function MissingKey({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement {
+  const { reader } = useConsole();
+  const last = useInfiniteQuery(historyQuery(reader, namespace, entryKey)).data?.pages[0]?.data.items[0];
+  if (last?.deleted !== true) return <>{entryText.entry.notFoundBody(entryKey, namespace)}</>;
+  return (
+    <>
+      {entryText.entry.deletedBy(last.author)} <Ago time={last.time} />
+      {last.message === '' ? null : `: “${last.message}”`}
+    </>
+  );
+}

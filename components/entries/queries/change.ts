@@ -1,0 +1,104 @@
+/** Reads what one write has changed, and the current state of its keys. */
+import type { UseQueryOptions } from '@tanstack/react-query';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts';
+import type { Reader } from '../../shell/queries/reader.ts';
+import { failuresOf } from '../../shell/queries/retry.ts';
+import { type Withheld, withheldOf } from '../../../lib/contract/restricted.ts';
+import { isChange } from './latest-changes.ts';
+
+const CONCURRENCY = 6;
+
+/** Options of a read that a write is based on. */
+export const LATEST = { consistency: 'linearizable', onTimeout: 'forward' } as const;
+
+/** Resolves to null if the subject of a read does not exist. */
+export async function unlessMissing<T>(read: Promise<Answer<T>>): Promise<T | null> {
+  try {
+    return (await read).data;
+  } catch (error) {
+    if (isConfmanError(error) && error.status === 404) return null;
+    throw error;
+  }
+}
+
+async function inChunks<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<readonly R[]> {
+  const results: R[] = [];
+  for (let at = 0; at < items.length; at += CONCURRENCY) results.push(...(await Promise.all(items.slice(at, at + CONCURRENCY).map(read))));
+  return results;
+}
+
+/** Returns the latest entry of each key, in order; null for a missing one. */
+export async function currentEntries(
+  { client }: Reader,
+  wanted: readonly Pick<Entry, 'namespace' | 'key'>[],
+): Promise<readonly (Entry | null)[]> {
+  return inChunks(wanted, async ({ namespace, key }) =>
+    unlessMissing(client.config.get(namespace, key, { ...LATEST, restricted: 'omit' })),
+  );
+}
+
+type Kept = Pick<Revision, 'type' | 'version' | 'purged'> & Withheld & { readonly value: string };
+
+/** The response for a purged revision has neither its type nor its version. */
+const PURGED: Kept = { purged: true, value: '', type: 'text', version: '' };
+
+export interface PastChange {
+  readonly event: AuditEvent;
+  readonly edits: readonly {
+    readonly namespace: string;
+    readonly key: string;
+    readonly before: Kept | null;
+    readonly after: Kept | null;
+  }[];
+  /** Keys whose revisions are past the retention. */
+  readonly expired: readonly string[];
+}
+
+/**
+ * Query for the change with a version; null if the audit log does not have it.
+ *
+ * @param time of the change, if known. It saves reading the later events
+ */
+export function pastChangeQuery(
+  reader: Reader,
+  namespace: string,
+  version: string,
+  time: string | undefined,
+): UseQueryOptions<PastChange | null> {
+  return {
+    queryKey: ['past-change', namespace, version],
+    staleTime: Number.POSITIVE_INFINITY,
+    queryFn: async ({ client, queryKey, signal }) => {
+      const options = { ...reader.options(failuresOf(client, queryKey)), signal };
+      const span = time === undefined ? LATEST : { from: time, to: new Date(Date.parse(time) + 1).toISOString() };
+      const events: AuditEvent[] = [];
+      for await (const event of reader.client.audit({ ...options, ...span, namespace, limit: 1000 })) {
+        if (event.version === version) events.unshift(event);
+        else if (events.length > 0) break;
+      }
+      const event = events.at(-1);
+      if (event === undefined) return null;
+      const kept = async (key: string, revision: number | null): Promise<Kept | null | 'expired'> => {
+        if (revision === null) return null;
+        const found = await unlessMissing(reader.client.config.getRevision(namespace, key, revision, options)).catch((error: unknown) => {
+          if (isConfmanError(error, 'revision-purged')) return 'purged' as const;
+          throw error;
+        });
+        if (found === 'purged') return PURGED;
+        if (found === null) return 'expired';
+        return found.deleted ? null : { ...withheldOf(found), value: found.value ?? '', type: found.type, version: found.version };
+      };
+      const expired: string[] = [];
+      const edits = await inChunks(events.filter(isChange), async ({ key, oldRevision, newRevision }) => {
+        if (key === null || oldRevision === newRevision) return [];
+        const [before, after] = await Promise.all([kept(key, oldRevision), kept(key, newRevision)]);
+        if (before !== 'expired' && after !== 'expired') return [{ namespace, key, before, after }];
+        expired.push(key);
+        return [];
+      });
+      return { event, edits: edits.flat(), expired };
+    },
+  };
+}

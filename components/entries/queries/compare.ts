@@ -1,0 +1,82 @@
+import type { QueryClient } from '@tanstack/react-query';
+import { queryOptions } from '@tanstack/react-query';
+import type { ListEntriesOptions } from '../../../lib/client/resources/config.ts';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import type { Reader } from '../../shell/queries/reader.ts';
+import { failuresOf } from '../../shell/queries/retry.ts';
+
+const PAGE = 1000;
+/** Most changed keys that are read one by one. If there are more, the whole namespace is read again. */
+const KEYS_MAX = 16;
+
+/**
+ * Query for all entries of a namespace with their whole values, from one state.
+ *
+ * @param at a version or a time, to read the entries as they were then; null for the present ones. The past does not change, so it is read
+ * only once
+ */
+export function wholeQuery(reader: Reader, namespace: string, at: string | null = null) {
+  return queryOptions({
+    queryKey: at === null ? keys.whole(namespace) : keys.past(namespace, at),
+    queryFn: async ({ client, queryKey, signal }) =>
+      allEntries(reader, namespace, { ...reader.options(failuresOf(client, queryKey)), at: at ?? undefined, signal }),
+    ...(at === null ? {} : { staleTime: Number.POSITIVE_INFINITY }),
+  });
+}
+
+async function allEntries(reader: Reader, namespace: string, options: ListEntriesOptions): Promise<Answer<readonly Entry[]>> {
+  let first: Answer<unknown> | null = null;
+  const entries: Entry[] = [];
+  for await (const page of reader.client.config.list(namespace, { ...options, values: true, limit: PAGE }).pages()) {
+    first ??= page;
+    entries.push(...page.data.items);
+  }
+  return { data: entries, meta: (first ?? { meta: {} as Answer<unknown>['meta'] }).meta };
+}
+
+/**
+ * Updates the cached entries of a namespace after changes, by reading only the changed keys.
+ *
+ * @param changed the changed keys; null if unknown
+ */
+export async function refreshWhole(
+  queries: QueryClient,
+  reader: Reader,
+  namespace: string,
+  changed: readonly string[] | null,
+): Promise<void> {
+  const queryKey = keys.whole(namespace);
+  if (queries.getQueryData(queryKey) === undefined) return;
+  if (changed === null || changed.length > KEYS_MAX) {
+    await queries.invalidateQueries({ queryKey });
+    return;
+  }
+  try {
+    const found = await Promise.all(
+      changed.map(async (key) => {
+        const { data } = await reader.client.config.list(namespace, { ...reader.options(0), prefix: key, values: true, limit: 1 }).page();
+        return { key, entry: data.items[0]?.key === key ? data.items[0] : null };
+      }),
+    );
+    queries.setQueryData<Answer<readonly Entry[]>>(queryKey, (before) => before && { ...before, data: withChanges(before.data, found) });
+  } catch {
+    await queries.invalidateQueries({ queryKey });
+  }
+}
+
+/** Replaces the changed entries. An entry that the cache holds at a later revision is kept. */
+export function withChanges(
+  entries: readonly Entry[],
+  found: readonly { readonly key: string; readonly entry: Entry | null }[],
+): readonly Entry[] {
+  const news = new Map(found.map(({ key, entry }) => [key, entry]));
+  const kept = entries.flatMap((entry) => {
+    const newer = news.get(entry.key);
+    if (newer === undefined) return [entry];
+    news.delete(entry.key);
+    return newer === null ? [] : [newer.revision > entry.revision ? newer : entry];
+  });
+  return [...kept, ...[...news.values()].filter((entry) => entry !== null)];
+}

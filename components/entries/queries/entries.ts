@@ -1,0 +1,54 @@
+import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { previewOf } from '../../../lib/contract/preview.ts';
+import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import type { Reader } from '../../shell/queries/reader.ts';
+import { failuresOf } from '../../shell/queries/retry.ts';
+
+/**
+ * Size of the first page. It fills about one screen, because it is part of the page that the server renders. Later pages are as large as
+ * the API allows.
+ */
+const FIRST_PAGE = 100;
+const PAGE = 1000;
+
+/** An entry in a list, which shows one line of each value. A `truncated` value must never be written back. */
+export type ListedEntry = Entry & { readonly truncated?: true };
+
+/** Shortens the value of an entry for a list. */
+export function listed(entry: Entry): ListedEntry {
+  const value = entry.value && previewOf(entry.value);
+  return value === entry.value ? entry : { ...entry, value, truncated: true };
+}
+
+/** Query for the entries of a namespace with the beginning of each value. All pages show the same state. */
+export function entriesQuery(reader: Reader, namespace: string) {
+  return infiniteQueryOptions({
+    queryKey: keys.entries(namespace),
+    initialPageParam: undefined as string | undefined,
+    queryFn: async ({ client, queryKey, pageParam, signal }): Promise<Answer<EntryList>> => {
+      const { data, meta } = await reader.client.config
+        .list(namespace, {
+          ...reader.options(failuresOf(client, queryKey)),
+          values: true,
+          limit: pageParam === undefined ? FIRST_PAGE : PAGE,
+          cursor: pageParam,
+          signal,
+        })
+        .page();
+      return { data: { ...data, items: data.items.map(listed) }, meta };
+    },
+    getNextPageParam: (last: Answer<EntryList>) => last.data.nextCursor ?? undefined,
+  });
+}
+
+/** Query for one entry with its value. */
+export function entryQuery(reader: Reader, namespace: string, key: string) {
+  return queryOptions({
+    queryKey: keys.entry(namespace, key),
+    queryFn: ({ client, queryKey, signal }) =>
+      reader.client.config.get(namespace, key, { ...reader.options(failuresOf(client, queryKey)), signal }),
+  });
+}

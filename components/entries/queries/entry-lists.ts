@@ -1,0 +1,79 @@
+import type { QueryClient } from '@tanstack/react-query';
+import { listed } from './entries.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import type { EntryPages } from './patch-entries.ts';
+import { withEntry } from './patch-entries.ts';
+import type { Reader } from '../../shell/queries/reader.ts';
+
+/** Maximum number of keys that are read one by one. If more have changed, the whole list is read again. */
+const KEYS_MAX = 16;
+
+/**
+ * Updates lists of entries after events. A long list has many pages, so only the changed keys are read, each with the session's token, and
+ * inserted. There is one round at a time for each namespace, because old answers could otherwise replace newer ones.
+ */
+export class EntryLists {
+  readonly #queries: QueryClient;
+  readonly #reader: Reader;
+  readonly #waiting = new Map<string, Set<string>>();
+
+  constructor(queries: QueryClient, reader: Reader) {
+    this.#queries = queries;
+    this.#reader = reader;
+  }
+
+  /** @param changed keys of the namespace that have changed; null if they are not known */
+  changed(namespace: string, changed: readonly string[] | null): void {
+    const queryKey = keys.entries(namespace);
+    const list = this.#queries.getQueryData<EntryPages>(queryKey);
+    // A short list is as cheap to read as a single key, and so is one that is already being read.
+    if (changed === null || list === undefined || list.pages.length < 2 || this.#queries.isFetching({ queryKey, exact: true }) > 0) {
+      void this.#queries.invalidateQueries({ queryKey });
+      return;
+    }
+    const waiting = this.#waiting.get(namespace);
+    if (waiting !== undefined) {
+      for (const key of changed) waiting.add(key);
+      return;
+    }
+    this.#waiting.set(namespace, new Set(changed));
+    void this.#settle(namespace);
+  }
+
+  async #settle(namespace: string): Promise<void> {
+    const queryKey = keys.entries(namespace);
+    try {
+      for (;;) {
+        const round = [...(this.#waiting.get(namespace) ?? [])];
+        if (round.length === 0) return;
+        this.#waiting.set(namespace, new Set());
+        if (round.length > KEYS_MAX || !(await this.#patch(namespace, round))) await this.#queries.invalidateQueries({ queryKey });
+      }
+    } finally {
+      this.#waiting.delete(namespace);
+    }
+  }
+
+  /** @returns whether the list contains all changes now */
+  async #patch(namespace: string, changed: readonly string[]): Promise<boolean> {
+    const { client, options } = this.#reader;
+    const queryKey = keys.entries(namespace);
+    try {
+      const found = await Promise.all(
+        changed.map(async (key) => {
+          const { data } = await client.config.list(namespace, { ...options(0), prefix: key, values: true, limit: 1 }).page();
+          // The first key with this prefix is the key itself if it exists.
+          const [first] = data.items;
+          return { key, entry: first?.key === key ? listed(first) : null };
+        }),
+      );
+      let list = this.#queries.getQueryData<EntryPages>(queryKey) ?? null;
+      for (const { key, entry } of found) list = list === null ? null : withEntry(list, key, entry);
+      if (list !== null) this.#queries.setQueryData(queryKey, list);
+      return list !== null;
+    } catch {
+      // The node is behind or unavailable. The page shows this when it reads the list itself.
+      return false;
+    }
+  }
+}

@@ -1,0 +1,61 @@
+import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { AuditList } from '../../../lib/contract/schemas/audit.ts';
+import type { DeletedList, History } from '../../../lib/contract/schemas/entries.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import type { Reader } from '../../shell/queries/reader.ts';
+import { failuresOf } from '../../shell/queries/retry.ts';
+
+/** Revisions per page. There are few, because each includes its value. */
+const HISTORY_PAGE = 30;
+const DELETED_PAGE = 100;
+const CHANGES_PAGE = 200;
+
+/** Query for all kept revisions of a key, newest first. Works for a deleted key too. */
+export function historyQuery(reader: Reader, namespace: string, key: string) {
+  return infiniteQueryOptions({
+    queryKey: keys.history(namespace, key),
+    initialPageParam: undefined as string | undefined,
+    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<History>> =>
+      reader.client.config
+        .history(namespace, key, { ...reader.options(failuresOf(client, queryKey)), limit: HISTORY_PAGE, cursor: pageParam, signal })
+        .page(),
+    getNextPageParam: (last: Answer<History>) => last.data.nextCursor ?? undefined,
+  });
+}
+
+/** Query for the audit events of a namespace, newest first. Those of the namespaces below it are not included. */
+export function changesQuery(reader: Reader, namespace: string) {
+  return infiniteQueryOptions({
+    queryKey: keys.changes(namespace),
+    initialPageParam: undefined as string | undefined,
+    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<AuditList>> =>
+      reader.client
+        .audit({ ...reader.options(failuresOf(client, queryKey)), namespace, limit: CHANGES_PAGE, cursor: pageParam, signal })
+        .page(),
+    getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
+  });
+}
+
+/** Query for one kept revision. It is read only once, because only a purge changes it. */
+export function revisionQuery(reader: Reader, namespace: string, key: string, revision: number) {
+  return queryOptions({
+    queryKey: keys.revision(namespace, key, revision),
+    queryFn: ({ client, queryKey, signal }) =>
+      reader.client.config.getRevision(namespace, key, revision, { ...reader.options(failuresOf(client, queryKey)), signal }),
+    staleTime: Number.POSITIVE_INFINITY,
+  });
+}
+
+/** Query for the deleted keys of a namespace. */
+export function deletedQuery(reader: Reader, namespace: string) {
+  return infiniteQueryOptions({
+    queryKey: keys.deleted(namespace),
+    initialPageParam: undefined as string | undefined,
+    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<DeletedList>> =>
+      reader.client.config
+        .deleted(namespace, { ...reader.options(failuresOf(client, queryKey)), limit: DELETED_PAGE, cursor: pageParam, signal })
+        .page(),
+    getNextPageParam: (last: Answer<DeletedList>) => last.data.nextCursor ?? undefined,
+  });
+}

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import type { AuditEvent } from '../../../lib/contract/model.ts';
+import { latestChanges } from './latest-changes.ts';
+
+function event(at: number, namespace: string | null, key: string | null, version = `2:${at}`): AuditEvent {
+  return {
+    id: `default:${at}:0`,
+    hlc: '',
+    group: 'default',
+    version,
+    action: key === null ? 'namespace.updated' : 'config.updated',
+    actor: 'ann',
+    namespace,
+    key,
+    oldRevision: null,
+    newRevision: null,
+    message: '',
+    requestId: '',
+    time: '',
+  };
+}
+
+test('a namespace changed when any of its entries did', () => {
+  const events = [
+    event(9, 'shop', 'b', '2:8'),
+    event(8, 'shop', 'a', '2:8'),
+    event(7, null, 'k1'),
+    event(6, 'web', null),
+    event(5, 'shop', 'a'),
+  ];
+  expect(latestChanges(events).map(({ namespace, entries, event: { key } }) => [namespace, key, entries])).toEqual([
+    ['shop', 'b', 2],
+    ['web', null, 0],
+  ]);
+});

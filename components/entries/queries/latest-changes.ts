@@ -1,0 +1,59 @@
+import { queryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { AuditEvent } from '../../../lib/contract/model.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import type { Reader } from '../../shell/queries/reader.ts';
+import { failuresOf } from '../../shell/queries/retry.ts';
+
+/** Most namespaces in the list. The tree shows all of them. */
+const NAMESPACES = 8;
+const PAGE = 200;
+/** Most pages of events that are read, because an import of ten thousand entries causes as many events. */
+const PAGES_MAX = 5;
+
+/** Reveals and purges name a key, but do not change it. */
+export function isChange({ action }: AuditEvent): boolean {
+  return action !== 'secret.revealed' && action !== 'config.purged';
+}
+
+/** The latest change in a namespace. */
+export interface LatestChange {
+  readonly namespace: string;
+  readonly event: AuditEvent;
+  /** Number of entries that were changed together, by one batch or one import. */
+  readonly entries: number;
+}
+
+/**
+ * Returns the latest change of each namespace, newest first. The time in a namespace's own record would not do, because editing an entry
+ * does not change it.
+ */
+export function latestChanges(events: readonly AuditEvent[]): readonly LatestChange[] {
+  const latest = new Map<string, { readonly event: AuditEvent; entries: number }>();
+  for (const event of events) {
+    if (event.namespace === null || !isChange(event)) continue;
+    const known = latest.get(event.namespace);
+    if (known === undefined) latest.set(event.namespace, { event, entries: event.key === null ? 0 : 1 });
+    else if (known.event.version === event.version && event.key !== null) known.entries += 1;
+  }
+  return [...latest].map(([namespace, change]) => ({ namespace, ...change }));
+}
+
+/** Query for the namespaces that were changed last. */
+export function latestQuery(reader: Reader) {
+  return queryOptions({
+    queryKey: keys.latest(),
+    queryFn: async ({ client, queryKey, signal }): Promise<Answer<readonly LatestChange[]>> => {
+      const options = { ...reader.options(failuresOf(client, queryKey)), limit: PAGE, signal };
+      const first = await reader.client.audit(options).page();
+      const events = [...first.data.items];
+      let cursor = first.data.nextCursor;
+      for (let page = 1; page < PAGES_MAX && cursor !== null && latestChanges(events).length < NAMESPACES; page += 1) {
+        const { data } = await reader.client.audit({ ...options, cursor }).page();
+        events.push(...data.items);
+        cursor = data.nextCursor;
+      }
+      return { data: latestChanges(events).slice(0, NAMESPACES), meta: first.meta };
+    },
+  });
+}

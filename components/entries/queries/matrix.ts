@@ -1,0 +1,43 @@
+import type { QueryClient, UseQueryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { Comparison } from '../../../lib/contract/schemas/compare.ts';
+import type { Reader } from '../../shell/queries/reader.ts';
+import { failuresOf } from '../../shell/queries/retry.ts';
+
+/** A window starts at a multiple of this many rows and is twice as long, so that it covers the screen. */
+export const MATRIX_STEP = 100;
+
+export interface MatrixView {
+  readonly search: string;
+  readonly differences: boolean;
+  readonly offset: number;
+}
+
+export type Matrix = Answer<Comparison> & { readonly offset: number };
+
+/** Query for a window of keys across namespaces, with the start of each value. */
+export function matrixQuery(reader: Reader, namespaces: readonly string[], view: MatrixView): UseQueryOptions<Matrix> {
+  const { search, differences, offset } = view;
+  return {
+    queryKey: ['matrix', namespaces, view],
+    queryFn: async ({ client, queryKey, signal }) => ({
+      offset,
+      ...(await reader.client.namespaces.compare(namespaces, {
+        ...reader.options(failuresOf(client, queryKey)),
+        search,
+        offset,
+        only: differences ? 'differences' : undefined,
+        limit: 2 * MATRIX_STEP,
+        previews: true,
+        signal,
+      })),
+    }),
+  };
+}
+
+export function invalidateMatrices(queries: QueryClient, namespace: string): void {
+  void queries.invalidateQueries({
+    queryKey: ['matrix'],
+    predicate: ({ queryKey }) => (queryKey[1] as readonly string[]).includes(namespace),
+  });
+}

@@ -1,0 +1,181 @@
+/** Brings the cache up to a write of this browser without reading, because the node may not have applied the write yet. */
+import type { InfiniteData, QueryClient, QueryKey } from '@tanstack/react-query';
+import type { Answer, AnswerMeta } from '../../../lib/client/types.ts';
+import type { Entry, Namespace, Revision } from '../../../lib/contract/model.ts';
+import type { DeletedList, History, NamespaceList } from '../../../lib/contract/schemas/entries.ts';
+import { formatToken, parseToken, REGISTRY_GROUP } from '../../../lib/contract/token.ts';
+import { withChanges } from './compare.ts';
+import { listed } from './entries.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import type { Matrix, MatrixView } from './matrix.ts';
+import type { ShownMeta } from '../../shell/queries/newest.ts';
+import { ownWritesOf, reaches } from '../../shell/queries/newest.ts';
+import type { EntryPages } from './patch-entries.ts';
+import { withEntry } from './patch-entries.ts';
+import { withCell } from './patch-matrix.ts';
+
+/** A saved revision. Without `description`, the key keeps its own. */
+export type SavedRevision = Revision & Pick<Entry, 'description'>;
+
+export interface OwnWrite {
+  readonly namespace: string;
+  readonly token: string;
+  /** What was saved; null if that is not known. */
+  readonly revisions: readonly SavedRevision[] | null;
+  /** The namespace itself if it was saved; null if it was deleted. */
+  readonly record?: Namespace | null | undefined;
+}
+
+type Pages<T> = InfiniteData<Answer<T>>;
+
+/**
+ * Adds a write to every cached response that lacks it, or drops the response if the write cannot be added. The caller refetches
+ * afterwards.
+ */
+export function showWrite(queries: QueryClient, write: OwnWrite): void {
+  ownWritesOf(queries).set(write.namespace, write.token);
+  const version = formatToken(parseToken(write.token).filter(({ group }) => group !== REGISTRY_GROUP));
+  for (const { queryKey, state } of queries.getQueryCache().getAll()) {
+    if (!concerns(queryKey, write) || reaches(state.data, version)) continue;
+    const next = state.data === undefined ? null : patched(queryKey, state.data, write);
+    if (next === null) void queries.resetQueries({ queryKey, exact: true });
+    else if (next !== state.data) {
+      // A read that began before the write would bring the old value back.
+      void queries.cancelQueries({ queryKey, exact: true });
+      queries.setQueryData(queryKey, marked(next));
+      void queries.invalidateQueries({ queryKey, exact: true, refetchType: 'none' });
+    }
+  }
+}
+
+function concerns([family, namespace, key]: QueryKey, write: OwnWrite): boolean {
+  switch (family) {
+    case 'entry':
+    case 'history':
+      return namespace === write.namespace && (write.revisions?.some((revision) => revision.key === key) ?? true);
+    case 'namespace':
+    case 'entries':
+    case 'whole':
+    case 'deleted':
+    case 'changes':
+      return namespace === write.namespace;
+    case 'matrix':
+      return (namespace as readonly string[]).includes(write.namespace);
+    default:
+      return family === keys.namespaces()[0] || family === keys.latest()[0] || family === 'search' || family === 'find';
+  }
+}
+
+/** @returns null if the response has to be dropped */
+function patched([family, , detail]: QueryKey, data: unknown, write: OwnWrite): unknown {
+  const { revisions, record } = write;
+  if (family === 'namespaces') return withNamespace(data as Pages<NamespaceList>, write);
+  if (family === 'namespace') return record === undefined ? data : record && { ...(data as object), data: record };
+  if (revisions === null) return null;
+  const own = revisions.find(({ key }) => key === detail);
+  switch (family) {
+    case 'entry': {
+      const { data: known, meta } = data as Answer<Entry>;
+      if (own === undefined || known.revision > own.revision) return data;
+      return own.deleted ? null : { data: entryOf(own, known), meta };
+    }
+    case 'history': {
+      const withOwn = (page: Answer<History>): Answer<History> | null => (own === undefined ? page : withRevision(page, own));
+      return isPaged<History>(data) ? withFirstPage(data, withOwn) : withOwn(data as Answer<History>);
+    }
+    case 'entries': {
+      let list = data as EntryPages;
+      const known = new Map(list.pages.flatMap((page) => page.data.items.map((entry) => [entry.key, entry])));
+      for (const revision of revisions)
+        list = withEntry(list, revision.key, revision.deleted ? null : listed(entryOf(revision, known.get(revision.key)))) ?? list;
+      return list;
+    }
+    case 'whole': {
+      const { data: entries, meta } = data as Answer<readonly Entry[]>;
+      const known = new Map(entries.map((entry) => [entry.key, entry]));
+      const found = revisions.map((one) => ({ key: one.key, entry: one.deleted ? null : entryOf(one, known.get(one.key)) }));
+      return { data: withChanges(entries, found), meta };
+    }
+    case 'matrix':
+      return revisions.reduce((matrix, revision) => withCell(matrix, detail as MatrixView, revision), data as Matrix);
+    case 'deleted': {
+      if (revisions.some(({ deleted }) => deleted)) return null;
+      const isRestored = ({ key }: Revision): boolean => revisions.some((revision) => revision.key === key);
+      return withItems(data as Pages<DeletedList>, (items) => items.filter((item) => !isRestored(item)));
+    }
+    default:
+      return null;
+  }
+}
+
+export function entryOf(revision: SavedRevision, known: Entry | undefined): Entry {
+  const { namespace, key, type, version, message, time, restricted } = revision;
+  return {
+    namespace,
+    key,
+    type,
+    version,
+    message,
+    restricted,
+    revision: revision.revision,
+    value: revision.value ?? undefined,
+    description: (revision.description ?? known?.description) || undefined,
+    createdAt: known?.createdAt ?? time,
+    updatedAt: time,
+    updatedBy: revision.author,
+  };
+}
+
+/** @returns null if revisions between the newest one and this one are missing */
+function withRevision(page: Answer<History>, revision: Revision): Answer<History> | null {
+  const { items } = page.data;
+  const newest = items[0]?.revision ?? 0;
+  if (newest >= revision.revision) return page;
+  return newest + 1 === revision.revision ? { ...page, data: { ...page.data, items: [revision, ...items] } } : null;
+}
+
+function withNamespace(list: Pages<NamespaceList>, { namespace, record, revisions }: OwnWrite): Pages<NamespaceList> {
+  const isListed = list.pages.some(({ data }) => data.items.some((item) => item.namespace === namespace));
+  if (record === null) return withItems(list, (items) => items.filter((item) => item.namespace !== namespace));
+  if (isListed)
+    return record === undefined ? list : withItems(list, (items) => items.map((item) => (item.namespace === namespace ? record : item)));
+  // Saving an entry creates its namespace.
+  const [first] = revisions ?? [];
+  const created: Namespace | undefined =
+    record ??
+    (first && {
+      namespace,
+      description: '',
+      owner: '',
+      createdAt: first.time,
+      updatedAt: first.time,
+      version: first.version,
+      entries: revisions?.length ?? 0,
+    });
+  const last = list.pages.at(-1)?.data;
+  if (created === undefined || last?.nextCursor !== null) return list;
+  return withItems(list, (items) =>
+    items === last.items ? [...items, created].toSorted((a, b) => (a.namespace < b.namespace ? -1 : 1)) : items,
+  );
+}
+
+function isPaged<T>(data: unknown): data is Pages<T> {
+  return 'pages' in (data as object);
+}
+
+function withFirstPage<T>(list: Pages<T>, change: (page: Answer<T>) => Answer<T> | null): Pages<T> | null {
+  const first = list.pages[0] && change(list.pages[0]);
+  return first ? { ...list, pages: list.pages.with(0, first) } : null;
+}
+
+function withItems<T extends { readonly items: readonly unknown[] }>(list: Pages<T>, change: (items: T['items']) => T['items']): Pages<T> {
+  return { ...list, pages: list.pages.map((page) => ({ ...page, data: { ...page.data, items: change(page.data.items) } })) };
+}
+
+function marked(data: unknown): unknown {
+  const mark = <T extends { readonly meta: AnswerMeta }>(page: T): T & { readonly meta: ShownMeta } => ({
+    ...page,
+    meta: { ...page.meta, withOwnWrites: true },
+  });
+  return isPaged(data) ? withFirstPage(data, mark) : mark(data as Answer<unknown>);
+}

@@ -1,0 +1,43 @@
+import type { InfiniteData } from '@tanstack/react-query';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import type { EntryList } from '../../../lib/contract/schemas/entries.ts';
+
+export type EntryPages = InfiniteData<Answer<EntryList>, string | undefined>;
+
+/** Compares keys by code points, as the server sorts them. Comparing strings would misplace surrogate pairs. */
+export function compareKeys(a: string, b: string): number {
+  if (a === b) return 0;
+  const [left, right] = [a[Symbol.iterator](), b[Symbol.iterator]()];
+  for (;;) {
+    const [x, y] = [left.next(), right.next()];
+    if (x.done === true || y.done === true) return x.done === true ? -1 : 1;
+    const difference = (x.value.codePointAt(0) ?? 0) - (y.value.codePointAt(0) ?? 0);
+    if (difference !== 0) return difference;
+  }
+}
+
+/**
+ * Updates one key in a list after it was changed, created or deleted. A later revision in the list is kept. All pages show one state, so a
+ * key beyond the loaded pages cannot be inserted.
+ *
+ * @param entry the entry as it was read; null if it no longer exists
+ * @returns the new list; null if the list has to be read again
+ */
+export function withEntry(list: EntryPages, key: string, entry: Entry | null): EntryPages | null {
+  const at = list.pages.findIndex(({ data }) => {
+    const last = data.items.at(-1);
+    return last !== undefined && compareKeys(key, last.key) <= 0;
+  });
+  const number = at === -1 ? list.pages.length - 1 : at;
+  const page = list.pages[number];
+  if (page === undefined || (at === -1 && page.data.nextCursor !== null)) return null;
+  const { items } = page.data;
+  const place = items.findIndex((item) => compareKeys(key, item.key) <= 0);
+  const index = place === -1 ? items.length : place;
+  const known = items[index]?.key === key ? items[index] : undefined;
+  if (known === undefined && entry === null) return list;
+  if (known !== undefined && entry !== null && known.revision >= entry.revision) return list;
+  const next = items.toSpliced(index, known === undefined ? 0 : 1, ...(entry === null ? [] : [entry]));
+  return { ...list, pages: list.pages.with(number, { ...page, data: { ...page.data, items: next } }) };
+}

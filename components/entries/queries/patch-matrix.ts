@@ -1,0 +1,65 @@
+import type { Revision } from '../../../lib/contract/model.ts';
+import { previewOf } from '../../../lib/contract/preview.ts';
+import type { ComparedCell, ComparedRow } from '../../../lib/contract/schemas/compare.ts';
+import type { Matrix, MatrixView } from './matrix.ts';
+import { compareKeys } from './patch-entries.ts';
+
+const MISSING: ComparedCell = {
+  state: 'missing',
+  type: null,
+  revision: null,
+  version: null,
+  changedAt: null,
+  changedBy: null,
+  renamed: null,
+};
+
+/** Puts a saved revision into its cell, and adds or removes its row. Keys outside the window of rows are ignored. */
+export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): Matrix {
+  const { namespaces, items, counts, total } = matrix.data;
+  const { key } = revision;
+  const column = namespaces.indexOf(revision.namespace);
+  const place = items.findIndex((row) => compareKeys(key, row.key) <= 0);
+  const at = place === -1 ? items.length : place;
+  const known = items[at]?.key === key ? items[at] : undefined;
+  if (known === undefined) {
+    const isInWindow = (at > 0 || matrix.offset === 0) && (at < items.length || matrix.offset + items.length >= total);
+    // The view of differences hides equal rows, so a key without a row may have other cells.
+    if (revision.deleted || view.differences || !isInWindow || !key.toLowerCase().includes(view.search.toLowerCase())) return matrix;
+  } else if ((known.cells[column]?.revision ?? 0) >= revision.revision) return matrix;
+  const cells = (known?.cells ?? namespaces.map(() => MISSING)).with(column, cellOf(revision));
+  const rows = cells.every(({ state }) => state === 'missing') ? [] : [{ key, own: known?.own ?? false, state: stateOf(cells), cells }];
+  const removed = known === undefined ? [] : [known];
+  const next = { ...counts };
+  for (const row of removed) next[countedAs(row)] = (next[countedAs(row)] ?? 0) - 1;
+  for (const row of rows) next[countedAs(row)] = (next[countedAs(row)] ?? 0) + 1;
+  return {
+    ...matrix,
+    data: {
+      ...matrix.data,
+      items: items.toSpliced(at, removed.length, ...rows),
+      counts: next,
+      total: total - removed.length + rows.length,
+    },
+  };
+
+  function cellOf({ deleted, type, version, value, restricted, time, author }: Revision): ComparedCell {
+    const change = { ...MISSING, revision: revision.revision, version, changedAt: time, changedBy: author };
+    if (deleted) return change;
+    const preview = value === null ? undefined : previewOf(value);
+    const { description } = known?.cells[column] ?? MISSING;
+    return { ...change, state: 'present', type, description, restricted, preview, truncated: preview !== value };
+  }
+}
+
+function countedAs({ own, state }: ComparedRow): keyof Matrix['data']['counts'] {
+  return own && state === 'different' ? 'own' : state;
+}
+
+/** Compares cells by their previews, which cannot prove that long or restricted values are equal. */
+function stateOf(cells: readonly ComparedCell[]): ComparedRow['state'] {
+  if (cells.some(({ state }) => state === 'missing')) return 'missing';
+  if (new Set(cells.map(({ type }) => type)).size > 1) return 'type';
+  if (new Set(cells.flatMap(({ preview }) => preview ?? [])).size > 1) return 'different';
+  return cells.length === 1 || cells.every(({ truncated }) => truncated === false) ? 'same' : 'unknown';
+}

@@ -1,0 +1,38 @@
+/** Removes purged values from the query cache. */
+import type { Query, QueryClient } from '@tanstack/react-query';
+import type { Reader } from '../../shell/queries/reader.ts';
+
+const POLL_MS = 1000;
+
+/** Queries that fail after a purge. A failed refetch would keep their data. */
+const FAILING = ['revision', 'past'];
+/** Queries that can show old values. Search results do not follow changes. */
+const HISTORIC = ['history', 'past-change', 'requests', 'search'];
+/** Queries of current values, which may be outdated while they are not on the screen. */
+const CURRENT = ['entry', 'entries', 'whole', 'matrix'];
+
+function among(...roots: readonly unknown[]): (query: Query) => boolean {
+  return ({ queryKey }) => roots.includes(queryKey[0]);
+}
+
+export function dropPurged(queries: QueryClient): void {
+  const hasValues = among(...FAILING, ...HISTORIC, ...CURRENT);
+  queries.removeQueries({ predicate: (query) => hasValues(query) && query.getObserversCount() === 0 });
+  void queries.resetQueries({ predicate: among(...FAILING) });
+  void queries.invalidateQueries({ predicate: among(...HISTORIC) });
+}
+
+/** A purge is audited before it reaches the groups, so a refetch can still get the value. This drops it again when the purge has ended. */
+export async function followPurge(queries: QueryClient, { client }: Reader): Promise<void> {
+  dropPurged(queries);
+  for (let isPurging = true; isPurging;) {
+    await new Promise((resolve) => {
+      setTimeout(resolve, POLL_MS);
+    });
+    isPurging = await client.cluster.encryption().then(
+      ({ data }) => data.phase === 'purging',
+      () => false,
+    );
+  }
+  dropPurged(queries);
+}

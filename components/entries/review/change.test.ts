@@ -1,0 +1,43 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { batchesOf, operationOf, undoEdits } from '../../../lib/changes/edit.ts';
+import type { Excerpt } from './excerpt.ts';
+import { excerptsOf } from './excerpt.ts';
+
+const added = (namespace: string, key: string): Edit => ({ namespace, key, before: null, after: { value: 'v', type: 'text' } });
+
+test('excerpts of different values differ, however long their common parts are', () => {
+  const part = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '\n', '\t', '\u200b', '\u00a0', '/', '𝄞'), maxLength: 6 });
+  fc.assert(
+    fc.property(part, part, part, (common, a, b) => {
+      const around = common.repeat(50);
+      const [before, after] = excerptsOf(around + a + around, around + b + around);
+      // HTML collapses whitespace.
+      const rendered = ({ changed }: Excerpt): string => changed.replaceAll(/\s+/g, ' ').trim();
+      expect(rendered(before) === rendered(after)).toBe(a === b);
+    }),
+    { seed: 1, numRuns: 2000 },
+  );
+});
+
+test('saves production last, but the source of a rename after its copy', () => {
+  const edits = [added('s/prod', 'k'), added('s/staging', 'k'), ...Array.from({ length: 130 }, (_, at) => added('s/dev', `k${at}`))];
+  expect(batchesOf(edits).map((batch) => `${batch.namespace} ${batch.edits.length}`)).toEqual([
+    's/dev 128',
+    's/dev 2',
+    's/staging 1',
+    's/prod 1',
+  ]);
+  expect(batchesOf(edits, 's/dev').map(({ namespace }) => namespace)).toEqual(['s/staging', 's/prod', 's/dev', 's/dev']);
+});
+
+test('an undo requires the version that the save produced', () => {
+  const deleted: Edit = { namespace: 'n', key: 'old', before: { value: '1', type: 'number', version: '2:3' }, after: null };
+  expect(
+    undoEdits([{ namespace: 'n', edits: [added('n', 'new'), deleted], version: '2:9', revision: 1, replayed: false }]).map(operationOf),
+  ).toEqual([
+    { op: 'delete', key: 'new', ifMatch: '2:9' },
+    { op: 'put', key: 'old', value: '1', type: 'number', ifNoneMatch: '*' },
+  ]);
+});

@@ -1,0 +1,201 @@
+'use client';
+
+import { Eye } from 'lucide-react';
+import type { ReactElement, ReactNode } from 'react';
+import { useMemo, useState } from 'react';
+import { text } from '../../catalogue.ts';
+import { changeText } from '../../catalogue/change.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { ChangesIn } from '../../policies/environment.tsx';
+import { BlankValue } from '../plain-value.tsx';
+import { MaskedDiff } from '../../policies/masked-diff.tsx';
+import { MASK, SecretsAmong, useMasking } from '../../policies/secret-masking.tsx';
+import { DiffView } from '../../ui/editor/diff-view.tsx';
+import { Badge } from '../../ui/badge.tsx';
+import { Button } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
+import { useNonce } from '../../ui/nonce.tsx';
+import { Notice } from '../../ui/notice.tsx';
+import type { Content, Edit, EditBatch } from '../../../lib/changes/edit.ts';
+import type { Excerpt } from './excerpt.ts';
+import { excerptsOf } from './excerpt.ts';
+import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
+import { PurgedTag } from '../../restricted/purged.tsx';
+
+/** Rows that are rendered at a time. */
+const PAGE = 100;
+/** Length from which a value also gets a line-by-line diff. */
+const LINE_CHARS = 60;
+/** Most edits whose line-by-line diffs start expanded. */
+const FEW = 3;
+const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad' } as const;
+
+export interface EditListProps extends EditBatch {
+  readonly renderActions?: ((edit: Edit) => ReactNode) | undefined;
+  /** Removes an edit that has a warning from the change. */
+  readonly onSkip?: ((edit: Edit) => void) | undefined;
+}
+
+/** Diff of the edits in one namespace, warnings first. Green is always the value that gets written. */
+export function EditList({ namespace, edits, onSkip, renderActions }: EditListProps): ReactElement {
+  const [shown, setShown] = useState(PAGE);
+  const listed = useMemo(
+    () =>
+      edits.flatMap((edit) => [edit.before, edit.after].map((side) => ({ namespace: edit.namespace, key: edit.key, value: side?.value }))),
+    [edits],
+  );
+  const sorted = edits.toSorted((a, b) => Number(a.warning === undefined) - Number(b.warning === undefined));
+  return (
+    <div className="shrink-0 overflow-hidden rounded-md border bg-surface">
+      <ChangesIn namespace={namespace} />
+      <ul aria-label={changeText.list(namespace)} className="divide-y">
+        <SecretsAmong entries={listed}>
+          {sorted.slice(0, shown).map((edit) => (
+            <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} renderActions={renderActions} />
+          ))}
+        </SecretsAmong>
+      </ul>
+      {edits.length > shown ? (
+        <Button size="sm" className="m-2" onClick={() => setShown(shown + PAGE)}>
+          {changeText.more(edits.length - shown)}
+        </Button>
+      ) : null}
+    </div>
+  );
+}
+
+function EditRow({
+  edit,
+  few,
+  onSkip,
+  renderActions,
+}: Pick<EditListProps, 'onSkip' | 'renderActions'> & { readonly edit: Edit; readonly few: boolean }): ReactElement {
+  const { namespace, key, before, after, warning } = edit;
+  const { masked, reveal } = useMasking(namespace, key, [before?.value, after?.value], edit.secret);
+  const [open, setOpen] = useState(few);
+  const long =
+    !masked &&
+    ![before, after].some(isWithheld) &&
+    [before, after].some((side) => side !== null && (side.value.length > LINE_CHARS || side.value.trim().includes('\n')));
+  const kind = before === null ? 'added' : after === null ? 'deleted' : 'changed';
+  return (
+    <li className="flex flex-col gap-2 px-4 py-2">
+      <div className="grid items-baseline gap-x-4 gap-y-1 md:grid-cols-[minmax(0,4fr)_minmax(0,5fr)]">
+        <span className="flex items-baseline gap-2">
+          <Badge tone={TONES[kind]} className="w-16 justify-center">
+            {changeText.kinds[kind]}
+          </Badge>
+          <span className="min-w-0 font-mono text-[0.8125rem] font-medium break-words">{key}</span>
+        </span>
+        <span className="flex flex-wrap items-baseline gap-x-3 gap-y-1 text-xs">
+          {masked && [before, after].some((side) => side !== null && !isWithheld(side)) ? (
+            <Button size="sm" look="quiet" className="-my-1 -ml-2" aria-label={text.table.reveal(key)} onClick={reveal}>
+              {MASK}
+              <Eye aria-hidden />
+            </Button>
+          ) : long && open ? null : (
+            <InlineDiff before={before} after={after} />
+          )}
+          <TypeChange before={before} after={after} />
+          {long ? (
+            <Button size="sm" look="quiet" className="-my-1 ml-auto" aria-expanded={open} onClick={() => setOpen(!open)}>
+              {changeText.diff}
+            </Button>
+          ) : null}
+          {renderActions?.(edit)}
+        </span>
+      </div>
+      {edit.description ? <p className="-mt-1 text-xs break-words text-ink-faint md:pl-18">{edit.description}</p> : null}
+      {warning === undefined ? null : (
+        <Notice
+          look="warn"
+          title={warning}
+          actions={
+            onSkip && (
+              <Button size="sm" onClick={() => onSkip(edit)}>
+                {changeText.skip}
+              </Button>
+            )
+          }
+        />
+      )}
+      {masked && edit.secret !== true && ![before, after].some(isWithheld) ? (
+        <MaskedDiff namespace={namespace} entryKey={key} before={before} after={after} />
+      ) : null}
+      {long && open ? <FullDiff before={before} after={after} /> : null}
+    </li>
+  );
+}
+
+function isWithheld(side: Content | null): boolean {
+  return side?.restricted === true || side?.purged === true;
+}
+
+interface SidesProps {
+  readonly before: Content | null;
+  readonly after: Content | null;
+}
+
+function FullDiff({ before, after }: SidesProps): ReactElement {
+  const nonce = useNonce();
+  const [old, young] = [before?.value ?? '', after?.value ?? ''];
+  return (
+    <>
+      {/* The line-by-line diff does not draw whitespace. */}
+      {old.replaceAll(/\s/g, '') === young.replaceAll(/\s/g, '') ? <InlineDiff before={before} after={after} /> : null}
+      <DiffView
+        before={old}
+        after={young}
+        beforeLabel={changeText.sides.before}
+        afterLabel={changeText.sides.after}
+        type={(after ?? before)?.type ?? 'text'}
+        nonce={nonce}
+      />
+    </>
+  );
+}
+
+function TypeChange({ before, after }: SidesProps): ReactElement | null {
+  if (after === null || before?.type === after.type || before?.purged === true || after.purged === true) return null;
+  if (before === null) return <span className="text-ink-faint">{text.types[after.type]}</span>;
+  return <Badge tone="warn">{entryText.review.typeChange(text.types[before.type], text.types[after.type])}</Badge>;
+}
+
+/** Old and new value on one line, cut to the part that differs. */
+export function InlineDiff({ before, after }: SidesProps): ReactElement {
+  const [old, young] = excerptsOf(before?.value ?? '', after?.value ?? '');
+  return (
+    <span className="min-w-0 font-mono text-xs leading-5 break-words text-ink-soft">
+      {before === null ? null : before.purged === true ? (
+        <PurgedTag />
+      ) : before.restricted === true ? (
+        <RestrictedTag />
+      ) : (
+        <Part excerpt={old} Tag="del" />
+      )}
+      {before === null || after === null ? null : ' → '}
+      {after === null ? null : after.purged === true ? (
+        <PurgedTag />
+      ) : after.restricted === true ? (
+        <RestrictedTag />
+      ) : (
+        <Part excerpt={young} Tag="ins" />
+      )}
+    </span>
+  );
+}
+
+function Part({ excerpt: { lead, changed, trail }, Tag }: { readonly excerpt: Excerpt; readonly Tag: 'del' | 'ins' }): ReactElement {
+  if (lead + changed + trail === '') return <BlankValue value="" />;
+  return (
+    <span className="inline-block max-w-full align-top">
+      {lead}
+      {changed === '' ? null : (
+        <Tag className={cx('rounded-sm px-0.5 py-px no-underline', Tag === 'del' ? 'bg-bad-wash text-bad' : 'bg-ok-wash text-ok')}>
+          {changed}
+        </Tag>
+      )}
+      {trail}
+    </span>
+  );
+}

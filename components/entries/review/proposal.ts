@@ -1,0 +1,42 @@
+import type { Edit } from '../../../lib/changes/edit.ts';
+
+/** A change that waits for its review. */
+export interface Proposal {
+  readonly edits: readonly Edit[];
+  readonly title?: string | undefined;
+  readonly lead?: string | undefined;
+  /** Default message. */
+  readonly message?: string | undefined;
+  /** Label of the button that saves. */
+  readonly submit?: string | undefined;
+  /** Title of the toast after the save. */
+  readonly done?: string | undefined;
+  /** Whether the change can be saved; by default, if it has edits. */
+  readonly ready?: boolean | undefined;
+  /** Whether the edits depend on each other, as in a rename. None of them can then be skipped or saved over a concurrent change. */
+  readonly indivisible?: boolean | undefined;
+  /** Namespace that `finish` deletes. */
+  readonly deletes?: string | undefined;
+  /** false if undoing the edits would not undo the whole change. */
+  readonly undoable?: boolean | undefined;
+  /** Idempotent steps before and after the edits are saved. */
+  readonly prepare?: (() => Promise<void>) | undefined;
+  readonly finish?: (() => Promise<void>) | undefined;
+  /** Called for edits that are saved or skipped, even if others fail later. */
+  readonly onSettled?: ((edits: readonly Edit[]) => void) | undefined;
+  readonly onDone?: (() => void) | undefined;
+}
+
+let host: ((proposal: Proposal) => void) | null = null;
+
+/** Opens the review dialog from anywhere, such as a toast that has outlived its page. */
+export function openReview(proposal: Proposal): void {
+  host?.(proposal);
+}
+
+export function listenToReviews(listener: (proposal: Proposal) => void): () => void {
+  host = listener;
+  return () => {
+    host = null;
+  };
+}

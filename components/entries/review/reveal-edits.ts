@@ -1,0 +1,19 @@
+import { restrictedText } from '../../catalogue/restricted.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+
+/** Fetches the restricted values that edits copy. It runs before the first write, so that nothing is saved without the permission. */
+export async function revealEdits({ config }: ConfmanClient, edits: readonly Edit[]): Promise<readonly Edit[]> {
+  const revealed: Edit[] = [];
+  for (const edit of edits) {
+    if (edit.after?.restricted !== true) {
+      revealed.push(edit);
+      continue;
+    }
+    const { source, type } = edit.after;
+    const value = source === undefined ? null : (await config.getRevision(source.namespace, source.key, source.revision)).data.value;
+    if (value === null) throw new Error(restrictedText.notCopied(edit.key));
+    revealed.push({ ...edit, secret: true, after: { value, type } });
+  }
+  return revealed;
+}

@@ -1,0 +1,215 @@
+'use client';
+
+import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
+import { useMemo, useRef, useState } from 'react';
+import { text } from '../../catalogue.ts';
+import { changeText } from '../../catalogue/change.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { useIsProtected, useNeedsApproval } from '../../policies/environment.tsx';
+import { MessageField } from '../../ui/message-field.tsx';
+import { Button } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
+import { Dialog, DialogFooter } from '../../ui/dialog.tsx';
+import { CheckField } from '../../ui/form-fields.tsx';
+import { Kbd } from '../../ui/kbd.tsx';
+import { Notice } from '../../ui/notice.tsx';
+import { TypedName } from '../../ui/typed-name.tsx';
+import { EditList } from './edit-list.tsx';
+import type { Edit, EditBatch } from '../../../lib/changes/edit.ts';
+import { batchesOf, byNamespace } from '../../../lib/changes/edit.ts';
+import { rolloutsText } from '../../catalogue/rollouts.ts';
+import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
+
+/** What the user has chosen in a review, besides the message. */
+export interface ReviewChoices {
+  /** Protected namespaces whose names the user has typed. */
+  readonly confirmed: readonly string[];
+  /** Whether change requests start as drafts. */
+  readonly draft: boolean;
+  /** Whether the change goes through a staged rollout. */
+  readonly rollout?: boolean | undefined;
+}
+
+export interface ReviewDialogProps {
+  readonly title: string;
+  readonly lead?: string | undefined;
+  /** Edits that are not saved yet. */
+  readonly edits: readonly Edit[];
+  /** Fields that produce the edits, such as the source of an import. The one with `data-autofocus` gets the focus. */
+  readonly children?: ReactNode;
+  /** Whether the fields are tall, so that a wide screen shows the diff beside them. */
+  readonly split?: boolean | undefined;
+  readonly notices: ReactNode;
+  readonly rollouts: RolloutPreviews;
+  readonly message: string;
+  readonly submit: string;
+  readonly ready: boolean;
+  readonly saving: boolean;
+  /** Whether the change can no longer be altered, because some of it may be saved. */
+  readonly locked: boolean;
+  /** Namespace that the change deletes as a whole. */
+  readonly deletes?: string | undefined;
+  readonly onMessage: (message: string) => void;
+  readonly onSkip?: ((edit: Edit) => void) | undefined;
+  readonly onStop?: (() => void) | undefined;
+  readonly onSubmit: (choices: ReviewChoices) => void;
+  readonly onClose: () => void;
+}
+
+/** The dialog in which every change of entries is reviewed before it is saved. */
+export function ReviewDialog(props: ReviewDialogProps): ReactElement {
+  const { edits, children, split = false, saving, locked, onStop, onClose } = props;
+  const form = useRef<HTMLFormElement>(null);
+  const message = useRef<HTMLInputElement>(null);
+  const [isProtected, needsApproval] = [useIsProtected(), useNeedsApproval()];
+  const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
+  const groups = useMemo(() => byNamespace(edits, props.deletes), [edits, props.deletes]);
+  const batches = useMemo(() => batchesOf(edits).length, [edits]);
+  const guarded = guardedOf(props, isProtected);
+  const [draft, setDraft] = useState(false);
+  const proposed = groups.filter((group) => needsApproval(group.namespace, group.edits)).map(({ namespace }) => namespace);
+  const { audience, isOptional, isRequired } = rolloutOffer(props, batches);
+  const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? changeText.propose : changeText.saveAndPropose;
+  const label = isRequired ? rolloutsText.start : direct;
+  const chosen = useRef(false);
+  const ready = props.ready && !saving && guarded.every((namespace) => typed[namespace] === namespace);
+  const submit = (event: SyntheticEvent, gradually = false): void => {
+    event.preventDefault();
+    // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
+    if (!locked) chosen.current = gradually || isRequired;
+    if (ready) props.onSubmit({ confirmed: guarded, draft, rollout: chosen.current });
+  };
+  return (
+    <Dialog
+      open
+      onOpenChange={(open) => (open || saving ? undefined : onClose())}
+      initialFocus={() => form.current?.querySelector<HTMLElement>('[data-autofocus]') ?? message.current}
+      size={split ? 'wide' : 'medium'}
+      title={props.title}
+      description={props.lead}
+    >
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the fields inside */}
+      <form
+        ref={form}
+        className="flex min-h-0 flex-1 flex-col"
+        onSubmit={submit}
+        onKeyDown={(event) => (event.key === 'Enter' && (event.ctrlKey || event.metaKey) ? submit(event) : undefined)}
+      >
+        <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">
+          {props.notices}
+          <RolloutNotices previews={props.rollouts} entries={edits} />
+        </div>
+        <ReviewBody groups={groups} split={split} locked={locked} onSkip={props.onSkip}>
+          {children}
+        </ReviewBody>
+        {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
+        <div className="flex flex-col gap-3 border-t px-4 py-3">
+          {proposed.length === 0 ? null : (
+            <Notice look="info" title={changeText.needsApproval(proposed)}>
+              <CheckField checked={draft} onChange={locked ? () => undefined : setDraft}>
+                {changeText.asDraft}
+              </CheckField>
+            </Notice>
+          )}
+          <p className="text-xs text-ink-soft empty:hidden">{audience}</p>
+          <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
+          {guarded.map((namespace) => (
+            <TypedName
+              key={namespace}
+              label={changeText.confirm(namespace)}
+              value={Object.hasOwn(typed, namespace) ? (typed[namespace] ?? '') : ''}
+              onChange={(name) => setTyped({ ...typed, [namespace]: name.trim() })}
+            />
+          ))}
+        </div>
+        <DialogFooter>
+          {edits.length < 2 ? null : (
+            <p className="mr-auto text-xs text-ink-soft max-sm:basis-full">
+              {batches > groups.length ? changeText.inBatches(batches) : batches > 1 ? changeText.perNamespace : changeText.atomic}
+            </p>
+          )}
+          {saving && batches > 1 ? (
+            <Button onClick={onStop}>{changeText.stop}</Button>
+          ) : (
+            <Button disabled={saving} onClick={onClose}>
+              {text.cancel}
+            </Button>
+          )}
+          {isOptional ? (
+            <Button aria-disabled={!ready} onClick={(event) => submit(event, true)}>
+              {rolloutsText.start}
+            </Button>
+          ) : null}
+          <Button
+            type="submit"
+            look={edits.length > 0 && edits.every(({ after }) => after === null) ? 'danger' : 'primary'}
+            aria-disabled={!ready}
+            aria-keyshortcuts="Control+Enter"
+          >
+            {saving ? entryText.review.saving : label}
+            <span aria-hidden className="contents">
+              <Kbd>{entryText.review.saveShortcut}</Kbd>
+            </span>
+          </Button>
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}
+
+/** A rollout takes one batch. It is offered where instances are connected, or a policy requires it. */
+function rolloutOffer(
+  { rollouts, deletes, locked }: ReviewDialogProps,
+  batches: number,
+): { readonly audience: string | null; readonly isOptional: boolean; readonly isRequired: boolean } {
+  const [preview] = rollouts.values();
+  if (preview === undefined || batches !== 1 || deletes !== undefined || (preview.instances === 0 && !preview.required))
+    return { audience: null, isOptional: false, isRequired: false };
+  const { required, instances, otherReaders, plan } = preview;
+  return {
+    audience: `${required ? rolloutsText.required : ''} ${rolloutsText.audience(instances, otherReaders)} ${rolloutsText.plan(plan.stages, plan.bake)}`,
+    isOptional: !required && !locked,
+    isRequired: required,
+  };
+}
+
+function ReviewBody({
+  groups,
+  split,
+  locked,
+  onSkip,
+  children,
+}: Pick<ReviewDialogProps, 'split' | 'locked' | 'onSkip' | 'children'> & { readonly groups: readonly EditBatch[] }): ReactElement {
+  return (
+    <div
+      // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- a long diff must scroll by keyboard too
+      tabIndex={0}
+      className={cx(
+        'scroll-thin relative grid min-h-0 flex-1 grid-cols-1 gap-4 overflow-auto p-4 -outline-offset-2',
+        split && 'lg:grid-cols-2',
+      )}
+    >
+      {children === undefined ? null : (
+        <fieldset disabled={locked} className="flex min-w-0 flex-col gap-3">
+          {children}
+        </fieldset>
+      )}
+      <div className="flex flex-col gap-3 empty:hidden">
+        {groups.map((group) => (
+          <EditList key={group.namespace} {...group} onSkip={onSkip} />
+        ))}
+        {split && groups.length === 0 ? (
+          <p className="grid flex-1 place-items-center rounded-md bg-sunken p-4 text-sm text-ink-soft">{changeText.nothingYet}</p>
+        ) : null}
+      </div>
+    </div>
+  );
+}
+
+/** Returns the namespaces in which the deletions have to be confirmed. */
+function guardedOf({ edits, deletes }: ReviewDialogProps, isProtected: ReturnType<typeof useIsProtected>): readonly string[] {
+  const deletions = edits.filter(({ after }) => after === null);
+  const deleting = new Set([deletes ?? [], deletions.map(({ namespace }) => namespace)].flat());
+  const deletionsIn = (namespace: string): typeof edits => deletions.filter((edit) => edit.namespace === namespace);
+  return [...deleting].filter((namespace) => isProtected(namespace, deletionsIn(namespace)));
+}

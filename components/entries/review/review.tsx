@@ -1,0 +1,162 @@
+'use client';
+
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useMemo, useState } from 'react';
+import { text } from '../../catalogue.ts';
+import { changeText } from '../../catalogue/change.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { byNamespace, editId } from '../../../lib/changes/edit.ts';
+import type { ReviewChoices, ReviewDialogProps } from './review-dialog.tsx';
+import { ReviewDialog } from './review-dialog.tsx';
+import { SaveFailure } from './save-failure.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Button } from '../../ui/button.tsx';
+import { Notice } from '../../ui/notice.tsx';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { Environments } from '../../policies/policies-provider.tsx';
+import type { Proposal } from './proposal.ts';
+import { toastSaved } from './saved-toast.ts';
+import type { ChangeRun } from './use-change-run.ts';
+import { useChangeRun } from './use-change-run.ts';
+import { useValidation } from './use-validation.ts';
+import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
+
+export interface ReviewProps extends Proposal, Pick<ReviewDialogProps, 'children' | 'split'> {
+  readonly onClose: () => void;
+}
+
+/** Reviews and saves a proposal. */
+export function Review({ children, split, onClose, ...proposal }: ReviewProps): ReactElement {
+  const run = useChangeRun(proposal);
+  const { remaining, saved, outcome } = run;
+  const [typed, setTyped] = useState<string | null>(null);
+  const [choices, setChoices] = useState<ReviewChoices>({ confirmed: [], draft: false });
+  const router = useRouter();
+  const rollouts = useRolloutPreviews(remaining.map(({ namespace }) => namespace));
+  const message = typed ?? proposal.message ?? '';
+  const inFlight = outcome.kind === 'saving' || outcome.kind === 'unknown';
+  const refusals = useValidation(proposal.edits, !inFlight);
+  const shown = useMemo(
+    () => remaining.map((edit) => ({ ...edit, warning: refusals.get(editId(edit)) ?? edit.warning })),
+    [remaining, refusals],
+  );
+  const invalid = remaining.filter((edit) => refusals.has(editId(edit))).length;
+  const kept = remaining.filter((edit) => edit.after === null && refusals.has(editId(edit))).length;
+  const save = async (chosen: ReviewChoices): Promise<void> => {
+    setChoices(chosen);
+    const all = await run.save(message.trim(), chosen);
+    if (all === null) return;
+    onClose();
+    toastSaved(all, proposal.done, proposal.undoable);
+    proposal.onDone?.();
+    const [first, second] = all.flatMap(({ request }) => request ?? []);
+    if (first !== undefined)
+      router.push(second === undefined ? paths.request(first) : `${paths.requests}?show=${chosen.draft ? 'draft' : 'open'}`);
+  };
+  const close = (): void => {
+    onClose();
+    if (saved.length > 0) toastSaved(saved, undefined, proposal.undoable);
+  };
+  return (
+    <ReviewDialog
+      title={proposal.title ?? changeText.title(remaining.length)}
+      lead={proposal.lead}
+      edits={shown}
+      rollouts={rollouts}
+      split={split}
+      deletes={proposal.deletes}
+      notices={
+        <>
+          <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(choices)} />
+          {invalid === kept ? null : <Notice look="bad" live="polite" title={changeText.invalid(invalid - kept)} />}
+          {kept === 0 ? null : <Notice look="bad" live="polite" title={changeText.keepsRequired(kept)} />}
+          <RunProgress run={run} />
+        </>
+      }
+      message={message}
+      submit={proposal.submit ?? changeText.submit(remaining.length)}
+      ready={invalid === 0 && (proposal.ready ?? remaining.length + saved.length > 0)}
+      saving={outcome.kind === 'saving'}
+      locked={inFlight || saved.length > 0}
+      onMessage={setTyped}
+      onSkip={inFlight || proposal.indivisible === true ? undefined : run.skip}
+      onStop={run.stop}
+      onSubmit={(chosen) => void save(chosen)}
+      onClose={close}
+    >
+      {children}
+    </ReviewDialog>
+  );
+}
+
+/** A review outside the configuration pages, which loads the policies itself. */
+export function StandaloneReview(props: ReviewProps): ReactElement {
+  return (
+    <Environments>
+      <Review {...props} />
+    </Environments>
+  );
+}
+
+function RunFailure({
+  run: { outcome, culprit, skip },
+  indivisible,
+  onRetry,
+}: {
+  readonly run: ChangeRun;
+  readonly indivisible: boolean;
+  readonly onRetry: () => void;
+}): ReactElement | null {
+  const { session } = useConsole();
+  if (outcome.kind === 'conflict') {
+    if (culprit?.before === null)
+      return (
+        <Notice look="warn" live="assertive" title={changeText.exists(culprit.key)}>
+          {indivisible ? null : changeText.conflictBody}
+        </Notice>
+      );
+    return (
+      <Notice look="warn" live="assertive" title={changeText.conflict(culprit?.key ?? text.select.policy)}>
+        {indivisible ? changeText.conflictRestart : changeText.conflictBody}
+      </Notice>
+    );
+  }
+  if (outcome.kind !== 'refused' && outcome.kind !== 'unknown') return null;
+  return (
+    <>
+      <SaveFailure outcome={outcome} type={culprit?.after?.type ?? 'text'} role={session.role} onRetry={onRetry} />
+      {culprit === null || indivisible ? null : (
+        <Button size="sm" className="self-start" onClick={() => skip(culprit)}>
+          {changeText.skip}: {culprit.key}
+        </Button>
+      )}
+    </>
+  );
+}
+
+/** Says which namespaces are saved and which are not. */
+function RunProgress({ run: { saved, remaining, outcome } }: { readonly run: ChangeRun }): ReactElement | null {
+  if (saved.length === 0) return null;
+  const done = saved.flatMap(({ edits }) => edits);
+  const list = (all: readonly Edit[]): string =>
+    byNamespace(all)
+      .map(({ namespace, edits }) => `${namespace} (${changeText.changes(edits.length)})`)
+      .join(', ');
+  const rest = outcome.kind === 'unknown' ? changeText.unconfirmedIn : changeText.unsavedIn;
+  const parts = [
+    [changeText.savedIn, saved.flatMap(({ edits, request }) => (request ? [] : edits))],
+    [changeText.proposedIn, saved.flatMap(({ edits, request }) => (request ? edits : []))],
+    [rest, remaining],
+  ] as const;
+  return (
+    <Notice look="info" live="polite" title={changeText.progress(done.length, done.length + remaining.length)}>
+      {outcome.kind === 'saving'
+        ? null
+        : parts
+            .filter(([, edits]) => edits.length > 0)
+            .map(([say, edits]) => say(list(edits)))
+            .join(' ')}
+    </Notice>
+  );
+}

@@ -1,0 +1,144 @@
+'use client';
+
+import type { QueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
+import { useRef } from 'react';
+import { changeText } from '../../catalogue/change.ts';
+import type { EditBatch, SavedBatch } from '../../../lib/changes/edit.ts';
+import { operationOf } from '../../../lib/changes/edit.ts';
+import type { ReviewChoices } from './review-dialog.tsx';
+import { useNeedsApproval, usePolicyOf } from '../../policies/environment.tsx';
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import { systemEnvironment } from '../../../lib/client/environment.ts';
+import type { Answer, WriteOptions } from '../../../lib/client/types.ts';
+import { TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { isRestrictedKey } from '../../../lib/contract/policy.ts';
+import type { NewChangeRequest, RequestReceipt } from '../../../lib/contract/schemas/change-requests.ts';
+import type { BatchAnswer, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
+import { keys } from '../../shell/queries/keys.ts';
+import { invalidateMatrices } from '../queries/matrix.ts';
+import type { SavedRevision } from '../queries/own-writes.ts';
+import { entryOf } from '../queries/own-writes.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { useOwnWrite } from './use-own-write.ts';
+import { rolloutsText } from '../../catalogue/rollouts.ts';
+import { toast } from '../../ui/toast.ts';
+
+/** Time limit for one batch. It is longer than an election. */
+const TIMEOUT_MS = 15_000;
+
+export interface Submission extends EditBatch, ReviewChoices {
+  readonly message: string;
+}
+
+/**
+ * Returns the function through which the console saves every reviewed change, or proposes it where approval is required. Repeating a
+ * failed submission reuses its idempotency key, so it is applied at most once.
+ */
+export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
+  const {
+    reader: { client },
+    session,
+  } = useConsole();
+  const queries = useQueryClient();
+  const needsApproval = useNeedsApproval();
+  const policyOf = usePolicyOf();
+  const wrote = useOwnWrite();
+  const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
+  return async (submission) => {
+    const { namespace, edits, message } = submission;
+    const body = JSON.stringify([namespace, edits.map(operationOf), message, needsApproval(namespace, edits), submission.draft]);
+    if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
+    const options = { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS };
+    if (needsApproval(namespace, edits) || submission.rollout === true) {
+      const { data: request, meta } = await client.changeRequests.create(namespace, requestOf(submission), options);
+      if (submission.rollout === true && !submission.draft) await startRollout(client, request, submission);
+      sent.current = null;
+      return { namespace, edits, request, version: request.version, revision: 0, replayed: meta.replayed };
+    }
+    const { data, meta } = await write(client, submission, options);
+    sent.current = null;
+    const revisions = revisionsOf(submission, data, session.actor.name).map((revision) =>
+      isRestrictedKey(policyOf(namespace), revision.key) ? { ...revision, value: null, restricted: true } : revision,
+    );
+    // The page of a new entry shows it at once too.
+    const [only] = 'key' in data ? revisions : [];
+    if (only !== undefined)
+      queries.setQueryData<Answer<Entry>>(keys.entry(namespace, only.key), (known) => ({ data: entryOf(only, known?.data), meta }));
+    wrote(meta, { namespace, revisions });
+    return {
+      namespace,
+      edits,
+      version: data.version,
+      revision: ('key' in data ? data : data.changes[0])?.revision ?? 0,
+      replayed: meta.replayed,
+    };
+  };
+}
+
+/** Returns the revisions that a write has made. The response to a batch has neither their time nor their author. */
+function revisionsOf({ namespace, edits, message }: Submission, data: WriteAnswer | BatchAnswer, user: string): readonly SavedRevision[] {
+  const common =
+    'key' in data
+      ? { author: data.updatedBy, time: data.updatedAt, message: data.message }
+      : { author: user, time: new Date().toISOString(), message };
+  const changes = 'key' in data ? [data] : data.changes.filter(({ op }) => op !== 'describe');
+  return edits.flatMap(({ key, before, after, description }) => {
+    const revision = changes.find((change) => change.key === key)?.revision;
+    if (revision === undefined) return [];
+    const content = { value: after?.value ?? null, type: (after ?? before)?.type ?? 'text', deleted: after === null };
+    return [{ ...common, ...content, namespace, key, revision, description, version: data.version }];
+  });
+}
+
+/** The request exists by now, so a failure only needs a message: its page offers the rollout again. */
+async function startRollout({ changeRequests }: ConfmanClient, request: RequestReceipt, { confirmed }: Submission): Promise<void> {
+  const options = { timeoutMs: TIMEOUT_MS, confirm: confirmed.find((name) => name === request.namespace) };
+  try {
+    await changeRequests.publish(request, { iteration: request.iteration, whenApproved: true, rollout: {} }, options);
+  } catch (error) {
+    toast({ title: rolloutsText.notStarted, detail: error instanceof Error ? error.message : String(error) });
+  }
+}
+
+function requestOf({ edits, message, draft }: Submission): NewChangeRequest {
+  const whole = message || changeText.requestTitle(edits.map(({ key }) => key));
+  const title = Array.from(whole).slice(0, TITLE_CHARS_MAX).join('');
+  return { title, description: title === whole ? '' : whole, draft, operations: edits.map(operationOf) };
+}
+
+async function write(
+  { config }: ConfmanClient,
+  { namespace, edits, message, confirmed }: Submission,
+  options: WriteOptions,
+): Promise<Answer<WriteAnswer | BatchAnswer>> {
+  const reason = message === '' ? {} : { message };
+  const operations = edits.map(operationOf);
+  const [first] = operations;
+  if (operations.length > 1 || first?.op !== 'put')
+    return config.batch(
+      namespace,
+      { operations, ...reason },
+      { ...options, confirm: confirmed.includes(namespace) ? namespace : undefined },
+    );
+  const { op: _op, key, ifMatch, ifNoneMatch, ...content } = first;
+  const conditional = { ...options, ifMatch, ifNoneMatch };
+  const revision = edits[0]?.restores;
+  return revision === undefined
+    ? config.put(namespace, key, { ...content, ...reason }, conditional)
+    : config.restore(namespace, key, { revision, ...reason }, conditional);
+}
+
+/** Refetches everything that a write to these namespaces may have changed. */
+export function refreshAfterWrite(queries: QueryClient, namespaces: readonly string[]): void {
+  for (const namespace of new Set(namespaces)) {
+    for (const family of ['entry', 'history', 'namespace', 'deleted', 'changes', 'whole', 'readers'])
+      void queries.invalidateQueries({ queryKey: [family, namespace] });
+    // A list that is not on the screen is refetched too, because the user probably returns to it.
+    void queries.invalidateQueries({ queryKey: keys.entries(namespace), refetchType: 'all' });
+    invalidateMatrices(queries, namespace);
+  }
+  void queries.invalidateQueries({ queryKey: keys.namespaces() });
+  void queries.invalidateQueries({ queryKey: ['requests'] });
+}

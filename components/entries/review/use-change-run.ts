@@ -1,0 +1,132 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import { useMemo, useRef, useState } from 'react';
+import { changeText } from '../../catalogue/change.ts';
+import type { Edit, SavedBatch } from '../../../lib/changes/edit.ts';
+import { batchesOf, editId, operationOf, storedOf } from '../../../lib/changes/edit.ts';
+import type { ReviewChoices } from './review-dialog.tsx';
+import type { SaveOutcome } from './save-outcome.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import { failedOperationOf } from '../../../lib/changes/validate-batches.ts';
+import { currentEntries } from '../queries/change.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { outcomeOf } from '../editor/use-save.ts';
+import type { Proposal } from './proposal.ts';
+import { refreshAfterWrite, useSubmit } from './submit.ts';
+import { revealEdits } from './reveal-edits.ts';
+
+export interface ChangeRun {
+  /** Edits that are not saved yet, based on the latest known versions. */
+  readonly remaining: readonly Edit[];
+  readonly saved: readonly SavedBatch[];
+  readonly outcome: SaveOutcome;
+  /** Edit because of which the last batch was refused, if the response names one. */
+  readonly culprit: Edit | null;
+  /** Saves the remaining edits batch by batch, and stops at the first failure. Returns all saved batches; null if it has stopped. */
+  readonly save: (message: string, choices: ReviewChoices) => Promise<readonly SavedBatch[] | null>;
+  readonly skip: (edit: Edit) => void;
+  readonly stop: () => void;
+}
+
+/** Saves a proposal, and tracks exactly which of its edits are saved. */
+export function useChangeRun(proposal: Proposal): ChangeRun {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const submit = useSubmit();
+  const [saved, setSaved] = useState<readonly SavedBatch[]>([]);
+  const [outcome, setOutcome] = useState<SaveOutcome>({ kind: 'idle' });
+  const [culprit, setCulprit] = useState<Edit | null>(null);
+  const [skipped, setSkipped] = useState<readonly Edit[]>([]);
+  const [rebased, setRebased] = useState<ReadonlyMap<string, Pick<Edit, 'before' | 'warning'>>>(new Map());
+  const stopped = useRef(false);
+
+  const remaining = useMemo(() => {
+    const settled = new Set([...skipped, ...saved.flatMap(({ edits }) => edits)].map(editId));
+    return proposal.edits
+      .filter((edit) => !settled.has(editId(edit)))
+      .map((edit) => ({ ...edit, ...rebased.get(editId(edit)) }))
+      .filter(({ before, after }) => before !== null || after !== null);
+  }, [proposal.edits, saved, skipped, rebased]);
+
+  /** Bases edits on the current entries, so that the user sees what a second save would overwrite. */
+  const rebase = async (edits: readonly Edit[]): Promise<void> => {
+    const entries = await currentEntries(reader, edits);
+    const next = new Map(rebased);
+    for (const [at, edit] of edits.entries()) {
+      const entry = entries[at] ?? null;
+      if (entry?.version !== edit.before?.version)
+        next.set(editId(edit), {
+          before: entry && storedOf(entry),
+          warning: entry === null ? changeText.deletedSince : changeText.changedBy(entry.updatedBy),
+        });
+    }
+    setRebased(next);
+  };
+
+  const fail = async (error: unknown, edits: readonly Edit[]): Promise<void> => {
+    const named = isConfmanError(error)
+      ? (failedOperationOf(error, edits.map(operationOf)) ?? edits.find(({ key }) => key === error.problem?.errors?.[0]?.key))
+      : undefined;
+    const failed: SaveOutcome =
+      isConfmanError(error, 'entry-not-found') || isConfmanError(error, 'out-of-date')
+        ? { kind: 'conflict', current: null }
+        : outcomeOf(error);
+    setCulprit(edits.find(({ key }) => (named === undefined ? failed.kind === 'conflict' : key === named.key)) ?? null);
+    try {
+      if (failed.kind === 'conflict' && proposal.indivisible !== true) await rebase(edits);
+      setOutcome(failed);
+    } catch (unread) {
+      setOutcome({ kind: 'refused', code: 'unreachable', message: String(unread), problem: null });
+    }
+  };
+
+  const save: ChangeRun['save'] = async (message, choices) => {
+    stopped.current = false;
+    setOutcome({ kind: 'saving' });
+    let done = saved;
+    let sending: readonly Edit[] = [];
+    try {
+      const edits = await revealEdits(reader.client, remaining);
+      if (done.length === 0) await proposal.prepare?.();
+      for (const batch of batchesOf(edits, proposal.deletes)) {
+        if (stopped.current) {
+          setOutcome({ kind: 'idle' });
+          return null;
+        }
+        sending = batch.edits;
+        done = [...done, await submit({ ...batch, message, ...choices })];
+        setSaved(done);
+        proposal.onSettled?.(batch.edits);
+      }
+      sending = [];
+      await proposal.finish?.();
+      proposal.onSettled?.(proposal.edits);
+      return done;
+    } catch (error) {
+      await fail(error, sending);
+      return null;
+    } finally {
+      refreshAfterWrite(
+        queries,
+        proposal.edits.map(({ namespace }) => namespace),
+      );
+    }
+  };
+
+  return {
+    remaining,
+    saved,
+    outcome,
+    culprit,
+    save,
+    skip: (edit) => {
+      setSkipped([...skipped, edit]);
+      setOutcome({ kind: 'idle' });
+      proposal.onSettled?.([edit]);
+    },
+    stop: () => {
+      stopped.current = true;
+    },
+  };
+}

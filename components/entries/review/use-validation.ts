@@ -1,0 +1,52 @@
+'use client';
+
+import { useEffect, useMemo, useState } from 'react';
+import { changeText } from '../../catalogue/change.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { byNamespace, editId } from '../../../lib/changes/edit.ts';
+import { usePolicies } from '../../policies/environment.tsx';
+import { validateOperations } from '../../../lib/changes/validate-batches.ts';
+import { requiredBy } from '../../../lib/contract/required.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+
+/** Pause in typing before edits are validated. */
+const REST_MS = 300;
+const NONE: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Validates the values of edits with dry runs, and deletions against the required keys, so that a policy of production objects before dev is
+ * saved. Returns the reasons by `editId`. Other problems are reported by the save itself.
+ */
+export function useValidation(edits: readonly Edit[], enabled: boolean): ReadonlyMap<string, string> {
+  const { client } = useConsole().reader;
+  const [result, setResult] = useState({ edits, refusals: NONE });
+  useEffect(() => {
+    if (!enabled) return;
+    const abort = new AbortController();
+    const validate = async (): Promise<void> => {
+      const refusals = new Map<string, string>();
+      for (const group of byNamespace(edits)) {
+        const { namespace } = group;
+        const puts = group.edits.flatMap(({ key, after }) =>
+          after === null || after.restricted === true ? [] : [{ op: 'put' as const, key, value: after.value, type: after.type }],
+        );
+        for (const [key, { status, message }] of await validateOperations(client, namespace, puts, { retry: false, signal: abort.signal }))
+          if (status === 422 || status === 413) refusals.set(editId({ namespace, key }), message);
+      }
+      setResult({ edits, refusals });
+    };
+    const timer = setTimeout(() => void validate().catch(() => undefined), REST_MS);
+    return () => {
+      clearTimeout(timer);
+      abort.abort();
+    };
+  }, [client, edits, enabled]);
+  const policies = usePolicies();
+  return useMemo(() => {
+    const required = edits.flatMap((edit) => {
+      const path = edit.after === null ? requiredBy(edit.namespace, (from) => policies.get(from), edit.key) : null;
+      return path === null ? [] : [[editId(edit), changeText.required(path)] as const];
+    });
+    return new Map([...(result.edits === edits ? result.refusals : NONE), ...required]);
+  }, [edits, result, policies]);
+}

@@ -1,0 +1,113 @@
+'use client';
+
+import { Search } from 'lucide-react';
+import { useRouter } from 'next/navigation';
+import type { ReactElement, SubmitEvent } from 'react';
+import { useRef } from 'react';
+import { text } from '../../catalogue.ts';
+import { workText } from '../../catalogue/config-work.ts';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import { SearchResults } from './search-results.tsx';
+import { FreshnessBadge } from '../../shell/reads/freshness-badge.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Button } from '../../ui/button.tsx';
+import { fieldText, NativeSelect, TextInput } from '../../ui/field.tsx';
+import { useFocusAtStart } from '../../ui/focus.ts';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import type { SearchWhere } from './queries.ts';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import type { FirstFailure } from '../../shell/reads/read-state.ts';
+import { readState } from '../../shell/reads/read-state.ts';
+import { SearchProgress } from './search-progress.tsx';
+import { useSearch } from './use-search.ts';
+
+export interface SearchPageProps {
+  readonly query: string;
+  readonly where: SearchWhere;
+  readonly failure: FirstFailure | null;
+}
+
+/** Page that searches for a text in the keys and values of all namespaces. */
+export function SearchPage({ query, where, failure }: SearchPageProps): ReactElement {
+  const router = useRouter();
+  const field = useRef<HTMLInputElement>(null);
+  useFocusAtStart(field, query === '');
+  const { list, queryKey, found, more, unfinished, resume } = useSearch(query, where);
+  const state = readState(list, failure);
+  const read = list.data?.pages[0]?.meta;
+
+  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    resume();
+    router.push(paths.search(fieldText(form, 'q'), fieldText(form, 'in') as SearchWhere));
+  };
+
+  return (
+    <>
+      <div className="border-b px-4 py-3">
+        <div className="flex min-h-6 flex-wrap items-center gap-x-3 gap-y-1">
+          <h1 className="text-lg font-semibold">{workText.search.title}</h1>
+          {read === undefined ? null : <FreshnessBadge read={read} />}
+        </div>
+        <p className="mb-3 text-sm text-ink-soft">{workText.search.lead}</p>
+        <search>
+          <form onSubmit={submit} className="flex flex-wrap gap-2" action="/search">
+            <TextInput
+              ref={field}
+              name="q"
+              type="search"
+              defaultValue={query}
+              aria-label={workText.search.label}
+              placeholder={workText.search.label}
+              maxLength={500}
+              className="max-w-xl min-w-48 flex-1 max-sm:basis-full"
+            />
+            <NativeSelect name="in" defaultValue={where} aria-label={workText.search.inLabel} className="w-auto">
+              {(['both', 'key', 'value'] as const).map((each) => (
+                <option key={each} value={each}>
+                  {workText.search.in[each]}
+                </option>
+              ))}
+            </NativeSelect>
+            <Button type="submit" look="primary">
+              <Search aria-hidden />
+              {workText.search.title}
+            </Button>
+          </form>
+        </search>
+      </div>
+      {state.waiting === null && state.failure === null ? null : (
+        <div className="px-4 pt-3">
+          <ReadNotices state={state} queryKey={queryKey} data={list.data} />
+        </div>
+      )}
+      {unfinished === null ? null : <SearchProgress {...unfinished} />}
+      {query === '' ? (
+        <EmptyState title={workText.search.empty} lead={workText.search.emptyHint} />
+      ) : found === undefined ? (
+        state.failure === null ? (
+          <SkeletonLines lines={8} className="p-4" />
+        ) : null
+      ) : found.length === 0 ? (
+        list.hasNextPage ? null : (
+          <EmptyState title={workText.search.noMatch(query)} lead={workText.search.noMatchHint} />
+        )
+      ) : (
+        <div className="scroll-thin min-h-0 flex-1 overflow-auto">
+          <output className="tnum block px-4 pt-3 pb-2 text-xs text-ink-faint">
+            {workText.search.found(found.length, list.hasNextPage)}
+          </output>
+          <SearchResults entries={found} query={query} />
+          {more.load === null ? null : (
+            <div className="p-4">
+              <Button disabled={more.isLoading} onClick={more.load}>
+                {more.isLoading ? text.loading : workText.search.more}
+              </Button>
+            </div>
+          )}
+        </div>
+      )}
+    </>
+  );
+}

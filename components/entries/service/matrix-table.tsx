@@ -1,0 +1,287 @@
+'use client';
+
+import { ArrowRight, ChevronRight, EqualNot, GitPullRequest, Lock, Pin, TriangleAlert } from 'lucide-react';
+import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
+import type { ComparedRow } from '../../../lib/contract/schemas/compare.ts';
+import type { Matrix } from '../queries/matrix.ts';
+import { MATRIX_STEP } from '../queries/matrix.ts';
+import { text } from '../../catalogue.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
+import { leafOf } from '../../../lib/changes/stages.ts';
+import type { CellEditing, CellValue } from '../table/value-cell.tsx';
+import { SecretsAmong } from '../../policies/secret-masking.tsx';
+import { ValueCell } from '../table/value-cell.tsx';
+import { paths } from '../../shell/paths.ts';
+import { buttonStyle } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
+import { Link } from '../../ui/link.tsx';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { tableStyle } from '../../ui/table.tsx';
+import { useWindowedRows } from '../../ui/windowed.ts';
+
+const ROW_PX = 44;
+const HEAD_PX = 40;
+/** Minimum width of the table by its number of environments. Narrower screens scroll it sideways. */
+const WIDTHS = ['', '', 'min-w-lg', 'min-w-2xl', 'min-w-4xl', 'min-w-5xl', 'min-w-6xl'] as const;
+/** Rows and columns by which each key moves. */
+const MOVES: Readonly<Record<string, readonly [number, number]>> = {
+  ArrowDown: [1, 0],
+  ArrowUp: [-1, 0],
+  ArrowRight: [0, 1],
+  ArrowLeft: [0, -1],
+  PageDown: [10, 0],
+  PageUp: [-10, 0],
+  End: [Infinity, 0],
+  Home: [-Infinity, 0],
+};
+const HEAD = 'sticky top-0 h-10 border-b bg-sunken px-3 text-left text-xs font-medium text-ink-soft';
+
+export interface MatrixTableProps {
+  readonly service: string;
+  readonly matrix: Matrix;
+  readonly editing: CellEditing;
+  readonly writes: (namespace: string) => boolean;
+  readonly renderActions: (key: string, cells: readonly CellValue[], tabIndex: number) => ReactNode;
+  /** Asks for the window of rows that the screen needs. */
+  readonly onOffset: (offset: number) => void;
+}
+
+/** Keys down, environments across. Only visible rows are rendered. Arrows, Home, End and Page keys move between cells. */
+export function MatrixTable(props: MatrixTableProps): ReactElement {
+  const {
+    service,
+    matrix: {
+      offset,
+      data: { namespaces, items, total },
+    },
+    writes,
+    onOffset,
+  } = props;
+  const scroller = useRef<HTMLDivElement>(null);
+  const { first, end, before, behind, scrollTo } = useWindowedRows(total, ROW_PX, scroller, HEAD_PX);
+  const [cursor, setCursor] = useState({ row: 0, column: 0 });
+  const listed = useMemo(
+    () => items.flatMap(({ key, cells }) => cells.map(({ preview }, at) => ({ namespace: namespaces[at] ?? '', key, value: preview }))),
+    [items, namespaces],
+  );
+  const owesFocus = useRef(false);
+  const needed = Math.floor(first / MATRIX_STEP) * MATRIX_STEP;
+  useEffect(() => onOffset(needed), [needed, onOffset]);
+  // The row that a key moves to may have to be loaded first.
+  useLayoutEffect(() => {
+    const cell = owesFocus.current
+      ? scroller.current?.querySelector<HTMLTableRowElement>(`[data-row="${cursor.row}"]`)?.cells[cursor.column]
+      : undefined;
+    if (cell === undefined) return;
+    owesFocus.current = false;
+    (cell.querySelector<HTMLElement>('button, select, a') ?? cell).focus();
+  });
+
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const target = event.target as HTMLElement;
+    if (
+      event.ctrlKey ||
+      event.metaKey ||
+      event.altKey ||
+      !event.currentTarget.contains(target) ||
+      target.matches('textarea, [aria-haspopup], thead *')
+    )
+      return;
+    const [down, right] = MOVES[event.key] ?? [];
+    if (down === undefined || right === undefined) return;
+    event.preventDefault();
+    const row = Math.max(0, Math.min(total - 1, cursor.row + down));
+    owesFocus.current = true;
+    scrollTo(row);
+    setCursor({ row, column: Math.max(0, Math.min(namespaces.length, cursor.column + right)) });
+  };
+  const tabbable = cursor.row >= first && cursor.row < end ? cursor.row : first;
+  return (
+    <div ref={scroller} className="scroll-thin relative isolate min-h-0 flex-1 scroll-pl-44 overflow-auto [overflow-anchor:none]">
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the cells */}
+      <table
+        onKeyDown={onKeyDown}
+        aria-label={serviceText.table(service)}
+        aria-rowcount={total + 1}
+        className={cx(tableStyle.table, 'table-fixed', WIDTHS[namespaces.length])}
+      >
+        <thead>
+          <tr aria-rowindex={1}>
+            <th scope="col" className={cx(HEAD, 'left-0 z-20 w-44 pl-4 lg:w-72')}>
+              {text.table.columns.key}
+            </th>
+            {namespaces.map((namespace, at) => (
+              <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} writes={writes} />
+            ))}
+          </tr>
+        </thead>
+        <SecretsAmong entries={listed}>
+          <tbody>
+            {before === 0 ? null : <tr aria-hidden style={{ height: before }} />}
+            {Array.from({ length: end - first }, (_, at) => {
+              const index = first + at;
+              const row = items[index - offset];
+              if (row === undefined)
+                return (
+                  <tr key={`/${index}`} aria-hidden>
+                    <td colSpan={namespaces.length + 1} className="h-11 border-b border-line/60 px-4">
+                      <SkeletonLines lines={1} />
+                    </td>
+                  </tr>
+                );
+              return (
+                <MatrixRow
+                  key={row.key}
+                  {...props}
+                  row={row}
+                  index={index}
+                  tabIndex={index === tabbable ? 0 : -1}
+                  onFocus={(column) => setCursor({ row: index, column })}
+                />
+              );
+            })}
+            {behind === 0 ? null : <tr aria-hidden style={{ height: behind }} />}
+          </tbody>
+        </SecretsAmong>
+      </table>
+    </div>
+  );
+}
+
+function ColumnHead({
+  namespace,
+  next,
+  writes,
+}: Pick<MatrixTableProps, 'writes'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
+  const needsApproval = useNeedsApproval()(namespace);
+  const promote = serviceText.promote(leafOf(namespace), leafOf(next ?? ''));
+  return (
+    <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1')}>
+      <span className="flex @container items-center gap-2">
+        <Link href={paths.namespace(namespace)} className="truncate text-sm font-semibold text-ink hover:text-accent hover:underline">
+          {leafOf(namespace)}
+        </Link>
+        <EnvironmentBadge namespace={namespace} />
+        {needsApproval ? <Sign Icon={GitPullRequest} label={serviceText.needsApproval} /> : null}
+        {writes(namespace) ? null : <Sign Icon={Lock} label={serviceText.readOnly} />}
+        {next === undefined || !writes(next) ? null : (
+          <Link
+            href={paths.compare(namespace, next)}
+            aria-label={promote}
+            title={promote}
+            className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), 'ml-auto')}
+          >
+            <span className="@max-[13rem]:hidden">{serviceText.promoteShort}</span>
+            <ArrowRight aria-hidden />
+          </Link>
+        )}
+      </span>
+    </th>
+  );
+}
+
+function Sign({
+  Icon,
+  label,
+  warns = false,
+}: {
+  readonly Icon: typeof Pin;
+  readonly label: string;
+  readonly warns?: boolean;
+}): ReactElement {
+  return (
+    <span title={label} className={cx('shrink-0', warns ? 'text-warn' : 'text-ink-faint')}>
+      <Icon className="size-3.5" aria-hidden />
+      <span className="sr-only">{label}</span>
+    </span>
+  );
+}
+
+interface MatrixRowProps extends MatrixTableProps {
+  readonly row: ComparedRow;
+  readonly index: number;
+  readonly tabIndex: number;
+  readonly onFocus: (column: number) => void;
+}
+
+function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabIndex, onFocus }: MatrixRowProps): ReactElement {
+  const { key, state, own } = row;
+  const usualType = row.cells.find(({ type }) => type !== null)?.type ?? 'text';
+  const description = row.cells.findLast((cell) => cell.description !== undefined)?.description;
+  const cells = row.cells.map(({ type, version, preview = '', truncated = true, restricted, required }, at): CellValue => ({
+    namespace: matrix.data.namespaces[at] ?? '',
+    key,
+    type: type ?? usualType,
+    stored: type === null || version === null ? null : { value: preview, type, version, restricted },
+    truncated: type !== null && truncated,
+    required,
+  }));
+  return (
+    <tr data-row={index} aria-rowindex={index + 2} className="bg-surface hover:bg-ground">
+      <th
+        scope="row"
+        onFocus={() => onFocus(0)}
+        className="sticky left-0 z-5 h-11 border-b border-line/60 bg-inherit pr-1 pl-4 text-left font-normal"
+      >
+        <span className="flex items-center gap-1.5">
+          <Link
+            href={paths.entry(cells.find(({ stored }) => stored !== null)?.namespace ?? '', key)}
+            tabIndex={tabIndex}
+            title={[key, description ?? []].flat().join('\n')}
+            className="min-w-0 flex-1 py-1 lg:py-0.5 hover:text-accent"
+          >
+            <span className="line-clamp-2 font-mono text-xs leading-4 break-words lg:block lg:truncate lg:text-[0.8125rem] lg:leading-5">
+              {key.slice(0, key.lastIndexOf('/') + 1)}
+              <wbr className="lg:hidden" />
+              {leafOf(key)}
+            </span>
+            {description === undefined ? null : <span className="block truncate text-2xs text-ink-faint max-lg:hidden">{description}</span>}
+          </Link>
+          {state === 'type' ? (
+            <Sign Icon={TriangleAlert} label={serviceText.states.type} warns />
+          ) : own ? (
+            <Sign Icon={Pin} label={serviceText.states.own} />
+          ) : state === 'different' ? (
+            <Sign Icon={EqualNot} label={serviceText.states.different} />
+          ) : null}
+          {renderActions(key, cells, tabIndex)}
+        </span>
+      </th>
+      {cells.map((cell, at) => {
+        const name = serviceText.cell(key, leafOf(cell.namespace));
+        const { changedBy = null, renamed = null } = row.cells[at] ?? {};
+        const why =
+          cell.stored !== null
+            ? undefined
+            : renamed !== null
+              ? serviceText.renamed(renamed)
+              : changedBy === null
+                ? undefined
+                : entryText.entry.deletedBy(changedBy);
+        return (
+          <td key={cell.namespace} onFocus={() => onFocus(at + 1)} title={why} className="group border-b border-l border-line/60 pr-1 pl-3">
+            <span className="flex items-center gap-2">
+              <ValueCell cell={cell} name={name} tabIndex={tabIndex} editing={writes(cell.namespace) ? editing : undefined} />
+              {state === 'type' ? <span className="text-2xs text-warn">{text.types[cell.type]}</span> : null}
+              <Link
+                href={paths.entry(cell.namespace, key)}
+                tabIndex={tabIndex}
+                aria-label={serviceText.open(name)}
+                title={serviceText.open(name)}
+                className={cx(
+                  buttonStyle({ look: 'quiet', size: 'icon-xs' }),
+                  'opacity-0 group-focus-within:opacity-100 group-hover:opacity-100 pointer-coarse:opacity-100',
+                )}
+              >
+                <ChevronRight aria-hidden />
+              </Link>
+            </span>
+          </td>
+        );
+      })}
+    </tr>
+  );
+}

@@ -1,0 +1,193 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { Columns3, Plus } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { useEffect, useRef, useState } from 'react';
+import { useAddress } from '../../shell/navigation/use-address.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import { readState } from '../../shell/reads/read-state.ts';
+import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
+import { useMayIn } from '../../shell/permissions.ts';
+import { text } from '../../catalogue.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import { leafOf } from '../../../lib/changes/stages.ts';
+import { paths } from '../../shell/paths.ts';
+import { MatrixTable } from './matrix-table.tsx';
+import { Button } from '../../ui/button.tsx';
+import { TextInput } from '../../ui/field.tsx';
+import { CheckField } from '../../ui/form-fields.tsx';
+import type { MenuPart } from '../../ui/menu.tsx';
+import { Menu } from '../../ui/menu.tsx';
+import { isForPage, usePageKeys } from '../../ui/page-keys.ts';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import type { Matrix } from '../queries/matrix.ts';
+import { matrixQuery } from '../queries/matrix.ts';
+import { ClientsLink } from '../clients/clients-link.tsx';
+import { RequestsBar } from '../../change-requests/requests-bar.tsx';
+import { RowMenu } from '../table/row-menu.tsx';
+import { useCellEditing } from '../table/use-cell-editing.tsx';
+import { VersionLine } from '../version-line.tsx';
+import type { Work } from '../actions/action-dialog.tsx';
+
+/** Limit of the compare endpoint. */
+const COLUMNS_MAX = 6;
+/** Pause in scrolling before other rows are requested. */
+const SCROLL_REST_MS = 60;
+
+export interface ServiceMatrixProps {
+  readonly service: string;
+  readonly environments: readonly string[];
+  readonly onWork: (work: Work) => void;
+}
+
+/** The keys of a service across its environments. Filters and columns are part of the address. */
+export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixProps): ReactElement {
+  const { reader } = useConsole();
+  const may = useMayIn();
+  const { query: address, write } = useAddress();
+  const set = (field: string, value: string): void => {
+    const fields = new URLSearchParams(location.search);
+    if (value === '') fields.delete(field);
+    else fields.set(field, value);
+    write(`${paths.service(service)}${fields.size === 0 ? '' : '?'}${fields.toString()}`);
+  };
+  const search = address.get('filter') ?? '';
+  const differences = address.get('show') === 'differences';
+  const [filter, setFilter] = useState(search);
+  useDebouncedAddress(filter.trim(), search, (typed) => set('filter', typed));
+  const named = environments.filter((namespace) => address.get('columns')?.split(',').includes(leafOf(namespace)));
+  const columns = (named.length === 0 ? environments : named).slice(-COLUMNS_MAX);
+  const writable = columns.filter((namespace) => may('editor', namespace));
+
+  const [wanted, setWanted] = useState(0);
+  const [offset, setOffset] = useState(0);
+  useEffect(() => {
+    const timer = setTimeout(() => setOffset(wanted), SCROLL_REST_MS);
+    return () => clearTimeout(timer);
+  }, [wanted]);
+  const options = matrixQuery(reader, columns, { search, differences, offset });
+  // `keepPreviousData` would keep a copy of the previous rows, which lacks later saves.
+  const query = useQuery({ ...options, placeholderData: (previous) => previous });
+  const matrix = query.data;
+  const { editing, controls } = useCellEditing(environments);
+
+  const filterField = useRef<HTMLInputElement>(null);
+  const newKey = (): void => onWork({ kind: 'new-key', environments: writable });
+  usePageKeys((event) => {
+    if (!isForPage(event) || (event.key !== '/' && event.key !== 'n')) return;
+    event.preventDefault();
+    if (event.key === '/') filterField.current?.focus();
+    else if (writable.length > 0) newKey();
+  });
+  return (
+    <>
+      <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
+        <TextInput
+          ref={filterField}
+          type="search"
+          value={filter}
+          maxLength={256}
+          onChange={(event) => setFilter(event.target.value)}
+          placeholder={text.table.filter}
+          aria-label={text.table.filter}
+          aria-keyshortcuts="/"
+          className="w-56 max-sm:basis-full"
+        />
+        <CheckField checked={differences} onChange={(on) => set('show', on ? 'differences' : '')}>
+          {serviceText.differences}
+        </CheckField>
+        {matrix === undefined ? null : <Counts counts={matrix.data.counts} />}
+        <span className="ml-auto flex gap-2">
+          <ColumnsMenu environments={environments} columns={columns} onChange={(next) => set('columns', next.map(leafOf).join(','))} />
+          {writable.length === 0 ? null : (
+            <Button look="primary" onClick={newKey} aria-keyshortcuts="n">
+              <Plus aria-hidden />
+              {serviceText.newKey.title}
+            </Button>
+          )}
+        </span>
+      </div>
+      <div className="px-4 py-3 empty:hidden">
+        <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={matrix} />
+      </div>
+      {matrix === undefined ? (
+        <div className="flex-1 p-4">{query.isError ? null : <SkeletonLines lines={8} />}</div>
+      ) : matrix.data.total > 0 ? (
+        <MatrixTable
+          key={`${differences} ${search}`}
+          service={service}
+          matrix={matrix}
+          editing={editing}
+          writes={(namespace) => may('editor', namespace)}
+          onOffset={setWanted}
+          renderActions={(key, cells, tabIndex) => <RowMenu path={service} entryKey={key} cells={cells} tabIndex={tabIndex} />}
+        />
+      ) : search !== '' || differences ? (
+        <EmptyState title={serviceText.noMatch} lead="" />
+      ) : (
+        <EmptyState title={serviceText.empty} lead={serviceText.emptyHint} />
+      )}
+      <RequestsBar namespaces={environments} />
+      {controls}
+      <VersionLine read={matrix?.meta} namespaces={columns}>
+        <span className="flex flex-wrap gap-x-4">
+          {columns.map((namespace) => (
+            <ClientsLink key={namespace} namespace={namespace} version={matrix?.meta.token ?? undefined} named />
+          ))}
+        </span>
+      </VersionLine>
+    </>
+  );
+}
+
+function Counts({
+  counts: { missing, type, different, same, own, unknown = 0 },
+}: {
+  readonly counts: Matrix['data']['counts'];
+}): ReactElement {
+  return (
+    <output className="tnum text-xs text-ink-faint max-sm:order-last max-sm:basis-full">
+      {serviceText.keys(missing + type + different + same + own + unknown)}
+      {type + different === 0 ? null : ` · ${serviceText.differing(type + different)}`}
+      {missing === 0 ? null : (
+        <>
+          {' '}
+          · <span className="font-medium text-warn">{serviceText.incomplete(missing)}</span>
+        </>
+      )}
+    </output>
+  );
+}
+
+function ColumnsMenu({
+  environments,
+  columns,
+  onChange,
+}: {
+  readonly environments: readonly string[];
+  readonly columns: readonly string[];
+  readonly onChange: (columns: readonly string[]) => void;
+}): ReactElement {
+  const parts = environments.map((namespace): MenuPart => ({
+    kind: 'toggle',
+    label: leafOf(namespace),
+    checked: columns.includes(namespace),
+    onToggle: (on) => onChange(on ? [...columns, namespace].slice(-COLUMNS_MAX) : columns.filter((each) => each !== namespace)),
+  }));
+  if (environments.length > COLUMNS_MAX) parts.unshift({ kind: 'note', title: serviceText.upTo(COLUMNS_MAX), lines: [] });
+  return (
+    <Menu
+      parts={parts}
+      trigger={
+        <Button look="quiet">
+          <Columns3 aria-hidden />
+          <span className="max-sm:sr-only">{serviceText.environments}</span>
+          {columns.length < environments.length ? ` ${columns.length}/${environments.length}` : null}
+        </Button>
+      }
+    />
+  );
+}

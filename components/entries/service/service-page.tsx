@@ -1,0 +1,95 @@
+'use client';
+
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { Plug, Settings } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { Suspense, useMemo } from 'react';
+import { useAddress } from '../../shell/navigation/use-address.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import { readState } from '../../shell/reads/read-state.ts';
+import { useMay } from '../../shell/permissions.ts';
+import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { text } from '../../catalogue.ts';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import { EnvironmentBadge } from '../../policies/environment.tsx';
+import { environmentsOf } from '../../../lib/changes/stages.ts';
+import { paths } from '../../shell/paths.ts';
+import { ServiceCards } from './service-cards.tsx';
+import { Button } from '../../ui/button.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { useActionDialog } from '../actions/use-action-dialog.tsx';
+import { ServiceMatrix } from './service-matrix.tsx';
+
+const ConnectDialog = lazyPart(async () => (await import('../clients/connect-dialog.tsx')).ConnectDialog);
+const ActionDialog = lazyPart(async () => (await import('../actions/action-dialog.tsx')).ActionDialog);
+
+/** Page of a path: its environments side by side or, if it has none, the services below it. */
+export function ServicePage({ service }: { readonly service: string }): ReactElement {
+  const { reader } = useConsole();
+  const options = namespacesQuery(reader);
+  const list = useInfiniteQuery(options);
+  const names = useNamespaceNames();
+  const environments = useMemo(() => environmentsOf(service, names ?? []), [service, names]);
+  const below = list.data?.pages.flatMap(({ data }) => data.items).filter(({ namespace }) => namespace.startsWith(`${service}/`)) ?? [];
+  const administers = useMay('admin', service);
+  const [open, dialog] = useActionDialog(service);
+  const { query, write } = useAddress();
+  return (
+    <>
+      <div className="flex shrink-0 items-center gap-2 border-b px-4 py-3">
+        <h1 className="min-w-0 text-lg leading-8 font-semibold break-words">{service}</h1>
+        <EnvironmentBadge namespace={service} />
+        <p className="ml-1 min-w-0 flex-1 truncate text-sm text-ink-soft max-sm:invisible">
+          {below.find(({ namespace }) => namespace === environments.at(-1))?.description}
+        </p>
+        {environments.length > 0 ? (
+          <Button onClick={() => open({ kind: 'connect', environments })}>
+            <Plug aria-hidden />
+            <span className="max-sm:sr-only">{text.table.connect}</span>
+          </Button>
+        ) : administers ? (
+          <Button look="primary" onClick={() => open({ kind: 'new-service' })}>
+            {text.home.newService}
+          </Button>
+        ) : null}
+        {administers ? (
+          <Button onClick={() => open({ kind: 'policy' })}>
+            <Settings aria-hidden />
+            <span className="max-sm:sr-only">{text.select.policy}</span>
+          </Button>
+        ) : null}
+      </div>
+      {names === undefined ? (
+        <div className="flex flex-col gap-3 p-4">
+          <ReadNotices state={readState(list, null)} queryKey={options.queryKey} data={undefined} />
+          <SkeletonLines />
+        </div>
+      ) : environments.length > 0 ? (
+        <ServiceMatrix service={service} environments={environments} onWork={open} />
+      ) : below.length > 0 ? (
+        <div className="scroll-thin min-h-0 flex-1 overflow-auto bg-ground p-4">
+          <ServiceCards namespaces={below} />
+        </div>
+      ) : (
+        <EmptyState title={text.home.nothingTitle} lead={text.home.nothingLead} />
+      )}
+      {dialog}
+      <Suspense>
+        {query.get('connect') === null || environments.length === 0 ? null : (
+          <ConnectDialog environments={environments} onClose={() => write(paths.service(service))} />
+        )}
+        {query.get('settings') === null || !administers ? null : (
+          <ActionDialog
+            namespace={service}
+            work={{ kind: 'policy' }}
+            onClose={() => write(paths.service(service))}
+            onChanged={() => undefined}
+          />
+        )}
+      </Suspense>
+    </>
+  );
+}

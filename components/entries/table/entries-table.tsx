@@ -1,0 +1,359 @@
+'use client';
+
+import { ArrowDown, ArrowUp } from 'lucide-react';
+import { useRouter } from 'next/navigation';
+import type { ComponentProps, ReactElement, ReactNode } from 'react';
+import { memo, useCallback, useEffect, useMemo, useRef } from 'react';
+import type { Entry } from '../../../lib/contract/model.ts';
+import type { ListedEntry } from '../queries/entries.ts';
+import { text } from '../../catalogue.ts';
+import { storedOf } from '../../../lib/changes/edit.ts';
+import { paths } from '../../shell/paths.ts';
+import { Ago } from '../../ui/time.tsx';
+import { cx } from '../../ui/cx.ts';
+import { useRowKeys } from '../../ui/row-keys.ts';
+import type { SortColumn, Sorting } from './sort-entries.ts';
+import { nextSorting, sortEntries } from './sort-entries.ts';
+import type { OptionalColumn } from './table-view.ts';
+import { TypeTag } from '../type-tag.tsx';
+import { SecretsAmong } from '../../policies/secret-masking.tsx';
+import type { CellEditing, CellValue } from './value-cell.tsx';
+import { ValueCell } from './value-cell.tsx';
+
+const ROW_PX = 36;
+const HEAD_PX = 33;
+
+/**
+ * Classes with the width of each column. Key and value share the space that the other columns leave. On a phone, only these two are
+ * visible.
+ */
+const cellStyles: Readonly<Record<SortColumn, string>> = {
+  key: 'pl-4',
+  value: '',
+  type: 'w-24 max-md:hidden',
+  revision: 'w-20 text-right max-sm:hidden',
+  updatedAt: 'w-28 max-sm:hidden',
+  updatedBy: 'w-36 pr-4 max-lg:hidden',
+};
+
+export interface Selection {
+  readonly chosen: ReadonlySet<string>;
+  readonly onChoose: (keys: readonly string[], on: boolean) => void;
+}
+
+export interface EntriesTableProps {
+  readonly namespace: string;
+  readonly entries: readonly Entry[];
+  readonly columns: readonly OptionalColumn[];
+  /** Order of the entries; null for the order in which they arrive. */
+  readonly sorting: Sorting | null;
+  readonly onSort: (sorting: Sorting | null) => void;
+  /** undefined if the user may not change entries. */
+  readonly editing: CellEditing | undefined;
+  readonly renderActions: (cell: CellValue, tabIndex: number) => ReactNode;
+  /** Selected entries; undefined if none can be selected. */
+  readonly selection?: Selection | undefined;
+  /** Called when the reader approaches the last row and more entries may exist. */
+  readonly onEndInSight?: (() => void) | undefined;
+}
+
+/**
+ * Table of the entries in a namespace. The document contains only the visible rows. Arrows, Home, End and Page keys move between rows, and
+ * Enter opens an entry.
+ */
+export function EntriesTable({
+  namespace,
+  entries,
+  columns: shown,
+  sorting,
+  onSort,
+  editing,
+  renderActions,
+  selection,
+  onEndInSight,
+}: EntriesTableProps): ReactElement {
+  const columns = useMemo((): readonly SortColumn[] => ['key', ...shown], [shown]);
+
+  const rows = useMemo(() => sortEntries(entries, sorting), [entries, sorting]);
+  const scroller = useRef<HTMLDivElement>(null);
+  // With Shift, all rows from the one selected last to the current one are selected.
+  const anchor = useRef<number | null>(null);
+  const onChoose = selection?.onChoose;
+  const choose = useCallback(
+    (index: number, on: boolean, range: boolean): void => {
+      const from = range && anchor.current !== null ? anchor.current : index;
+      anchor.current = index;
+      onChoose?.(
+        rows.slice(Math.min(from, index), Math.max(from, index) + 1).map(({ key }) => key),
+        on,
+      );
+    },
+    [rows, onChoose],
+  );
+
+  const { windowed, tabbable, onFocus, onKeyDown } = useRowKeys({
+    count: rows.length,
+    rowPx: ROW_PX,
+    headPx: HEAD_PX,
+    scroller,
+    onChoose:
+      selection === undefined
+        ? null
+        : (index) => {
+            const key = rows[index]?.key;
+            if (key !== undefined) choose(index, !selection.chosen.has(key), false);
+          },
+  });
+
+  // This number changes when more rows arrive, so the effect runs again if the end is still near.
+  const endInSight = windowed.end >= rows.length - 20 ? rows.length : null;
+  useEffect(() => {
+    if (endInSight !== null) onEndInSight?.();
+  }, [endInSight, onEndInSight]);
+
+  return (
+    <div ref={scroller} className="scroll-thin min-h-0 flex-1 overflow-auto">
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the links inside */}
+      <table
+        onKeyDown={onKeyDown}
+        aria-label={text.table.label(namespace)}
+        aria-rowcount={rows.length + 1}
+        className="w-full table-fixed border-separate border-spacing-0 text-sm"
+      >
+        <thead>
+          <tr aria-rowindex={1}>
+            {selection === undefined ? null : <ChooseAll rows={rows} selection={selection} />}
+            {columns.map((column) => (
+              <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
+            ))}
+            <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken">
+              <span className="sr-only">{text.table.actions}</span>
+            </th>
+          </tr>
+        </thead>
+        <SecretsAmong entries={entries}>
+          <tbody>
+            <SpacerRow px={windowed.before} />
+            {rows.slice(windowed.first, windowed.end).map((entry, offset) => {
+              const index = windowed.first + offset;
+              return (
+                <EntryLine
+                  key={entry.key}
+                  entry={entry}
+                  index={index}
+                  chosen={selection?.chosen.has(entry.key) ?? null}
+                  onChoose={choose}
+                  tabbable={index === tabbable}
+                  onFocus={onFocus}
+                  columns={columns}
+                  editing={editing}
+                  renderActions={renderActions}
+                />
+              );
+            })}
+            <SpacerRow px={windowed.behind} />
+          </tbody>
+        </SecretsAmong>
+      </table>
+    </div>
+  );
+}
+
+function SpacerRow({ px }: { readonly px: number }): ReactElement | null {
+  return px === 0 ? null : <tr aria-hidden style={{ height: px }} />;
+}
+
+function HeaderCell({
+  column,
+  sorting,
+  onSort,
+}: {
+  readonly column: SortColumn;
+  readonly sorting: Sorting | null;
+  readonly onSort: () => void;
+}): ReactElement {
+  const sorted = sorting?.column === column;
+  const Arrow = sorted && sorting.descending ? ArrowDown : ArrowUp;
+  return (
+    <th
+      scope="col"
+      aria-sort={sorted ? (sorting.descending ? 'descending' : 'ascending') : undefined}
+      className={cx(
+        'sticky top-0 z-10 border-b bg-sunken px-2 text-xs font-medium text-ink-soft',
+        column !== 'revision' && 'text-left',
+        cellStyles[column],
+      )}
+    >
+      <button
+        type="button"
+        onClick={onSort}
+        className={cx(
+          '-mx-1 inline-flex h-8 items-center gap-1 rounded-sm px-1 hover:text-ink',
+          column === 'revision' && 'flex-row-reverse',
+        )}
+      >
+        {text.table.columns[column]}
+        <Arrow className={cx('size-3', !sorted && 'invisible')} aria-hidden />
+      </button>
+    </th>
+  );
+}
+
+/** Checkbox that selects all visible entries or none. */
+function ChooseAll({ rows, selection }: { readonly rows: readonly Entry[]; readonly selection: Selection }): ReactElement {
+  const some = selection.chosen.size > 0;
+  const all = some && rows.every(({ key }) => selection.chosen.has(key));
+  return (
+    <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken pl-4 text-left">
+      <input
+        type="checkbox"
+        aria-label={text.select.all}
+        checked={all}
+        ref={(box) => {
+          if (box !== null) box.indeterminate = some && !all;
+        }}
+        onChange={() =>
+          selection.onChoose(
+            rows.map(({ key }) => key),
+            !all,
+          )
+        }
+        className="block accent-accent"
+      />
+    </th>
+  );
+}
+
+interface EntryLineProps extends Pick<EntriesTableProps, 'editing' | 'renderActions'> {
+  readonly entry: ListedEntry;
+  readonly index: number;
+  /** Whether the entry is selected; null if none can be selected. */
+  readonly chosen: boolean | null;
+  readonly tabbable: boolean;
+  readonly onFocus: (index: number) => void;
+  readonly onChoose: (index: number, on: boolean, range: boolean) => void;
+  readonly columns: readonly SortColumn[];
+}
+
+/** Row of one entry. It is rendered again only if its own properties change, because scrolling moves dozens of rows. */
+const EntryLine = memo(function EntryLine({
+  entry,
+  index,
+  chosen,
+  tabbable,
+  onFocus,
+  onChoose,
+  columns,
+  editing,
+  renderActions,
+}: EntryLineProps): ReactElement {
+  const has = (column: SortColumn): boolean => columns.includes(column);
+  const cell = 'h-9 truncate border-b border-line/60 px-2';
+  const value: CellValue = {
+    namespace: entry.namespace,
+    key: entry.key,
+    type: entry.type,
+    stored: storedOf(entry),
+    truncated: entry.truncated === true,
+  };
+  const leafAt = entry.key.lastIndexOf('/') + 1;
+  return (
+    <tr
+      data-row={index}
+      aria-rowindex={index + 2}
+      className={cx('relative', chosen === true ? 'bg-accent-wash' : 'focus-within:bg-ink/5 hover:bg-ink/4')}
+    >
+      {chosen === null ? null : (
+        <td className="w-10 border-b border-line/60 p-0">
+          {/* The label is above the link that covers the row, and large enough for a finger. */}
+          <label className="relative z-1 flex h-9 cursor-pointer items-center pl-4">
+            <input
+              type="checkbox"
+              aria-label={text.select.row(entry.key)}
+              checked={chosen}
+              tabIndex={tabbable ? 0 : -1}
+              onFocus={() => onFocus(index)}
+              onChange={(event) =>
+                onChoose(index, event.target.checked, event.nativeEvent instanceof MouseEvent && event.nativeEvent.shiftKey)
+              }
+              className="block accent-accent"
+            />
+          </label>
+        </td>
+      )}
+      <td className={cx(cell, cellStyles.key)} title={[entry.key, entry.description ?? []].flat().join('\n')}>
+        {/* The link covers its row, so that the whole row can be clicked. */}
+        <RowLink
+          href={paths.entry(entry.namespace, entry.key)}
+          data-main
+          tabIndex={tabbable ? 0 : -1}
+          onFocus={() => onFocus(index)}
+          aria-label={entry.key}
+          className="flex font-mono text-[0.8125rem] after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
+        >
+          {/* If a key does not fit, its folders are cut off first, because the end distinguishes keys of one folder. */}
+          {leafAt === 0 ? null : <span className="min-w-0 shrink-999 truncate">{entry.key.slice(0, leafAt)}</span>}
+          <span className="min-w-0 truncate">{entry.key.slice(leafAt)}</span>
+        </RowLink>
+      </td>
+      {has('value') ? (
+        <td className={cx(cell, cellStyles.value)}>
+          <ValueCell cell={value} name={entry.key} tabIndex={tabbable ? 0 : -1} editing={editing} />
+        </td>
+      ) : null}
+      {has('type') ? (
+        <td className={cx(cell, cellStyles.type)}>
+          <TypeTag type={entry.type} />
+        </td>
+      ) : null}
+      {has('updatedAt') ? (
+        <td className={cx(cell, 'tnum text-ink-soft', cellStyles.updatedAt)}>
+          <Ago time={entry.updatedAt} />
+        </td>
+      ) : null}
+      {has('updatedBy') ? (
+        <td className={cx(cell, 'text-ink-soft', cellStyles.updatedBy)} title={entry.updatedBy}>
+          {entry.updatedBy}
+        </td>
+      ) : null}
+      {has('revision') ? <td className={cx(cell, 'tnum text-ink-soft', cellStyles.revision)}>{text.number(entry.revision)}</td> : null}
+      <td className="border-b border-line/60">{renderActions(value, tabbable ? 0 : -1)}</td>
+    </tr>
+  );
+});
+
+/** A link that does less work than the router's own link when it appears. Each step of a scroll adds dozens of them. */
+function RowLink({ href, ...rest }: ComponentProps<'a'> & { readonly href: string; readonly 'data-main'?: boolean }): ReactElement {
+  const router = useRouter();
+  return (
+    // oxlint-disable-next-line jsx-a11y/anchor-has-content -- `rest` contains its content
+    <a
+      href={href}
+      onClick={(event) => {
+        // The browser handles clicks that open a new tab or start a download.
+        if (event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
+        event.preventDefault();
+        router.push(href);
+      }}
+      {...rest}
+    />
+  );
+}
+
+/** Placeholder that is shown while the table is loading. */
+export function EntriesTableSkeleton(): ReactElement {
+  return (
+    <div className="min-h-0 flex-1 overflow-hidden" aria-hidden>
+      <div className="h-8 border-b bg-sunken" />
+      {skeletonWidths.map((width, at) => (
+        <div key={at} className="flex h-9 items-center gap-6 border-b border-line/60 px-4">
+          <span className={cx('skeleton h-3', width)} />
+          <span className="skeleton ml-auto h-3 w-14" />
+          <span className="skeleton h-3 w-20 max-sm:hidden" />
+        </div>
+      ))}
+    </div>
+  );
+}
+
+const skeletonWidths = ['w-40', 'w-56', 'w-32', 'w-64', 'w-48', 'w-36', 'w-52', 'w-44', 'w-60', 'w-40'] as const;

@@ -1,0 +1,301 @@
+'use client';
+
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { Columns3, Plus } from 'lucide-react';
+import { useRouter } from 'next/navigation';
+import type { ReactElement, RefObject } from 'react';
+import { useCallback, useDeferredValue, useEffect, useMemo, useRef } from 'react';
+import { useConsole } from '../../shell/console-provider.tsx';
+import type { ReadNoticesProps } from '../../shell/reads/read-notices.tsx';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import type { FirstFailure } from '../../shell/reads/read-state.ts';
+import { readState } from '../../shell/reads/read-state.ts';
+import { useMay } from '../../shell/permissions.ts';
+import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { text } from '../../catalogue.ts';
+import { EmptyState } from '../../ui/empty-state.tsx';
+import type { EntriesTableProps, Selection } from './entries-table.tsx';
+import { EntriesTable, EntriesTableSkeleton } from './entries-table.tsx';
+import type { TableView } from './table-view.ts';
+import { OPTIONAL_COLUMNS } from './table-view.ts';
+import type { CellValue } from './value-cell.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Button, buttonStyle } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
+import { TextInput } from '../../ui/field.tsx';
+import { Link } from '../../ui/link.tsx';
+import { Menu } from '../../ui/menu.tsx';
+import { isForPage, usePageKeys } from '../../ui/page-keys.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { entriesQuery } from '../queries/entries.ts';
+import { namespaceQuery } from '../../shell/queries/namespaces.ts';
+import { NamespaceHeader } from '../namespace-header.tsx';
+import { RequestsBar } from '../../change-requests/requests-bar.tsx';
+import { RowMenu } from './row-menu.tsx';
+import { useCellEditing } from './use-cell-editing.tsx';
+import { useActionDialog } from '../actions/use-action-dialog.tsx';
+import { VersionLine } from '../version-line.tsx';
+import { SelectedEntries } from './selected-entries.tsx';
+import { useSelection } from './use-selection.ts';
+import { useTableView } from './use-table-view.ts';
+
+export interface NamespacePageProps {
+  readonly namespace: string;
+  readonly aboutFailure: FirstFailure | null;
+  readonly entriesFailure: FirstFailure | null;
+}
+
+/** Page with the entries of a namespace. */
+export function NamespacePage({ namespace, aboutFailure, entriesFailure }: NamespacePageProps): ReactElement {
+  const { reader } = useConsole();
+  const about = useQuery(namespaceQuery(reader, namespace));
+  const list = useInfiniteQuery(entriesQuery(reader, namespace));
+  const { view, change } = useTableView();
+  const { filter } = view;
+  const deferredFilter = useDeferredValue(filter.trim().toLowerCase());
+
+  const loaded = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const entries = useMemo(
+    () => (deferredFilter === '' ? loaded : loaded.filter(({ key }) => key.toLowerCase().includes(deferredFilter))),
+    [loaded, deferredFilter],
+  );
+  const state = readState(list, entriesFailure);
+  const aboutState = readState(about, aboutFailure);
+  const missing = aboutState.failure?.code === 'namespace-not-found';
+  const writes = useMay('editor', namespace);
+
+  const { hasNextPage, isFetching, fetchNextPage } = list;
+  const more = useCallback(() => {
+    if (hasNextPage && !isFetching) void fetchNextPage();
+  }, [hasNextPage, isFetching, fetchNextPage]);
+  // Filtering and sorting need every key, so the whole list is loaded for them.
+  const whole = deferredFilter !== '' || view.sorting !== null;
+  useEffect(() => {
+    if (whole) more();
+  }, [whole, more]);
+
+  const filterInput = useShortcuts(namespace, writes);
+
+  const { selection, clear } = useSelection();
+  const chosen = useMemo(() => loaded.filter(({ key }) => selection.chosen.has(key)), [loaded, selection.chosen]);
+  const [setWork, dialog] = useActionDialog(namespace, clear);
+  const { editing, controls } = useCellEditing([namespace]);
+  const renderActions = useCallback(
+    (cell: CellValue, tabIndex: number) => (
+      <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} tabIndex={tabIndex} onWork={setWork} />
+    ),
+    [setWork],
+  );
+  const first = chosen[0];
+
+  const total = Math.max(about.data?.data.entries ?? 0, loaded.length);
+  return (
+    <>
+      <NamespaceHeader namespace={namespace} current="entries" />
+      <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
+        <TextInput
+          ref={filterInput}
+          type="search"
+          value={filter}
+          onChange={(event) => change({ filter: event.target.value })}
+          placeholder={text.table.filter}
+          aria-label={text.table.filter}
+          aria-keyshortcuts="/"
+          title={text.table.filterHint}
+          className={cx('w-64 max-sm:basis-full', first !== undefined && 'max-sm:hidden')}
+        />
+        {first === undefined ? (
+          <Counted
+            namespace={namespace}
+            said={list.data === undefined ? null : deferredFilter === '' ? text.entries(total) : text.table.shown(entries.length, total)}
+            loading={deferredFilter !== '' && hasNextPage ? loaded.length : null}
+            view={view}
+            onView={change}
+            writes={writes}
+          />
+        ) : (
+          <SelectedEntries
+            count={chosen.length}
+            onCopy={() => setWork({ kind: 'copy', key: first.key })}
+            onRename={() => setWork({ kind: 'rename', key: first.key })}
+            onExport={() => setWork({ kind: 'export', only: selection.chosen, count: chosen.length })}
+            onDelete={() => setWork({ kind: 'delete', entries: chosen })}
+            onClear={clear}
+          />
+        )}
+      </div>
+      {missing ? null : <Said state={state} queryKey={entriesQuery(reader, namespace).queryKey} data={list.data} />}
+      {list.data !== undefined ? (
+        <Entries
+          namespace={namespace}
+          entries={entries}
+          filter={deferredFilter}
+          view={view}
+          onView={change}
+          editing={writes ? editing : undefined}
+          renderActions={renderActions}
+          writes={writes}
+          selection={writes ? selection : undefined}
+          onImport={() => setWork({ kind: 'import' })}
+          onMore={more}
+          onClear={() => change({ filter: '' })}
+        />
+      ) : missing ? (
+        <MissingNamespace namespace={namespace} />
+      ) : state.failure === null ? (
+        <EntriesTableSkeleton />
+      ) : null}
+      <RequestsBar namespaces={[namespace]} />
+      {controls}
+      {dialog}
+      <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />
+    </>
+  );
+}
+
+/** Notices about reading the entries. */
+function Said(props: ReadNoticesProps): ReactElement | null {
+  if (props.state.waiting === null && props.state.failure === null) return null;
+  return (
+    <div className="px-4 py-3">
+      <ReadNotices {...props} />
+    </div>
+  );
+}
+
+interface CountedProps {
+  readonly namespace: string;
+  /** Text with the number of all entries, or of those that are shown. */
+  readonly said: string | null;
+  /** Number of entries that are loaded, if a filter is waiting for the rest; null otherwise. */
+  readonly loading: number | null;
+  readonly writes: boolean;
+  readonly view: TableView;
+  readonly onView: (part: Partial<TableView>) => void;
+}
+
+/** Right half of the bar if no entry is selected. */
+function Counted({ namespace, said, loading, writes, view: { columns }, onView }: CountedProps): ReactElement {
+  return (
+    <>
+      <output className="tnum text-xs text-ink-faint">
+        {said}
+        {loading === null ? null : ` · ${text.table.loaded(loading)}`}
+      </output>
+      <span className="ml-auto" />
+      <Menu
+        parts={OPTIONAL_COLUMNS.map((column) => ({
+          kind: 'toggle',
+          label: text.table.columns[column],
+          checked: columns.includes(column),
+          onToggle: (on) => onView({ columns: OPTIONAL_COLUMNS.filter((each) => (each === column ? on : columns.includes(each))) }),
+        }))}
+        trigger={
+          <Button look="quiet" className="max-sm:hidden">
+            <Columns3 aria-hidden />
+            {text.table.chooseColumns}
+          </Button>
+        }
+      />
+      {writes ? <NewEntryLink namespace={namespace} /> : null}
+    </>
+  );
+}
+
+interface EntriesProps extends Pick<EntriesTableProps, 'editing' | 'renderActions'> {
+  readonly namespace: string;
+  readonly entries: readonly Entry[];
+  readonly filter: string;
+  readonly view: TableView;
+  readonly onView: (part: Partial<TableView>) => void;
+
+  readonly writes: boolean;
+  readonly selection: Selection | undefined;
+  readonly onImport: () => void;
+  readonly onMore: () => void;
+  readonly onClear: () => void;
+}
+
+/** The table of entries, or the reason why there is none. */
+function Entries(props: EntriesProps): ReactElement {
+  const { namespace, entries, filter, view, writes, selection, onView, editing, renderActions, onImport, onMore, onClear } = props;
+  if (entries.length > 0) {
+    return (
+      <EntriesTable
+        namespace={namespace}
+        entries={entries}
+        columns={view.columns}
+        sorting={view.sorting}
+        onSort={(sorting) => onView({ sorting })}
+        editing={editing}
+        renderActions={renderActions}
+        selection={selection}
+        onEndInSight={onMore}
+      />
+    );
+  }
+  if (filter !== '') {
+    return (
+      <EmptyState title={text.table.noMatch(filter)} lead="">
+        <div className="flex flex-wrap justify-center gap-2">
+          <Button onClick={onClear}>{text.table.clearFilter}</Button>
+          <Link href={paths.search(filter)} className={buttonStyle()}>
+            {text.select.searchValues}
+          </Link>
+        </div>
+      </EmptyState>
+    );
+  }
+  return (
+    <EmptyState title={text.table.empty} lead={text.table.emptyHint}>
+      {writes ? (
+        <div className="flex flex-wrap justify-center gap-2">
+          <NewEntryLink namespace={namespace} />
+          <Button onClick={onImport}>{text.select.import}</Button>
+        </div>
+      ) : null}
+    </EmptyState>
+  );
+}
+
+function NewEntryLink({ namespace }: { readonly namespace: string }): ReactElement {
+  return (
+    <Link href={paths.newEntry(namespace)} className={buttonStyle({ look: 'primary' })} aria-keyshortcuts="n">
+      <Plus aria-hidden />
+      {text.table.create}
+    </Link>
+  );
+}
+
+function MissingNamespace({ namespace }: { readonly namespace: string }): ReactElement {
+  const router = useRouter();
+  // The server redirects a service's path too, unless its node was behind.
+  const isService = useNamespaceNames()?.some((name) => name.startsWith(`${namespace}/`)) === true;
+  useEffect(() => {
+    if (isService) router.replace(paths.service(namespace));
+  }, [isService, router, namespace]);
+  return (
+    <EmptyState title={text.table.missing} lead={text.table.missingHint(namespace)}>
+      <Link href={paths.home} className={buttonStyle()}>
+        {text.failure.backHome}
+      </Link>
+    </EmptyState>
+  );
+}
+
+/** Shortcuts of the page, which do not work while the reader is typing. `/` focuses the filter, and `n` creates an entry. */
+function useShortcuts(namespace: string, writes: boolean): RefObject<HTMLInputElement | null> {
+  const filter = useRef<HTMLInputElement>(null);
+  const router = useRouter();
+  usePageKeys((event) => {
+    if (!isForPage(event)) return;
+    if (event.key === '/') {
+      event.preventDefault();
+      filter.current?.focus();
+    } else if (event.key === 'n' && writes) {
+      event.preventDefault();
+      router.push(paths.newEntry(namespace));
+    }
+  });
+  return filter;
+}

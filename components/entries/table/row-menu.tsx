@@ -1,0 +1,43 @@
+'use client';
+
+import { Ellipsis } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { text } from '../../catalogue.ts';
+import type { CellValue } from './value-cell.tsx';
+import { Button } from '../../ui/button.tsx';
+import { OnDemand } from '../../ui/on-demand.tsx';
+import type { Work } from '../actions/action-dialog.tsx';
+
+const load = () => import('./row-menu-popup.tsx');
+
+export interface RowMenuProps {
+  /** Namespace or service that the table shows. */
+  readonly path: string;
+  readonly entryKey: string;
+  readonly cells: readonly CellValue[];
+  readonly tabIndex: number;
+  /** Opens the dialogs for a single entry. */
+  readonly onWork?: ((work: Work) => void) | undefined;
+}
+
+/** Actions on the key of a table row. */
+export function RowMenu(props: RowMenuProps): ReactElement {
+  return (
+    <OnDemand
+      kind="menu"
+      load={load}
+      popup={props}
+      trigger={
+        <Button
+          size="icon-xs"
+          look="quiet"
+          className="relative z-1 align-middle"
+          tabIndex={props.tabIndex}
+          aria-label={text.table.actionsFor(props.entryKey)}
+        >
+          <Ellipsis aria-hidden />
+        </Button>
+      }
+    />
+  );
+}

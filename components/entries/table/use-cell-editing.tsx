@@ -1,0 +1,78 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { Suspense, useEffect, useMemo, useState } from 'react';
+import { usePendingEdits } from './pending-edits.ts';
+import { openReview } from '../review/proposal.ts';
+import { HostedReview } from '../review/review-host.tsx';
+import { SchemaHint } from '../editor/schema-hint.tsx';
+import { text } from '../../catalogue.ts';
+import type { Edit } from '../../../lib/changes/edit.ts';
+import { editId } from '../../../lib/changes/edit.ts';
+import type { CellEditing, CellValue } from './value-cell.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Kbd } from '../../ui/kbd.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
+import { usePageKeys } from '../../ui/page-keys.ts';
+import { toast } from '../../ui/toast.ts';
+
+const ValueDialog = lazyPart(async () => (await import('./value-dialog.tsx')).ValueDialog);
+
+/** In-place editing for a table of these namespaces. `controls` is the bar that leads to the review, and the editor for long values. */
+export function useCellEditing(namespaces: readonly string[]): { readonly editing: CellEditing; readonly controls: ReactElement } {
+  const { edits, add, drop } = usePendingEdits();
+  const [open, setOpen] = useState<CellValue | null>(null);
+  const editing = useMemo(
+    (): CellEditing => ({
+      pending: edits,
+      onOpen: setOpen,
+      onChange: ({ namespace, key, stored, type }, value) =>
+        value === undefined ? drop([{ namespace, key }]) : add([{ namespace, key, before: stored, after: { value, type } }]),
+    }),
+    [edits, add, drop],
+  );
+  const here = [...edits.values()].filter(({ namespace }) => namespaces.includes(namespace));
+  return {
+    editing,
+    controls: (
+      <>
+        {here.length === 0 ? null : <PendingBar edits={here} />}
+        <Suspense>{open === null ? null : <ValueDialog cell={open} editing={editing} onClose={() => setOpen(null)} />}</Suspense>
+      </>
+    ),
+  };
+}
+
+function PendingBar({ edits }: { readonly edits: readonly Edit[] }): ReactElement {
+  const { add, drop } = usePendingEdits();
+  const words = text.pending;
+  useEffect(() => HostedReview.preload(), []);
+  const review = (): void => openReview({ edits, onSettled: drop });
+  const discard = (): void => {
+    drop(edits);
+    toast({ title: words.discarded, action: { label: words.undo, run: () => add(edits) } });
+  };
+  usePageKeys((event) => {
+    if (event.key !== 's' || !(event.ctrlKey || event.metaKey) || (event.target as Element).closest('[role=dialog]') !== null) return;
+    event.preventDefault();
+    review();
+  });
+  return (
+    <section
+      aria-label={words.label}
+      className="flex shrink-0 flex-wrap items-center gap-2 border-t border-accent/30 bg-accent-wash px-4 py-2"
+    >
+      <output className="tnum mr-2 text-sm font-medium">{words.count(edits.length)}</output>
+      <Button look="primary" onClick={review} aria-keyshortcuts="Control+S">
+        {words.review}
+        <Kbd>Ctrl S</Kbd>
+      </Button>
+      <Button look="quiet" onClick={discard}>
+        {words.discard}
+      </Button>
+      {edits.map((edit) => (
+        <SchemaHint key={editId(edit)} namespace={edit.namespace} entryKey={edit.key} content={edit.after} />
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,210 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
+import type { EntryType } from '../../../lib/contract/model.ts';
+import { isSecretKey } from '../../../lib/contract/secrets.ts';
+import { previewOf } from '../../../lib/contract/preview.ts';
+import { text } from '../../catalogue.ts';
+import type { Edit, StoredContent } from '../../../lib/changes/edit.ts';
+import { editId } from '../../../lib/changes/edit.ts';
+import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
+import { Badge } from '../../ui/badge.tsx';
+import { cx } from '../../ui/cx.ts';
+import { Switch } from '../../ui/switch.tsx';
+import { PlainValue } from '../plain-value.tsx';
+import { SecretLine, useMasks } from '../../policies/secret-masking.tsx';
+import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Link } from '../../ui/link.tsx';
+
+const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
+
+/** A key in one namespace, as a table shows it. */
+export interface CellValue {
+  readonly namespace: string;
+  readonly key: string;
+  /** null if the key is missing. */
+  readonly stored: StoredContent | null;
+  /** Whether `stored` has only the start of the value. */
+  readonly truncated: boolean;
+  /** Type of the value, or the type that a missing one would get. */
+  readonly type: EntryType;
+  /** Whether the key is missing although a policy requires it. */
+  readonly required?: boolean | undefined;
+}
+
+/** Collects the edits of a table for one review. */
+export interface CellEditing {
+  /** Unsaved edits, by `editId`. */
+  readonly pending: ReadonlyMap<string, Edit>;
+  /** Sets the unsaved value of a cell; undefined drops it. */
+  readonly onChange: (cell: CellValue, value: string | undefined) => void;
+  /** Opens an editor for a value that does not fit on one line. */
+  readonly onOpen: (cell: CellValue) => void;
+}
+
+export interface ValueCellProps {
+  readonly cell: CellValue;
+  /** Name of the cell for screen readers. */
+  readonly name: string;
+  readonly tabIndex: number;
+  /** undefined if the user may not write. */
+  readonly editing: CellEditing | undefined;
+}
+
+/** A value on one line that is edited in place. Secrets are shown on request. */
+export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): ReactElement {
+  const place = useRef<HTMLSpanElement>(null);
+  const [typing, setTyping] = useState(false);
+  const unsaved = editing?.pending.get(editId(cell))?.after?.value;
+  const value = unsaved ?? cell.stored?.value;
+  const secret = isSecretKey(useMasks(cell.namespace), cell.key, value);
+  const leave = (refocus: boolean): void => {
+    if (!refocus) return setTyping(false);
+    flushSync(() => setTyping(false));
+    place.current?.querySelector('button')?.focus();
+  };
+  if (cell.stored?.restricted === true && unsaved === undefined)
+    return (
+      <Link href={paths.entry(cell.namespace, cell.key)} tabIndex={tabIndex} className="relative z-1 flex h-7 flex-1 items-center">
+        <RestrictedTag />
+      </Link>
+    );
+  const shown = <ShownValue cell={cell} name={name} tabIndex={tabIndex} editing={editing} value={value} onType={() => setTyping(true)} />;
+  return (
+    <span
+      ref={place}
+      className={cx(
+        '-mx-1.5 flex h-7 min-w-0 flex-1 items-center rounded-sm px-1.5',
+        unsaved !== undefined && 'bg-accent-wash ring-1 ring-accent/50 ring-inset',
+      )}
+    >
+      {typing && editing !== undefined ? (
+        <CellInput cell={cell} name={name} unsaved={unsaved} onChange={editing.onChange} onLeave={leave} />
+      ) : secret && value !== undefined ? (
+        <SecretLine entryKey={name} tabIndex={tabIndex}>
+          {shown}
+        </SecretLine>
+      ) : (
+        shown
+      )}
+    </span>
+  );
+}
+
+function ShownValue({
+  cell,
+  name,
+  tabIndex,
+  editing,
+  value,
+  onType,
+}: ValueCellProps & { readonly value: string | undefined; readonly onType: () => void }): ReactElement {
+  const { type } = cell;
+  const allowed = useAllowedValues(cell.namespace, cell.key, type);
+  const line =
+    value === undefined ? (
+      <Badge tone={cell.required === true ? 'bad' : 'warn'} className="border-dashed">
+        {cell.required === true ? text.table.missingRequired : text.table.missingValue}
+      </Badge>
+    ) : (
+      <PlainValue value={value} type={type} />
+    );
+  if (editing === undefined) return line;
+  if (type === 'boolean' && value !== undefined)
+    return (
+      <span className="relative z-1">
+        <Switch
+          label={text.table.switch(name)}
+          checked={value === 'true'}
+          words={value}
+          onChange={(on) => editing.onChange(cell, String(on))}
+          tabIndex={tabIndex}
+        />
+      </span>
+    );
+  if (allowed !== null && value !== undefined && !cell.truncated)
+    return (
+      <AllowedSelect
+        allowed={allowed}
+        value={value}
+        aria-label={text.table.switch(name)}
+        tabIndex={tabIndex}
+        onChange={(event) => editing.onChange(cell, event.target.value)}
+        className="relative z-1 -ml-1.5 h-7 w-auto max-w-full border-transparent bg-transparent pl-0.5 font-mono text-xs text-ink-soft"
+      />
+    );
+  const edit = (): void => {
+    if (allowed !== null && value === undefined) editing.onChange(cell, allowed[0]);
+    else if (type === 'boolean') editing.onChange(cell, 'false');
+    else if (cell.truncated || type === 'json' || type === 'yaml' || /[\r\n]/.test(value ?? '')) editing.onOpen(cell);
+    else onType();
+  };
+  return (
+    <button
+      type="button"
+      tabIndex={tabIndex}
+      aria-label={
+        value === undefined
+          ? text.table.add(cell.required === true ? `${name} (${text.table.missingRequired})` : name)
+          : text.table.edit(name, previewOf(value))
+      }
+      onClick={edit}
+      className="relative z-1 -mx-1.5 flex h-7 min-w-0 flex-1 cursor-text items-center rounded-sm px-1.5 -outline-offset-2 hover:ring-1 hover:ring-line-strong hover:ring-inset"
+    >
+      {line}
+    </button>
+  );
+}
+
+interface CellInputProps extends Pick<ValueCellProps, 'cell' | 'name'>, Pick<CellEditing, 'onChange'> {
+  readonly unsaved: string | undefined;
+  readonly onLeave: (refocus: boolean) => void;
+}
+
+/** Reports every valid keystroke, so that nothing is lost when its row scrolls out of the document. */
+function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): ReactElement {
+  // The edit stays bound to the version that the user started from, even if the table is updated meanwhile.
+  const [{ cell, unsaved }] = useState(current);
+  const [typed, setTyped] = useState(unsaved ?? cell.stored?.value ?? '');
+  const valueOf = (input: string): string | undefined =>
+    cell.type !== 'number' ? input : NUMBER.test(input.trim()) ? input.trim() : undefined;
+  const invalid = typed !== '' && valueOf(typed) === undefined;
+  return (
+    <>
+      {/* Unlike an input, a textarea keeps the line breaks of pasted text. */}
+      <textarea
+        // oxlint-disable-next-line jsx-a11y/no-autofocus -- the field replaces the button that had the focus
+        autoFocus
+        rows={1}
+        wrap="off"
+        spellCheck={false}
+        autoCapitalize="none"
+        aria-label={text.table.newValue(name)}
+        aria-invalid={invalid}
+        title={text.table.editKeys}
+        value={typed}
+        onFocus={(event) => event.target.select()}
+        onChange={({ target }) => {
+          setTyped(target.value);
+          onChange(cell, valueOf(target.value) ?? unsaved);
+        }}
+        onBlur={() => (invalid ? undefined : onLeave(false))}
+        onKeyDown={(event) => {
+          if (event.nativeEvent.isComposing || (event.key !== 'Enter' && event.key !== 'Escape')) return;
+          event.preventDefault();
+          if (event.key === 'Escape') onChange(cell, unsaved);
+          if (event.key === 'Escape' || !invalid) onLeave(true);
+        }}
+        className="field-box relative z-1 -mx-1.5 h-7 min-w-0 flex-1 resize-none overflow-hidden px-1.5 py-1 font-mono text-xs"
+      />
+      {invalid ? (
+        <span role="alert" className="ml-3 shrink-0 text-2xs text-bad">
+          {text.table.invalid(text.types.number)}
+        </span>
+      ) : null}
+    </>
+  );
+}

@@ -1,0 +1,92 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useRef, useState } from 'react';
+import { SchemaHint } from '../editor/schema-hint.tsx';
+import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
+import { text } from '../../catalogue.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import { editId, storedOf } from '../../../lib/changes/edit.ts';
+import { ChangesIn } from '../../policies/environment.tsx';
+import { Secret } from '../../policies/secret-masking.tsx';
+import type { CellEditing, CellValue } from './value-cell.tsx';
+import { CodeEditor } from '../../ui/editor/code-editor.tsx';
+import { Button } from '../../ui/button.tsx';
+import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
+import { useNonce } from '../../ui/nonce.tsx';
+import { currentEntries } from '../queries/change.ts';
+import { checkValue } from '../../../lib/values/check-value.ts';
+import type { ValueFault } from '../../../lib/values/fault.ts';
+
+export interface ValueDialogProps {
+  readonly cell: CellValue;
+  readonly editing: CellEditing;
+  readonly onClose: () => void;
+}
+
+/** Edits a long or structured value of a table. Closing it keeps a valid edit for the review; only Cancel drops it. */
+export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): ReactElement {
+  const nonce = useNonce();
+  const body = useRef<HTMLDivElement>(null);
+  const { data: whole, notice } = useSnapshot(async (reader): Promise<CellValue> => {
+    if (!cell.truncated) return cell;
+    const [entry] = await currentEntries(reader, [cell]);
+    return { ...cell, stored: entry ? storedOf(entry) : null, type: entry?.type ?? cell.type, truncated: false };
+  });
+  const [typed, setTyped] = useState(editing.pending.get(editId(cell))?.after?.value);
+  const [fault, setFault] = useState<ValueFault | null>(null);
+  const keep = async (): Promise<void> => {
+    if (whole !== undefined && typed !== undefined) {
+      const found = await checkValue(whole.type, typed);
+      setFault(found);
+      if (found !== null) return;
+      editing.onChange(whole, typed);
+    }
+    onClose();
+  };
+  return (
+    <Dialog
+      open
+      onOpenChange={() => void keep()}
+      where={<ChangesIn namespace={cell.namespace} />}
+      initialFocus={() => body.current?.querySelector<HTMLElement>('textarea, .cm-content') ?? body.current}
+      size="medium"
+      title={cell.key}
+    >
+      <div ref={body} tabIndex={-1} className="flex h-96 min-h-0 flex-col outline-none">
+        {whole === undefined ? (
+          <DialogBody>{notice}</DialogBody>
+        ) : (
+          <Secret namespace={cell.namespace} entryKey={cell.key} values={[whole.stored?.value]} takesFocus>
+            <CodeEditor
+              value={typed ?? whole.stored?.value ?? ''}
+              type={whole.type}
+              readOnly={false}
+              label={entryText.entry.valueLabel}
+              nonce={nonce}
+              takesFocus
+              onChange={setTyped}
+              onFault={setFault}
+              onSave={() => void keep()}
+            />
+          </Secret>
+        )}
+      </div>
+      <DialogFooter>
+        <SchemaHint
+          namespace={cell.namespace}
+          entryKey={cell.key}
+          content={typed === undefined ? null : { value: typed, type: cell.type }}
+        />
+        <output className="mr-auto text-xs text-bad">
+          {fault === null ? null : entryText.entry.firstProblem(fault.line, fault.detail)}
+        </output>
+        <Button onClick={onClose}>{text.cancel}</Button>
+        <Button look="primary" onClick={() => void keep()}>
+          {serviceText.apply}
+        </Button>
+      </DialogFooter>
+    </Dialog>
+  );
+}

@@ -1,0 +1,92 @@
+/** A namespace as a YAML map in which every value is a string, so that `no`, `1.10` and `007` stay as they are typed. */
+import { Document, isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { keyFault } from '../../../lib/contract/names.ts';
+import { checkValue } from '../../../lib/values/check-value.ts';
+import { suggestType } from '../../../lib/values/suggest-type.ts';
+import { changeText } from '../../catalogue/change.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import { MASK } from '../../policies/secret-masking.tsx';
+import type { Content, Edit } from '../../../lib/changes/edit.ts';
+import { changesNothing, storedOf } from '../../../lib/changes/edit.ts';
+
+const words = serviceText.text;
+
+export function toText(entries: readonly Entry[], isSecret: (entry: Entry) => boolean): string {
+  if (entries.length === 0) return '';
+  const sorted = entries.toSorted((a, b) => (a.key < b.key ? -1 : 1));
+  return new Document(
+    new Map(sorted.map((entry) => [entry.key, entry.restricted === true || isSecret(entry) ? MASK : (entry.value ?? '')])),
+    {
+      schema: 'failsafe',
+    },
+  ).toString({ lineWidth: 0, blockQuote: 'literal', doubleQuotedAsJSON: true });
+}
+
+interface Line {
+  readonly value: string;
+  readonly line: number;
+}
+
+function lineError(line: number, detail: string): Error {
+  return new Error(entryText.entry.firstProblem(line, detail));
+}
+
+function parse(source: string): ReadonlyMap<string, Line> {
+  const lineCounter = new LineCounter();
+  // The library's own check for duplicate keys takes quadratic time.
+  const {
+    contents,
+    errors: [error],
+  } = parseDocument(source, { schema: 'failsafe', uniqueKeys: false, prettyErrors: false, lineCounter });
+  if (error !== undefined) throw lineError(lineCounter.linePos(error.pos[0]).line, error.message);
+  const lines = new Map<string, Line>();
+  if (contents === null) return lines;
+  if (!isMap(contents)) throw new Error(words.notMap);
+  for (const { key, value } of contents.items) {
+    if (!isScalar(key)) throw new Error(words.notMap);
+    const { line } = lineCounter.linePos(key.range[0]);
+    if (!isScalar(value) || value.tag !== undefined || value.anchor !== undefined) throw lineError(line, words.nested);
+    if (value.type === 'PLAIN' && /^[ \t]*#/.test(source.slice(value.range[1], value.range[2]))) throw lineError(line, words.comment);
+    if (lines.has(key.source)) throw lineError(line, words.twice);
+    lines.set(key.source, { value: value.source, line });
+  }
+  return lines;
+}
+
+/**
+ * Returns the edits for the lines that differ between two texts. Other keys are left alone, whatever has happened to them since.
+ *
+ * @throws Error that names the first invalid line
+ */
+export async function editsOfText(
+  namespace: string,
+  original: string,
+  edited: string,
+  entries: readonly Entry[],
+): Promise<readonly Edit[]> {
+  const [was, is] = [parse(original), parse(edited)];
+  const current = new Map(entries.map((entry) => [entry.key, entry]));
+  const edits: Edit[] = [];
+  for (const key of new Set([...is.keys(), ...was.keys()])) {
+    const wanted = is.get(key);
+    if (wanted?.value === was.get(key)?.value) continue;
+    const entry = current.get(key);
+    edits.push({
+      namespace,
+      key,
+      before: entry === undefined ? null : storedOf(entry),
+      after: wanted === undefined ? null : await contentOf(key, wanted, entry),
+      warning: entry === undefined && was.has(key) ? changeText.deletedSince : undefined,
+    });
+  }
+  return edits.filter((edit) => !changesNothing(edit));
+}
+
+async function contentOf(key: string, { value, line }: Line, entry: Entry | undefined): Promise<Content> {
+  const type = entry?.type ?? suggestType(value);
+  const fault = keyFault(key) ?? (value.includes(MASK.slice(0, 2)) ? words.masked : (await checkValue(type, value))?.detail);
+  if (fault !== undefined) throw lineError(line, `${key}: ${fault}`);
+  return { value, type };
+}

@@ -1,0 +1,136 @@
+'use client';
+
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useMemo } from 'react';
+import { openReview } from '../review/proposal.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { ReadNotices } from '../../shell/reads/read-notices.tsx';
+import { readState } from '../../shell/reads/read-state.ts';
+import { useDraft } from '../editor/use-draft.ts';
+import { useMay } from '../../shell/permissions.ts';
+import { changeText } from '../../catalogue/change.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { serviceText } from '../../catalogue/service.ts';
+import type { StoredContent } from '../../../lib/changes/edit.ts';
+import { editsOfText, toText } from './text-mode.ts';
+import { useEnvironment } from '../../policies/environment.tsx';
+import { CodeEditor } from '../../ui/editor/code-editor.tsx';
+import { isDirty } from '../editor/draft.ts';
+import { paths } from '../../shell/paths.ts';
+import { Button } from '../../ui/button.tsx';
+import { Kbd } from '../../ui/kbd.tsx';
+import { Notice } from '../../ui/notice.tsx';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { toast } from '../../ui/toast.ts';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
+import { wholeQuery } from '../queries/compare.ts';
+import { metaOf, reaches } from '../../shell/queries/newest.ts';
+import { NamespaceHeader } from '../namespace-header.tsx';
+import { VersionLine } from '../version-line.tsx';
+
+/** Page that edits all entries of a namespace as one text. */
+export function TextPage({ namespace }: { readonly namespace: string }): ReactElement {
+  const { reader } = useConsole();
+  const options = wholeQuery(reader, namespace);
+  const query = useQuery(options);
+  return (
+    <>
+      <NamespaceHeader namespace={namespace} current="text" />
+      <div className="px-4 py-3 empty:hidden">
+        <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={query.data} />
+      </div>
+      {query.data === undefined ? (
+        query.isError ? null : (
+          <SkeletonLines lines={8} className="p-4" />
+        )
+      ) : (
+        <TextEditor namespace={namespace} read={query.data} />
+      )}
+      <VersionLine read={query.data?.meta} namespaces={[namespace]} />
+    </>
+  );
+}
+
+function TextEditor({ namespace, read }: { readonly namespace: string; readonly read: Answer<readonly Entry[]> }): ReactElement {
+  const entries = read.data;
+  const { clusterId, nonce } = useConsole();
+  const router = useRouter();
+  const policy = useEnvironment(namespace);
+  const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
+  const writes = useMay('editor', namespace);
+  // The time of the newest entry serves as the version of the text: later entries are concurrent changes. Saves that were added to
+  // the response do not count, because changes before them may be missing.
+  const base = useMemo(
+    (): StoredContent => ({
+      type: 'yaml',
+      value: toText(entries, ({ key, value }) => isSecretKey(masks, key, value)),
+      version: entries
+        .filter(({ version }) => metaOf(read)?.withOwnWrites !== true || reaches(read, version))
+        .reduce((newest, { updatedAt }) => (updatedAt > newest ? updatedAt : newest), ''),
+    }),
+    [read, entries, masks],
+  );
+  const { draft, act } = useDraft(`confman_text_${clusterId}_${namespace}`, base);
+  const discard = (): void => {
+    act({ type: 'rebased', onto: base });
+    act({ type: 'discarded' });
+  };
+  const review = useMutation({
+    mutationFn: async () => {
+      const start = draft.base ?? base;
+      const warnings = new Map(
+        entries.filter(({ updatedAt }) => updatedAt > start.version).map(({ key, updatedBy }) => [key, changeText.changedBy(updatedBy)]),
+      );
+      const edits = (await editsOfText(namespace, start.value, draft.value, entries)).map((edit) => ({
+        ...edit,
+        warning: warnings.get(edit.key) ?? edit.warning,
+      }));
+      if (edits.length === 0) toast({ title: entryText.entry.unchanged });
+      else
+        openReview({
+          edits,
+          onDone: () => {
+            discard();
+            router.push(paths.namespace(namespace));
+          },
+        });
+    },
+  });
+  return (
+    <>
+      <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
+        <p className="min-w-56 flex-1 text-sm text-ink-soft">{serviceText.text.hint}</p>
+        {isDirty(draft) ? (
+          <Button
+            onClick={() => {
+              discard();
+              review.reset();
+            }}
+          >
+            {entryText.entry.discard}
+          </Button>
+        ) : null}
+        <Button look="primary" disabled={!writes || !isDirty(draft)} onClick={() => review.mutate()} aria-keyshortcuts="Control+S">
+          {entryText.entry.review}
+          <Kbd>Ctrl S</Kbd>
+        </Button>
+      </div>
+      {review.error === null ? null : <Notice look="bad" live="assertive" className="m-3" title={review.error.message} />}
+      <CodeEditor
+        value={draft.value}
+        type="yaml"
+        readOnly={!writes}
+        label={serviceText.text.label}
+        nonce={nonce}
+        takesFocus
+        onChange={(value) => act({ type: 'typed', value })}
+        onFault={() => undefined}
+        onSave={() => review.mutate()}
+      />
+    </>
+  );
+}

@@ -1,0 +1,98 @@
+'use client';
+
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { FolderTree, Plus } from 'lucide-react';
+import { usePathname, useRouter } from 'next/navigation';
+import type { ReactElement, ReactNode } from 'react';
+import { Suspense, useEffect, useMemo, useState } from 'react';
+import { text } from '../../catalogue.ts';
+import { NamespaceTree } from './namespace-tree.tsx';
+import { namespaceOfPath, paths } from '../../shell/paths.ts';
+import { Button } from '../../ui/button.tsx';
+import { cx } from '../../ui/cx.ts';
+import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { Environments } from '../../policies/policies-provider.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
+
+const CreateNamespace = lazyPart(async () => (await import('../actions/create-namespace.tsx')).CreateNamespace);
+
+export function TreeLayout({ children }: { readonly children: ReactNode }): ReactElement {
+  const { reader, session } = useConsole();
+  const router = useRouter();
+  const path = usePathname();
+  const list = useInfiniteQuery(namespacesQuery(reader));
+  const namespaces = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  // On a phone the tree covers the page, so it closes when the next page opens.
+  const [treeOpenAt, setTreeOpenAt] = useState<string | null>(null);
+  const treeOpen = treeOpenAt === path;
+  const [creating, setCreating] = useState(false);
+
+  // The tree shows all namespaces, so each page of the list is followed by a request for the next one.
+  const { hasNextPage, isFetching, fetchNextPage } = list;
+  useEffect(() => {
+    if (hasNextPage && !isFetching) void fetchNextPage();
+  }, [hasNextPage, isFetching, fetchNextPage]);
+
+  const action =
+    session.role === 'admin' ? (
+      <Button size="icon" onClick={() => setCreating(true)} aria-label={text.tree.create} title={text.tree.create}>
+        <Plus aria-hidden />
+      </Button>
+    ) : null;
+
+  return (
+    <Environments>
+      <div className="flex min-h-0 flex-1 flex-col">
+        <div className="flex items-center border-b bg-surface px-3 py-1.5 md:hidden">
+          <Button look="quiet" size="sm" onClick={() => setTreeOpenAt(treeOpen ? null : path)} aria-expanded={treeOpen}>
+            <FolderTree aria-hidden />
+            {text.tree.show}
+          </Button>
+        </div>
+        <div className="relative flex min-h-0 flex-1">
+          <aside
+            className={cx(
+              'w-64 shrink-0 flex-col border-r bg-surface max-md:absolute max-md:inset-0 max-md:z-30 max-md:w-full max-md:border-0',
+              treeOpen ? 'flex' : 'flex max-md:hidden',
+            )}
+          >
+            {list.data === undefined ? (
+              <TreeSkeleton />
+            ) : (
+              <NamespaceTree
+                namespaces={namespaces}
+                partial={hasNextPage}
+                selected={namespaceOfPath(path)}
+                onOpen={() => setTreeOpenAt(null)}
+                action={action}
+              />
+            )}
+          </aside>
+          <main className="flex min-w-0 flex-1 flex-col bg-surface">{children}</main>
+        </div>
+        {creating ? (
+          <Suspense>
+            <CreateNamespace
+              onClose={() => setCreating(false)}
+              onCreated={(namespace) => {
+                setCreating(false);
+                router.push(paths.namespace(namespace));
+              }}
+            />
+          </Suspense>
+        ) : null}
+      </div>
+    </Environments>
+  );
+}
+
+function TreeSkeleton(): ReactElement {
+  return (
+    <div className="flex flex-col gap-4 p-4" aria-hidden>
+      {['w-40', 'w-28', 'w-48', 'w-36', 'w-44', 'w-24'].map((width) => (
+        <span key={width} className={cx('skeleton h-3', width)} />
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,32 @@
+'use client';
+
+import type { ReactElement, ReactNode } from 'react';
+import { lastSaves } from './review/last-saves.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
+import { ownChange } from '../shell/reads/own-change.ts';
+import { useHydrated } from '../ui/use-hydrated.ts';
+import type { AnswerMeta } from '../../lib/client/types.ts';
+import { ClientsLink } from './clients/clients-link.tsx';
+
+export interface VersionLineProps {
+  /** Response that the page shows. */
+  readonly read: AnswerMeta | undefined;
+  readonly namespaces: readonly string[];
+  /** Content at the right; by default the clients of the namespace. */
+  readonly children?: ReactNode;
+}
+
+/** Status bar at the bottom of a page. It says whether the page includes the user's last change. */
+export function VersionLine({ read, namespaces, children }: VersionLineProps): ReactElement {
+  const { clusterId } = useConsole();
+  const [only] = namespaces;
+  const saves = useHydrated() ? lastSaves(clusterId, namespaces) : [];
+  return (
+    <div className="mt-auto flex min-h-8 shrink-0 flex-wrap items-center justify-between gap-x-4 border-t bg-surface pr-4 pl-2.5">
+      {read === undefined ? <span /> : <FreshnessBadge read={read} own={ownChange(read.token, saves)} />}
+      {children ??
+        (only === undefined || namespaces.length > 1 ? null : <ClientsLink namespace={only} version={read?.token ?? undefined} />)}
+    </div>
+  );
+}

@@ -1,0 +1,123 @@
+'use client';
+
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { Plus } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { Suspense, useState } from 'react';
+import { RulesTable } from './rules-table.tsx';
+import { accessText } from '../catalogue/access.ts';
+import { Button } from '../ui/button.tsx';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { Page, Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { AccessRuleDocument, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { readState } from '../shell/reads/read-state.ts';
+import { AccessTabs } from './access-tabs.tsx';
+import { useChangeRule } from './use-change-rule.ts';
+
+const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
+const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
+const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
+const words = accessText.rules.removing;
+
+/** Revision of a rule that somebody else has deleted while it was being changed. */
+const GONE = 0;
+
+/** Page with the access rules, which give access to accounts and tokens of other systems. */
+export function AccessRulesPage(): ReactElement {
+  const { reader } = useConsole();
+  const list = useQuery({ queryKey: keys.accessRules(), queryFn: ({ signal }) => reader.client.accessRules.list({ signal }) });
+  const [changing, setChanging] = useState<AccessRuleDocument | 'new' | null>(null);
+  const [removing, setRemoving] = useState<AccessRuleDocument | null>(null);
+  const [trying, setTrying] = useState(false);
+  const change = useChangeRule(
+    () => {
+      setChanging(null);
+      setRemoving(null);
+    },
+    (now) => {
+      // The open dialog keeps what was typed. Another attempt replaces the version that the reader has been told of, or creates the rule anew.
+      setChanging((open) => (open === null || open === 'new' ? open : (now ?? { ...open, revision: GONE })));
+      setRemoving((open) => (open === null ? null : now));
+    },
+  );
+  const attempt = useMutation({ mutationFn: async (body: TryAccessRequest) => reader.client.accessRules.try(body) });
+  const rules = list.data?.data.items;
+  return (
+    <Page
+      title={accessText.title}
+      lead={accessText.rules.lead}
+      below={<AccessTabs current="rules" />}
+      actions={
+        <>
+          <Button onClick={() => (attempt.reset(), setTrying(true))}>{accessText.rules.tryIt}</Button>
+          <Button look="primary" disabled={rules === undefined} onClick={() => (change.reset(), setChanging('new'))}>
+            <Plus aria-hidden />
+            {accessText.rules.create}
+          </Button>
+        </>
+      }
+    >
+      <ReadNotices state={readState(list, null)} queryKey={keys.accessRules()} data={list.data} />
+      {rules === undefined ? (
+        list.error === null ? (
+          <Panel>
+            <SkeletonLines lines={4} />
+          </Panel>
+        ) : null
+      ) : rules.length === 0 ? (
+        <p className="text-ink-soft">{accessText.rules.none}</p>
+      ) : (
+        <Panel flush>
+          <RulesTable rules={rules} onChange={(rule) => (change.reset(), setChanging(rule))} />
+        </Panel>
+      )}
+      <Suspense>
+        {changing === null ? null : (
+          <RuleDialog
+            kept={changing === 'new' ? null : changing}
+            issuers={list.data?.data.issuers ?? []}
+            pending={change.pending}
+            error={change.error}
+            toConfirm={change.toConfirm}
+            onSubmit={(name, rule, confirm) =>
+              change.submit({ name, rule, confirm, revision: changing === 'new' || changing.revision === GONE ? null : changing.revision })
+            }
+            onRemove={() => {
+              change.reset();
+              setRemoving(changing === 'new' ? null : changing);
+              setChanging(null);
+            }}
+            onClose={() => setChanging(null)}
+          />
+        )}
+        {removing === null ? null : (
+          <ConfirmDialog
+            title={words.title(removing.name)}
+            submit={change.toConfirm ? words.anyway : words.submit}
+            submitting={words.submitting}
+            danger
+            pending={change.pending}
+            error={change.error === null ? null : { title: words.failed, body: change.error }}
+            onSubmit={() => change.submit({ name: removing.name, rule: null, revision: removing.revision, confirm: change.toConfirm })}
+            onClose={() => setRemoving(null)}
+          >
+            <p>{words.body}</p>
+          </ConfirmDialog>
+        )}
+        {trying ? (
+          <TestAccessDialog
+            pending={attempt.isPending}
+            error={attempt.error?.message ?? null}
+            result={attempt.data?.data ?? null}
+            onSubmit={(body) => attempt.mutate(body)}
+            onClose={() => setTrying(false)}
+          />
+        ) : null}
+      </Suspense>
+    </Page>
+  );
+}

@@ -1,0 +1,150 @@
+'use client';
+
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { KeyRound, Plus } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { Suspense, useEffect, useState } from 'react';
+import { isInForce, isLastAdmin, sortKeys } from './key-state.ts';
+import { KeysTable } from './keys-table.tsx';
+import { accessText } from '../catalogue/access.ts';
+import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
+import { paths } from '../shell/paths.ts';
+import { useNow } from '../ui/time.tsx';
+import { Button } from '../ui/button.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { Page, Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { ApiKey } from '../../lib/contract/model.ts';
+import { apiKeysQuery } from './queries.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import type { FirstFailure } from '../shell/reads/read-state.ts';
+import { readState } from '../shell/reads/read-state.ts';
+import { AccessTabs } from './access-tabs.tsx';
+import { useCreateKey, useRevokeKey } from './use-keys.ts';
+import { lazyPart } from '../ui/lazy-part.ts';
+
+const NewKeyDialog = lazyPart(async () => (await import('./new-key-dialog.tsx')).NewKeyDialog);
+const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
+const RevokeDialog = lazyPart(async () => (await import('./revoke-dialog.tsx')).RevokeDialog);
+
+/** Interval at which the ages of keys are updated. */
+const NOW_MS = 60_000;
+
+/** Page with the API keys of the cluster. */
+export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
+  const { reader, session } = useConsole();
+  const options = apiKeysQuery(reader);
+  const list = useInfiniteQuery(options);
+  const nowMs = useNow(NOW_MS);
+  const [ended, setEnded] = useState(false);
+  const [creating, setCreating] = useState(false);
+  const [revoking, setRevoking] = useState<ApiKey | null>(null);
+  const create = useCreateKey(() => setCreating(false));
+  const revoke = useRevokeKey((id) => {
+    setRevoking(null);
+    if (id === session.key.id) location.assign(paths.signIn());
+  });
+  const state = readState(list, failure);
+
+  const { hasNextPage, isFetching, fetchNextPage } = list;
+  useEffect(() => {
+    if (hasNextPage && !isFetching) void fetchNextPage();
+  }, [hasNextPage, isFetching, fetchNextPage]);
+
+  const all = sortKeys(list.data?.pages.flatMap(({ data }) => data.items) ?? [], nowMs);
+  const active = all.filter((key) => isInForce(key, nowMs));
+  const over = all.length - active.length;
+  return (
+    <Page
+      title={accessText.title}
+      lead={accessText.lead}
+      below={<AccessTabs current="keys" />}
+      beside={list.data?.pages[0] === undefined ? null : <FreshnessBadge read={list.data.pages[0].meta} />}
+      actions={
+        <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
+          <Plus aria-hidden />
+          {accessText.create}
+        </Button>
+      }
+    >
+      <div className="mb-3 empty:hidden">
+        <ReadNotices state={state} queryKey={options.queryKey} data={list.data} />
+      </div>
+      {list.data === undefined ? (
+        state.failure === null ? (
+          <Panel>
+            <SkeletonLines lines={5} />
+          </Panel>
+        ) : null
+      ) : (
+        <Panel
+          flush
+          title={accessText.shown(active.length)}
+          actions={
+            over === 0 ? null : (
+              <Button size="sm" look="quiet" aria-pressed={ended} onClick={() => setEnded(!ended)}>
+                {ended ? accessText.hideEnded : accessText.showEnded(over)}
+              </Button>
+            )
+          }
+        >
+          <KeysTable
+            keys={ended ? all : active}
+            own={session.key.id}
+            nowMs={nowMs}
+            onRevoke={(key) => {
+              revoke.reset();
+              setRevoking(key);
+            }}
+          />
+        </Panel>
+      )}
+      <Suspense>
+        {creating ? (
+          <NewKeyDialog pending={create.pending} error={create.error} onSubmit={create.submit} onClose={() => setCreating(false)} />
+        ) : null}
+        {create.created === null ? null : <SecretDialog name={create.created.name} secret={create.created.secret} onDone={create.forget} />}
+        {revoking === null ? null : (
+          <RevokeDialog
+            apiKey={revoking}
+            own={revoking.id === session.key.id}
+            lastAdmin={isLastAdmin(revoking, all, nowMs)}
+            pending={revoke.pending}
+            error={revoke.error}
+            onRevoke={() => revoke.submit(revoking.id)}
+            onClose={() => setRevoking(null)}
+          />
+        )}
+      </Suspense>
+    </Page>
+  );
+}
+
+/** Text for readers who may not manage keys: the reason, and what their own key allows. */
+export function NoAccess(): ReactElement {
+  const { session } = useConsole();
+  const { grants, key } = session;
+  return (
+    <Page title={accessText.title} lead={accessText.lead} below={<AccessTabs current="keys" />}>
+      <div className="flex max-w-3xl flex-col gap-4">
+        <Notice look="info" title={accessText.noRight.title}>
+          {accessText.noRight.body}
+        </Notice>
+        <Panel title={accessText.noRight.own}>
+          <div className="flex items-start gap-3 text-sm">
+            <KeyRound className="mt-0.5 size-4 shrink-0 text-ink-faint" aria-hidden />
+            <div>
+              <p className="font-medium">{key.name}</p>
+              {accessText.grants(grants).map((line) => (
+                <p key={line} className="text-ink-soft">
+                  {line}
+                </p>
+              ))}
+            </div>
+          </div>
+        </Panel>
+      </div>
+    </Page>
+  );
+}

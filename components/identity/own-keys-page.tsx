@@ -1,0 +1,114 @@
+'use client';
+
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { Suspense, useState } from 'react';
+import { isInForce } from './key-state.ts';
+import { KeysTable } from './keys-table.tsx';
+import { accessText } from '../catalogue/access.ts';
+import { useNow } from '../ui/time.tsx';
+import { Button } from '../ui/button.tsx';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { Notice } from '../ui/notice.tsx';
+import { Page, Panel } from '../ui/page.tsx';
+import type { ApiKey } from '../../lib/contract/model.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { readState } from '../shell/reads/read-state.ts';
+import { AccessTabs } from './access-tabs.tsx';
+import type { CreateOwnKeyRequest } from '../../lib/contract/schemas/access.ts';
+
+const NewKeyDialog = lazyPart(async () => (await import('./new-key-dialog.tsx')).NewKeyDialog);
+const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
+const RevokeDialog = lazyPart(async () => (await import('./revoke-dialog.tsx')).RevokeDialog);
+const said = accessText.ownKeys;
+const NOW_MS = 60_000;
+
+/** Page with the personal access tokens of the signed-in user. */
+export function OwnKeysPage(): ReactElement {
+  const { reader, session } = useConsole();
+  const queries = useQueryClient();
+  const nowMs = useNow(NOW_MS);
+  const isPerson = session.issuer !== undefined;
+  const [creating, setCreating] = useState(false);
+  const list = useQuery({
+    queryKey: keys.ownKeys(),
+    queryFn: ({ signal }) => reader.client.ownKeys.list({ signal }),
+    enabled: isPerson,
+  });
+  const again = async (): Promise<void> => queries.invalidateQueries({ queryKey: keys.ownKeys() });
+  // The answer contains the secret, which must not stay in a cache.
+  const create = useMutation({
+    mutationFn: async (body: CreateOwnKeyRequest) => reader.client.ownKeys.create(body),
+    onSuccess: async () => {
+      await again();
+      setCreating(false);
+    },
+    gcTime: 0,
+  });
+  const revoke = useMutation({
+    mutationFn: async (id: string) => reader.client.ownKeys.revoke(id),
+    onSuccess: async () => {
+      setRevoking(null);
+      await again();
+    },
+  });
+  const [revoking, setRevoking] = useState<ApiKey | null>(null);
+  const active = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
+  if (!isPerson) {
+    return (
+      <Page title={accessText.tabs.own} lead={said.lead} below={<AccessTabs current="own" />}>
+        <Notice look="info" title={said.noPerson} />
+      </Page>
+    );
+  }
+  return (
+    <Page
+      title={accessText.tabs.own}
+      lead={said.lead}
+      below={<AccessTabs current="own" />}
+      actions={
+        <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
+          {said.create}
+        </Button>
+      }
+    >
+      <div className="flex flex-col gap-4">
+        <ReadNotices state={readState(list, null)} queryKey={keys.ownKeys()} data={list.data} />
+        {active.length === 0 ? (
+          <p className="text-ink-soft">{said.none}</p>
+        ) : (
+          <Panel flush>
+            <KeysTable keys={active} own="" nowMs={nowMs} onRevoke={(key) => (revoke.reset(), setRevoking(key))} />
+          </Panel>
+        )}
+      </div>
+      <Suspense>
+        {creating ? (
+          <NewKeyDialog
+            ownerRole={session.role}
+            pending={create.isPending}
+            error={create.error?.message ?? null}
+            onSubmit={create.mutate}
+            onClose={() => setCreating(false)}
+          />
+        ) : null}
+        {create.data === undefined ? null : (
+          <SecretDialog name={create.data.data.name} secret={create.data.data.secret} onDone={() => create.reset()} />
+        )}
+        {revoking === null ? null : (
+          <RevokeDialog
+            apiKey={revoking}
+            own={false}
+            lastAdmin={false}
+            pending={revoke.isPending}
+            error={revoke.error?.message ?? null}
+            onRevoke={() => revoke.mutate(revoking.id)}
+            onClose={() => setRevoking(null)}
+          />
+        )}
+      </Suspense>
+    </Page>
+  );
+}

@@ -1,0 +1,29 @@
+import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../lib/client/types.ts';
+import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
+import { keys } from '../shell/queries/keys.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import { failuresOf } from '../shell/queries/retry.ts';
+
+/** Largest page that the API allows, so that all keys fit in one. */
+const PAGE = 1000;
+
+/** Query for the API keys, including revoked ones. For administrators whose key is not limited to namespaces. */
+export function apiKeysQuery(reader: Reader) {
+  return infiniteQueryOptions({
+    queryKey: keys.apiKeys(),
+    initialPageParam: undefined as string | undefined,
+    queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<ApiKeyList>> =>
+      reader.client.keys.list({ ...reader.options(failuresOf(client, queryKey)), limit: PAGE, cursor: pageParam, signal }).page(),
+    getNextPageParam: (last: Answer<ApiKeyList>) => last.data.nextCursor ?? undefined,
+  });
+}
+
+/** Query for the node's OpenAPI document. It is read only once, because it does not change while the node runs. */
+export function openapiQuery(reader: Reader) {
+  return queryOptions({
+    queryKey: keys.openapi(),
+    queryFn: ({ signal }) => reader.client.openapi({ signal }),
+    staleTime: Number.POSITIVE_INFINITY,
+  });
+}

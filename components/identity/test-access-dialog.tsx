@@ -1,0 +1,83 @@
+'use client';
+
+import type { ReactElement, SubmitEvent } from 'react';
+import { useRef, useState } from 'react';
+import type { TryAccessAnswer, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
+import { accessText } from '../catalogue/access.ts';
+import { text } from '../catalogue.ts';
+import { Button } from '../ui/button.tsx';
+import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
+import { Field, fieldText, TextArea } from '../ui/field.tsx';
+import { Notice } from '../ui/notice.tsx';
+
+const said = accessText.trying;
+
+export interface TestAccessDialogProps {
+  readonly pending: boolean;
+  readonly error: string | null;
+  readonly result: TryAccessAnswer | null;
+  readonly onSubmit: (request: TryAccessRequest) => void;
+  readonly onClose: () => void;
+}
+
+/** Tests which access rules match. The reader enters the text that was shown to a person who could not sign in. */
+export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: TestAccessDialogProps): ReactElement {
+  const field = useRef<HTMLTextAreaElement>(null);
+  const [fault, setFault] = useState<string | null>(null);
+  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const shown = readShown(fieldText(new FormData(event.currentTarget), 'shown'));
+    setFault(shown === null ? said.fault : null);
+    if (shown !== null && !pending) onSubmit(shown);
+  };
+  return (
+    <Dialog
+      open
+      onOpenChange={(open) => {
+        if (!open) onClose();
+      }}
+      initialFocus={field}
+      title={said.title}
+      description={said.lead}
+    >
+      <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
+        <DialogBody className="flex flex-col gap-4">
+          <Field label={said.text} error={fault ?? error}>
+            {(control) => <TextArea {...control} ref={field} name="shown" rows={9} className="font-mono text-xs" spellCheck={false} />}
+          </Field>
+          {result === null ? null : (
+            <Notice
+              look={result.rules.length === 0 ? 'warn' : 'ok'}
+              live="polite"
+              title={result.rules.length === 0 ? said.nothing : said.fits(result.rules)}
+            >
+              {result.grants.length === 0 ? null : accessText.grants(result.grants).join('; ')}
+              {result.misses?.map(({ rule, reason }) => (
+                <p key={rule} className="mt-1 wrap-anywhere">
+                  <span className="font-medium">{rule}</span>: {reason}
+                </p>
+              ))}
+            </Notice>
+          )}
+        </DialogBody>
+        <DialogFooter>
+          <Button onClick={onClose}>{text.close}</Button>
+          <Button type="submit" look="primary" disabled={pending}>
+            {said.submit}
+          </Button>
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}
+
+function readShown(shown: string): TryAccessRequest | null {
+  try {
+    const { issuer, claims } = JSON.parse(shown) as { readonly issuer?: unknown; readonly claims?: unknown };
+    return typeof issuer === 'string' && typeof claims === 'object' && claims !== null
+      ? { issuer, claims: claims as Record<string, unknown> }
+      : null;
+  } catch {
+    return null;
+  }
+}

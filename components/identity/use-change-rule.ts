@@ -1,0 +1,75 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useState } from 'react';
+import { accessText } from '../catalogue/access.ts';
+import { toast } from '../ui/toast.ts';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import { ruleEffect } from '../../lib/contract/rule-changes.ts';
+import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+
+/** A change of a rule. `rule` is null if the rule is deleted. */
+export interface RuleChange {
+  readonly name: string;
+  readonly rule: PutAccessRuleRequest | null;
+  /** Revision of the changed rule; null if there is to be none of this name. */
+  readonly revision: number | null;
+  readonly confirm: boolean;
+}
+
+export interface ChangingRule {
+  readonly pending: boolean;
+  /** Why the last change was refused; null if it was not. */
+  readonly error: string | null;
+  /** Whether the change would lock out the reader, and so has to be confirmed. */
+  readonly toConfirm: boolean;
+  readonly submit: (change: RuleChange) => void;
+  readonly reset: () => void;
+}
+
+/**
+ * Changes an access rule, unless somebody else has changed it in the meantime.
+ *
+ * @param onOvertaken called in that case with the rule as it is now, or null if it has been deleted
+ */
+export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleDocument | null) => void): ChangingRule {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const [isGone, setIsGone] = useState(false);
+  const { isPending, error, variables, mutate, reset } = useMutation({
+    mutationFn: async ({ name, rule, revision, confirm }: RuleChange) => {
+      const options = { confirm, ...(revision === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(revision) }) };
+      if (rule !== null) return reader.client.accessRules.put(name, rule, options);
+      return reader.client.accessRules.delete(name, options).catch((failure: unknown) => {
+        // Somebody else has deleted it first, which is what the reader wants.
+        if (!isConfmanError(failure, 'document-not-found')) throw failure;
+      });
+    },
+    onSuccess: async (answer, { name, rule }) => {
+      const { saved, pendingIn } = accessText.rules;
+      const groups = answer?.data.pending ?? [];
+      if (rule !== null) toast({ title: `${saved(name, ruleEffect(rule))}${groups.length === 0 ? '' : pendingIn(groups)}` });
+      onDone();
+      await queries.invalidateQueries({ queryKey: keys.accessRules() });
+    },
+    onError: async (failure, { name }) => {
+      if (!isConfmanError(failure, 'version-conflict')) return;
+      await queries.invalidateQueries({ queryKey: keys.accessRules() });
+      const read = queries.getQueryData<{ readonly data: { readonly items: readonly AccessRuleDocument[] } }>(keys.accessRules());
+      const now = read?.data.items.find((rule) => rule.name === name) ?? null;
+      setIsGone(now === null);
+      onOvertaken(now);
+    },
+  });
+  const { exists, overtaken, gone } = accessText.rules;
+  const conflict = isGone ? gone : variables?.revision === null ? exists : overtaken;
+  return {
+    pending: isPending,
+    error: isConfmanError(error, 'version-conflict') ? conflict : (error?.message ?? null),
+    toConfirm: isConfmanError(error, 'confirmation-needed'),
+    submit: mutate,
+    reset,
+  };
+}

@@ -1,0 +1,148 @@
+'use client';
+
+import { useMutation, useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { Suspense, useState } from 'react';
+import { accessText } from '../catalogue/access.ts';
+import { type UserAction, type UserRow, UsersTable, userRows } from './users-table.tsx';
+import { Button } from '../ui/button.tsx';
+import { Page, Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { toast } from '../ui/toast.ts';
+import { revokeLeftover } from '../../lib/client/revoke-leftover.ts';
+import type { Invitation, InviteUserRequest, Leftover, Leftovers, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { readState } from '../shell/reads/read-state.ts';
+import { AccessTabs } from './access-tabs.tsx';
+
+const InviteDialog = lazyPart(async () => (await import('./invite-dialog.tsx')).InviteDialog);
+const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
+const UserDialog = lazyPart(async () => (await import('./user-dialog.tsx')).UserDialog);
+const LeftoversDialog = lazyPart(async () => (await import('./leftovers-dialog.tsx')).LeftoversDialog);
+const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
+const said = accessText.people;
+
+/** The page's dialogs, and the changes that they submit. */
+function useUserChanges(refetch: () => void) {
+  const { client } = useConsole().reader;
+  const [open, setOpen] = useState<'invite' | { readonly action: Exclude<UserAction, 'end'>; readonly user: UserRow } | null>(null);
+  const [invitation, setInvitation] = useState<Invitation | null>(null);
+  const [removed, setRemoved] = useState<{ readonly name: string; readonly leftovers: Leftovers } | null>(null);
+  const end = useMutation({
+    mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
+    onSuccess: (_, { name }) => toast({ title: said.ended(name) }),
+    onError: (error) => toast({ title: error.message, look: 'bad' }),
+  });
+  const change = useMutation({
+    mutationFn: async (run: () => Promise<void>) => run(),
+    onSuccess: () => setOpen(null),
+    onSettled: () => refetch(),
+  });
+  const invite = (body: InviteUserRequest): void => change.mutate(async () => setInvitation((await client.users.invite(body)).data));
+  const update = (username: string, body: ResetUserRequest): void =>
+    change.mutate(async () => {
+      const { name, grants } = (await client.users.update(username, body)).data;
+      toast({ title: said.saved(name, accessText.grants(grants)) });
+    });
+  const remove = async ({ id, name }: UserRow): Promise<void> => {
+    const { leftovers = { items: [], complete: false } } = (await client.people.remove(id)).data;
+    if (leftovers.complete && leftovers.items.length === 0) toast({ title: said.removed(name) });
+    else setRemoved({ name, leftovers });
+  };
+  const revoke = async (item: Leftover): Promise<void> => {
+    await revokeLeftover(client, item);
+    refetch();
+  };
+  const confirmed = (action: UserAction, user: UserRow): void =>
+    change.mutate(async () => {
+      if (action === 'remove') await remove(user);
+      else if ('username' in user) setInvitation((await client.users.reset(user.username)).data);
+    });
+  const show = (dialog: typeof open): void => {
+    change.reset();
+    setOpen(dialog);
+  };
+  return { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show };
+}
+
+/** Page with all users, and their permissions under the current rules. */
+export function UsersPage(): ReactElement {
+  const { reader, session } = useConsole();
+  const { client } = reader;
+  const list = useQuery({
+    queryKey: keys.people(),
+    queryFn: async ({ signal }) => {
+      const [people, { data }] = await Promise.all([client.people.list({ signal, limit: 1000 }).all(), client.users.list({ signal })]);
+      return { users: userRows(people, data.items), canInvite: data.enabled };
+    },
+  });
+  const { open, setOpen, invitation, setInvitation, removed, setRemoved, end, change, invite, update, revoke, confirmed, show } =
+    useUserChanges(() => void list.refetch());
+  const people = list.data?.users;
+  return (
+    <Page
+      title={accessText.title}
+      lead={said.lead}
+      below={<AccessTabs current="people" />}
+      actions={
+        list.data?.canInvite === true ? (
+          <Button look="primary" onClick={() => show('invite')}>
+            {accessText.inviting.title}
+          </Button>
+        ) : null
+      }
+    >
+      <ReadNotices state={readState(list, null)} queryKey={keys.people()} data={list.data} />
+      {people === undefined ? (
+        list.error === null ? (
+          <Panel>
+            <SkeletonLines lines={4} />
+          </Panel>
+        ) : null
+      ) : people.length === 0 ? (
+        <p className="text-ink-soft">{said.none}</p>
+      ) : (
+        <Panel flush>
+          <UsersTable
+            users={people}
+            own={session.actor.id}
+            onAction={(action, user) => (action === 'end' ? end.mutate(user) : show({ action, user }))}
+          />
+        </Panel>
+      )}
+      <Suspense>
+        {open === null ? null : open === 'invite' ? (
+          <InviteDialog pending={change.isPending} error={change.error?.message ?? null} onSubmit={invite} onClose={() => setOpen(null)} />
+        ) : open.action === 'edit' && 'username' in open.user ? (
+          <UserDialog
+            user={open.user}
+            pending={change.isPending}
+            error={change.error?.message ?? null}
+            onSubmit={update.bind(null, open.user.username)}
+            onClose={() => setOpen(null)}
+          />
+        ) : (
+          <ConfirmDialog
+            title={`${said.of(said[open.action], open.user.name)}?`}
+            submit={said[open.action]}
+            submitting={said.working}
+            danger
+            pending={change.isPending}
+            error={change.error === null ? null : { title: said.failed, body: change.error.message }}
+            onSubmit={() => confirmed(open.action, open.user)}
+            onClose={() => setOpen(null)}
+          >
+            <p>{open.action === 'reset' ? said.resetBody : 'username' in open.user ? said.removeLocal : said.removeSso}</p>
+          </ConfirmDialog>
+        )}
+        {invitation === null || open !== null ? null : (
+          <SecretDialog isInvitation name={invitation.username} secret={invitation.url} onDone={() => setInvitation(null)} />
+        )}
+        {removed === null || open !== null ? null : <LeftoversDialog {...removed} onRevoke={revoke} onClose={() => setRemoved(null)} />}
+      </Suspense>
+    </Page>
+  );
+}

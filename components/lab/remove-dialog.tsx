@@ -1,0 +1,46 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { labText } from '../catalogue/lab.ts';
+import { LAB_NAMESPACE } from './run.ts';
+import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
+import { toast } from '../ui/toast.ts';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+
+/** Dialog that deletes the entries of the experiments. */
+export function RemoveDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const removal = useMutation({
+    mutationFn: async () => {
+      try {
+        await reader.client.namespaces.delete(LAB_NAMESPACE);
+      } catch (error) {
+        // If the namespace is already deleted, there is nothing left to do.
+        if (!isConfmanError(error, 'namespace-not-found')) throw error;
+      }
+    },
+    onSuccess: () => {
+      void queries.invalidateQueries({ queryKey: keys.namespaces() });
+      toast({ title: labText.plan.removed, look: 'ok' });
+      onClose();
+    },
+  });
+  return (
+    <ConfirmDialog
+      title={labText.plan.removeTitle(LAB_NAMESPACE)}
+      submit={labText.plan.remove}
+      submitting={labText.plan.removing}
+      danger
+      pending={removal.isPending}
+      error={removal.error === null ? null : { title: labText.plan.removeFailed, body: removal.error.message }}
+      onSubmit={() => removal.mutate()}
+      onClose={onClose}
+    >
+      <p>{labText.plan.removeBody}</p>
+    </ConfirmDialog>
+  );
+}

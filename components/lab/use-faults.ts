@@ -1,0 +1,87 @@
+'use client';
+
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import type { FaultNode } from './fault-table.tsx';
+import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import type { LabRequest } from '../../lib/contract/schemas/cluster.ts';
+import { labQuery } from '../cluster/queries.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+
+const SET_MS = 3_000;
+
+export interface Faults {
+  readonly nodes: readonly FaultNode[];
+  /** Whether the nodes have been asked for their faults. */
+  readonly asked: boolean;
+  readonly busy: boolean;
+  readonly error: string | null;
+  readonly hold: (node: string, held: boolean) => void;
+  readonly cut: (node: string, cut: boolean) => void;
+  readonly clock: (node: string, offsetMs: number) => void;
+  readonly reset: () => void;
+}
+
+interface Change {
+  readonly node: string;
+  readonly change: LabRequest;
+}
+
+/**
+ * Returns the faults that are active on the nodes, and functions that change them.
+ *
+ * To isolate a node, the other nodes drop its connections. They can still be reached through the node that serves this page, so the
+ * isolation can be ended. Only the node that serves this page drops its connections itself.
+ *
+ * @param via the node that serves this page
+ */
+export function useFaults(status: ClusterStatus | null, via: string, enabled: boolean): Faults {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const ids = status?.nodes.map(({ id }) => id) ?? [];
+  const leaders = status?.groups.map(({ leader }) => leader) ?? [];
+  const { data } = useQuery({ ...labQuery(reader, ids), enabled: enabled && ids.length > 0, refetchInterval: enabled ? 2_000 : false });
+  const labOf = (id: string): FaultNode['lab'] => data?.find(({ node }) => node === id)?.lab ?? null;
+  const dropsOf = (id: string): readonly string[] => labOf(id)?.dropPeers ?? [];
+
+  const mutation = useMutation({
+    mutationFn: async (changes: readonly Change[]) => {
+      // The nodes are changed one after the other, because the first changes may repair the links that the next ones need.
+      for (const { node, change } of changes) await reader.client.lab.set(change, { node, timeoutMs: SET_MS });
+    },
+    onSettled: () => queries.invalidateQueries({ queryKey: keys.lab() }),
+  });
+
+  const others = (id: string): readonly string[] => ids.filter((other) => other !== id);
+  const cutOf = (id: string): boolean =>
+    dropsOf(id).length > 0 && dropsOf(id).length === others(id).length
+      ? true
+      : others(id).some((other) => other !== id && labOf(other) !== null && dropsOf(other).includes(id));
+
+  return {
+    nodes: ids.map((id) => ({ id, leads: leaders.includes(id), lab: labOf(id), cut: cutOf(id) })),
+    asked: data !== undefined,
+    busy: mutation.isPending,
+    error: mutation.error?.message ?? null,
+    hold: (node, holdApply) => mutation.mutate([{ node, change: { holdApply } }]),
+    clock: (node, clockOffsetMs) => mutation.mutate([{ node, change: { clockOffsetMs } }]),
+    cut: (node, cut) => {
+      if (node === via) return mutation.mutate([{ node, change: { dropPeers: cut ? [...others(node)] : [] } }]);
+      const reachable = others(node).filter((other) => labOf(other) !== null);
+      return mutation.mutate(
+        reachable.map((other) => {
+          const rest = dropsOf(other).filter((id) => id !== node);
+          return { node: other, change: { dropPeers: cut ? [...rest, node] : [...rest] } };
+        }),
+      );
+    },
+    // The node that serves this page comes first, because the way to all others leads through it.
+    reset: () =>
+      mutation.mutate(
+        [via, ...others(via).toSorted((a, b) => Number(cutOf(a)) - Number(cutOf(b)))].map((node) => ({
+          node,
+          change: { holdApply: false, dropPeers: [], clockOffsetMs: 0 },
+        })),
+      ),
+  };
+}

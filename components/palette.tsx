@@ -1,0 +1,209 @@
+'use client';
+
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { Clock, FileText, Folder, LogOut, Moon, Plus, Search, Server, SlidersHorizontal, Sun, SunMoon, TextSearch } from 'lucide-react';
+import { useTheme } from 'next-themes';
+import { usePathname, useRouter } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useDeferredValue } from 'react';
+import { text } from './catalogue.ts';
+import { menusText } from './catalogue/menus.ts';
+import { paletteText } from './catalogue/palette.ts';
+import { MASK } from './policies/secret-masking.tsx';
+import { snippetOf } from './entries/search/snippet.ts';
+import { namespaceOfPath, paths } from './shell/paths.ts';
+import type { Command, CommandGroup } from './shell/navigation/command-palette.tsx';
+import { CommandPalette } from './shell/navigation/command-palette.tsx';
+import { iconOf } from './shell/navigation/nav-icons.ts';
+import { pagesFor } from './shell/navigation/nav.ts';
+import { useZoneChoice } from './ui/time.tsx';
+import { policyInForce } from '../lib/contract/policy.ts';
+import { isSecretKey } from '../lib/contract/secrets.ts';
+import { findQuery, isNamedBy, wordsOf } from './entries/search/find-by-name.ts';
+import { namespacesQuery } from './shell/queries/namespaces.ts';
+import { policiesQuery } from './policies/queries.ts';
+import { searchQuery } from './entries/search/queries.ts';
+import { useConsole } from './shell/console-provider.tsx';
+import { focusValueAt } from './entries/editor/focus-value.ts';
+import { useLive } from './shell/live/live-provider.tsx';
+import { useMay } from './shell/permissions.ts';
+
+/** Maximum number of results of each kind. */
+const SHOWN = 8;
+/** Minimum length of a text that is searched for. Shorter ones occur nearly everywhere. */
+const SEARCH_CHARS_MIN = 2;
+
+export interface PaletteProps {
+  readonly query: string;
+  readonly onQuery: (query: string) => void;
+  readonly onClose: () => void;
+  readonly onSignOut: () => void;
+}
+
+/** Command palette, which finds all pages and actions of the console by their names. */
+export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): ReactElement {
+  const { reader } = useConsole();
+  const router = useRouter();
+  const wanted = useDeferredValue(query.trim());
+  const namespaces = useInfiniteQuery(namespacesQuery(reader));
+  const searching = wanted.length >= SEARCH_CHARS_MIN;
+  const names = namespaces.data?.pages.flatMap(({ data }) => data.items) ?? [];
+  const found = useQuery({
+    ...findQuery(
+      reader,
+      wanted,
+      names.map(({ namespace }) => namespace),
+      SHOWN,
+    ),
+    enabled: searching,
+    staleTime: 5000,
+  });
+  const valued = useInfiniteQuery({ ...searchQuery(reader, wanted, 'value', SHOWN), enabled: searching, staleTime: 5000 });
+  const isSecret = useSecretKeys();
+  const actions = useActions(onSignOut);
+  const pages = usePages();
+
+  const openEntry = (namespace: string, key: string): void => {
+    const address = paths.entry(namespace, key);
+    focusValueAt(address);
+    router.push(address);
+  };
+
+  const entries = searching ? (found.data ?? []) : [];
+  const values = searching ? (valued.data?.pages[0]?.data.items ?? []) : [];
+  const groups: readonly CommandGroup[] = [
+    { label: paletteText.pages, items: pages.filter(fits(wanted)) },
+    {
+      label: paletteText.namespaces,
+      items: names
+        .filter(({ namespace }) => isNamedBy({ namespace, key: '' }, wordsOf(wanted)))
+        .slice(0, SHOWN)
+        .map(({ namespace, entries: count }) => ({
+          id: `namespace ${namespace}`,
+          label: namespace,
+          hint: text.entries(count),
+          Icon: Folder,
+          run: () => router.push(paths.namespace(namespace)),
+        })),
+    },
+    {
+      label: paletteText.entries,
+      items: entries.map(({ namespace, key }) => ({
+        id: `entry ${namespace} ${key}`,
+        label: key,
+        hint: namespace,
+        Icon: FileText,
+        run: () => openEntry(namespace, key),
+      })),
+    },
+    {
+      label: paletteText.values,
+      items: values
+        .filter((entry) => !entries.some(({ namespace, key }) => namespace === entry.namespace && key === entry.key))
+        .map(({ namespace, key, value = '' }) => ({
+          id: `value ${namespace} ${key}`,
+          label: key,
+          hint: namespace,
+          line: isSecret(namespace, key, value) ? MASK : lineOf(value, wanted),
+          Icon: TextSearch,
+          run: () => openEntry(namespace, key),
+        })),
+    },
+    { label: paletteText.actions, items: actions.filter(fits(wanted)) },
+    {
+      // Matches in values come last, because a matching name is more likely to be what the reader wants.
+      label: paletteText.everywhere,
+      items:
+        wanted === ''
+          ? []
+          : [{ id: 'search', label: paletteText.searchAll(wanted), Icon: Search, run: () => router.push(paths.search(wanted)) }],
+    },
+  ];
+  return (
+    <CommandPalette
+      groups={groups.filter(({ items }) => items.length > 0)}
+      query={query}
+      onQuery={onQuery}
+      looking={found.isFetching || valued.isFetching}
+      onClose={onClose}
+    />
+  );
+}
+
+/** Returns a function that tells whether the value of a key is hidden. Until the policies are loaded, all values are. */
+function useSecretKeys(): (namespace: string, key: string, value: string) => boolean {
+  const { reader } = useConsole();
+  const { data, isPending } = useQuery(policiesQuery(reader));
+  const policies = new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]));
+  return (namespace, key, value) =>
+    isPending ||
+    isSecretKey(
+      policyInForce(namespace, (path) => policies.get(path)),
+      key,
+      value,
+    );
+}
+
+/** Returns the line of a value that contains a text. */
+function lineOf(value: string, wanted: string): string {
+  const { before, found, after } = snippetOf(value, wanted);
+  return `${before}${found}${after}`;
+}
+
+/** Returns a filter for commands that contain every word of a text. */
+function fits(wanted: string): (command: Command) => boolean {
+  const words = wanted.toLowerCase().split(/\s+/);
+  return ({ label }) => words.every((word) => label.toLowerCase().includes(word));
+}
+
+function usePages(): readonly Command[] {
+  const router = useRouter();
+  // Every user may open the pages that only administrators have in their navigation.
+  return pagesFor('admin').map((page) => ({
+    id: `page ${page.href}`,
+    label: page.label,
+    Icon: iconOf(page),
+    run: () => router.push(page.href),
+  }));
+}
+
+function useActions(onSignOut: () => void): readonly Command[] {
+  const { choice, setChoice } = useConsole();
+  const router = useRouter();
+  const { setTheme } = useTheme();
+  const { choose } = useZoneChoice();
+  const { status } = useLive();
+  const namespace = namespaceOfPath(usePathname());
+  const writes = useMay('editor', namespace ?? '');
+  const themes = { light: Sun, dark: Moon, system: SunMoon } as const;
+  return [
+    ...(namespace === null || !writes
+      ? []
+      : [{ id: 'new', label: paletteText.newEntry(namespace), Icon: Plus, run: () => router.push(paths.newEntry(namespace)) }]),
+    ...(['light', 'dark', 'system'] as const).map((theme) => ({
+      id: `theme ${theme}`,
+      label: paletteText.theme(menusText.theme[theme]),
+      Icon: themes[theme],
+      run: () => setTheme(theme),
+    })),
+    ...(['local', 'utc'] as const).map((zone) => ({
+      id: `time ${zone}`,
+      label: paletteText.times(text.time[zone]),
+      Icon: Clock,
+      run: () => choose(zone),
+    })),
+    ...(['session', 'eventual', 'linearizable'] as const).map((mode) => ({
+      id: `mode ${mode}`,
+      label: paletteText.mode(menusText.reading.modes[mode]),
+      Icon: SlidersHorizontal,
+      run: () => setChoice({ ...choice, mode }),
+    })),
+    ...[null, ...(status?.nodes.map(({ id }) => id) ?? [])].map((node) => ({
+      id: `node ${node ?? ''}`,
+      label: paletteText.node(node ?? menusText.reading.anyNode),
+      Icon: Server,
+      run: () => setChoice({ ...choice, node }),
+    })),
+    { id: 'sign-out', label: menusText.account.signOut, Icon: LogOut, run: onSignOut },
+  ];
+}

@@ -1,0 +1,44 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useEffect, useMemo, useState } from 'react';
+import { secrecyOf } from '../../lib/contract/secrets.ts';
+import type { maskFields, Version } from '../../lib/values/mask-fields.ts';
+import { changeText } from '../catalogue/change.ts';
+import { DiffView } from '../ui/editor/diff-view.tsx';
+import { useNonce } from '../ui/nonce.tsx';
+import { useMasks } from './secret-masking.tsx';
+
+export interface MaskedDiffProps {
+  readonly namespace: string;
+  readonly entryKey: string;
+  readonly before: Version;
+  readonly after: Version;
+}
+
+/** Diff of a masked document in which only the secret fields are hidden; nothing if its whole value is secret. */
+export function MaskedDiff({ namespace, entryKey, before, after }: MaskedDiffProps): ReactElement | null {
+  const nonce = useNonce();
+  const [old, young, oldType, youngType] = [before?.value ?? null, after?.value ?? null, before?.type ?? 'text', after?.type ?? 'text'];
+  const hasFields = secrecyOf(useMasks(namespace), entryKey, old, young) === 'fields';
+  const [parser, setParser] = useState<{ readonly maskFields: typeof maskFields } | null>(null);
+  useEffect(() => {
+    // Without the parser, the value stays masked as a whole.
+    if (hasFields) import('../../lib/values/mask-fields.ts').then(setParser, () => undefined);
+  }, [hasFields]);
+  const masked = useMemo(
+    () => (hasFields ? parser?.maskFields({ type: oldType, value: old }, { type: youngType, value: young }) : null),
+    [hasFields, parser, old, young, oldType, youngType],
+  );
+  if (masked === null || masked === undefined) return null;
+  return (
+    <DiffView
+      before={masked.before ?? ''}
+      after={masked.after ?? ''}
+      beforeLabel={changeText.sides.before}
+      afterLabel={changeText.sides.after}
+      type="text"
+      nonce={nonce}
+    />
+  );
+}

@@ -1,0 +1,32 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { usePathname } from 'next/navigation';
+import type { ReactElement, ReactNode } from 'react';
+import { useMemo } from 'react';
+import { EnvironmentProvider } from './environment.tsx';
+import { SecretsProvider } from './secret-masking.tsx';
+import type { PolicyContent } from '../../lib/contract/policy.ts';
+import { policiesQuery } from './queries.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+
+/** Until the policies are loaded, any value may be a secret. */
+const MASK_ALL: ReadonlyMap<string, PolicyContent> = new Map([['', { secret: ['**'] }]]);
+
+/**
+ * Loads the policies of all paths for components that show or change values. They contain labels and colours, and tell which values are
+ * hidden.
+ */
+export function Environments({ children }: { readonly children: ReactNode }): ReactElement {
+  const { reader } = useConsole();
+  const { data, isPending } = useQuery(policiesQuery(reader));
+  const policies = useMemo(
+    () => (isPending ? MASK_ALL : new Map(data?.data.items.map(({ path, policy }) => [path, policy ?? {}]))),
+    [data, isPending],
+  );
+  return (
+    <EnvironmentProvider policies={policies}>
+      <SecretsProvider page={usePathname()}>{children}</SecretsProvider>
+    </EnvironmentProvider>
+  );
+}

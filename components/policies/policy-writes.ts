@@ -1,0 +1,19 @@
+/** Changes policies without overwriting concurrent changes. */
+import type { Policy } from '../../lib/contract/schemas/policies.ts';
+import { LATEST } from '../entries/queries/change.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+
+export async function updatePolicy({ client }: Reader, path: string, update: (policy: Policy) => Policy): Promise<void> {
+  const { own } = (await client.policies.get(path, LATEST)).data;
+  const policy = own?.policy ?? null;
+  await client.policies.put(path, update(policy ?? {}), policy === null ? { ifNoneMatch: '*' } : { ifMatch: String(own?.revision) });
+}
+
+/** Adds a pattern to a list of a path's policy, and removes the opposite one. */
+export async function addPattern(reader: Reader, path: string, list: 'own' | 'secret', pattern: string): Promise<void> {
+  const opposite = pattern.startsWith('!') ? pattern.slice(1) : `!${pattern}`;
+  await updatePolicy(reader, path, (policy) => ({
+    ...policy,
+    [list]: [...new Set([...(policy[list] ?? []), pattern])].filter((each) => each !== opposite),
+  }));
+}

@@ -1,0 +1,80 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useRef } from 'react';
+import { settingsText } from '../catalogue/settings.ts';
+import type { PolicyWork } from './policy-dialog.tsx';
+import { byStage } from '../../lib/changes/stages.ts';
+import { isWithin } from '../../lib/contract/names.ts';
+import { matchLines } from '../../lib/contract/policy-text.ts';
+import type { Policy, PolicyChange, PolicyRevision } from '../../lib/contract/schemas/policies.ts';
+import { currentEntries } from '../entries/queries/change.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+
+function findingsOf({ weaker, warnings = [], approvers, matches, mismatches }: PolicyChange, reviewChanged: boolean): readonly string[] {
+  const findings = [...weaker.map(settingsText.weaker), ...warnings, ...matchLines(matches)];
+  if (reviewChanged && approvers !== undefined) findings.push(settingsText.couldApprove(approvers));
+  if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
+  return [
+    ...findings,
+    settingsText.mismatches(mismatches.count, mismatches.complete),
+    ...mismatches.items.map(
+      ({ namespace, key, errors }) =>
+        `${namespace} ${key}: ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
+    ),
+  ];
+}
+
+/**
+ * Edits the policy of a path. A dry run comes first, and its findings have to be confirmed.
+ *
+ * @param stored the revision that the user edits. A concurrent change is never overwritten
+ */
+export function usePolicy(path: string, stored: PolicyRevision | null, onDone: () => void): PolicyWork {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const names = useNamespaceNames() ?? [];
+  const previewed = useRef('');
+  const mutation = useMutation({
+    mutationFn: async (policy: Policy): Promise<readonly string[]> => {
+      const { policies } = reader.client;
+      const condition = stored === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(stored.revision) };
+      const confirm = previewed.current === JSON.stringify(policy);
+      if (!confirm) {
+        const { data } = await policies.put(path, policy, { ...condition, dryRun: true });
+        const findings = findingsOf(data, JSON.stringify(policy.review) !== JSON.stringify(stored?.policy?.review));
+        previewed.current = JSON.stringify(policy);
+        if (findings.length > 0) return findings;
+      }
+      await policies.put(path, policy, { ...condition, confirm });
+      await queries.invalidateQueries({ queryKey: keys.policies() });
+      onDone();
+      return [];
+    },
+  });
+  const dataOf = async (key: string): Promise<unknown> => {
+    const candidates = names
+      .filter((name) => isWithin(name, path))
+      .toSorted(byStage)
+      .slice(-12)
+      .map((namespace) => ({ namespace, key }));
+    const entry = (await currentEntries(reader, candidates)).filter((each) => each !== null).findLast((each) => each.restricted !== true);
+    if (entry === undefined) throw new Error(settingsText.noEntry(key));
+    const { type, value = '' } = entry;
+    if (type === 'text') return value;
+    return (type === 'yaml' ? (await import('yaml')).parse(value, { merge: true }) : JSON.parse(value)) as unknown;
+  };
+  return {
+    pending: mutation.isPending,
+    error: mutation.error?.message ?? null,
+    findings: mutation.data ?? [],
+    dataOf,
+    onEdit: () => {
+      previewed.current = '';
+      mutation.reset();
+    },
+    onSubmit: (policy) => (mutation.isPending ? undefined : mutation.mutate(policy)),
+  };
+}

@@ -1,0 +1,61 @@
+'use client';
+
+import { Eye, EyeOff } from 'lucide-react';
+import type { ReactElement, ReactNode } from 'react';
+import { useState } from 'react';
+import { useConsole } from '../shell/console-provider.tsx';
+import { restrictedText as words } from '../catalogue/restricted.ts';
+import { RestrictedTag } from './restricted-tag.tsx';
+import { Button } from '../ui/button.tsx';
+import { copyText } from '../ui/copy-text.ts';
+import { Notice } from '../ui/notice.tsx';
+import { useHydrated } from '../ui/use-hydrated.ts';
+import type { RevisionName } from '../../lib/contract/restricted.ts';
+import { mayReveal } from '../../lib/contract/restricted.ts';
+
+export interface RestrictedValueProps {
+  /** Give the component a new `key` when this changes. */
+  readonly of: RevisionName;
+  /** Further actions. */
+  readonly children?: ReactNode;
+}
+
+/** Fetches one restricted value on request. It stays in this component, and reaches neither the query cache nor any storage. */
+export function RestrictedValue({ of: { namespace, key, revision }, children }: RestrictedValueProps): ReactElement {
+  const { reader, session } = useConsole();
+  const [value, setValue] = useState<string | null>(null);
+  const [error, setError] = useState<string | null>(null);
+  const hydrated = useHydrated();
+  const isPermitted = mayReveal(session.grants, namespace);
+  const toggle = async (): Promise<void> => {
+    setError(null);
+    try {
+      setValue(value === null ? (await reader.client.config.getRevision(namespace, key, revision)).data.value : null);
+    } catch (failure) {
+      setError(failure instanceof Error ? failure.message : String(failure));
+    }
+  };
+  return (
+    <section aria-label={words.revision(revision)} className="flex shrink-0 flex-col gap-3 rounded-lg border bg-surface p-4">
+      <div className="flex flex-wrap items-center gap-2">
+        <div className="min-w-56 flex-1">
+          <p className="flex items-center gap-3 text-sm font-medium">
+            {words.revision(revision)}
+            <RestrictedTag />
+          </p>
+          <p className="text-sm text-ink-soft">{isPermitted ? words.audited : words.forbidden}</p>
+        </div>
+        {value === null ? null : <Button onClick={() => void copyText(value)}>{words.copy}</Button>}
+        {isPermitted ? (
+          <Button disabled={!hydrated} onClick={() => void toggle()}>
+            {value === null ? <Eye aria-hidden /> : <EyeOff aria-hidden />}
+            {value === null ? words.reveal : words.hide}
+          </Button>
+        ) : null}
+        {children}
+      </div>
+      {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
+      {value === null ? null : <pre className="rounded-md bg-ground p-3 font-mono text-xs break-all whitespace-pre-wrap">{value}</pre>}
+    </section>
+  );
+}

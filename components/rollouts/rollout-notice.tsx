@@ -1,0 +1,35 @@
+import type { ReactElement } from 'react';
+import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import { rolloutsText } from '../catalogue/rollouts.ts';
+import { paths } from '../shell/paths.ts';
+import { Link } from '../ui/link.tsx';
+import { Notice } from '../ui/notice.tsx';
+
+/** What is known of rollouts, by namespace. */
+export type RolloutPreviews = ReadonlyMap<string, RolloutPreview>;
+
+interface RolloutNoticesProps {
+  readonly previews: RolloutPreviews;
+  readonly entries: readonly { readonly namespace: string; readonly key: string }[];
+}
+
+/** Links to the rollouts that a write to these entries would end. */
+export function RolloutNotices({ previews, entries }: RolloutNoticesProps): readonly ReactElement[] {
+  return [...previews].flatMap(([namespace, { latest }]) =>
+    latest === null || !entries.some((entry) => entry.namespace === namespace && latest.keys.includes(entry.key)) ? (
+      []
+    ) : (
+      <Notice
+        key={namespace}
+        look="warn"
+        title={
+          <Link href={paths.request({ namespace, number: latest.number })} className="underline underline-offset-2">
+            {rolloutsText.inProgress(latest.number)}
+          </Link>
+        }
+      >
+        {rolloutsText.savingEnds}
+      </Notice>
+    ),
+  );
+}

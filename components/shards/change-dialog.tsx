@@ -1,0 +1,212 @@
+'use client';
+
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement, ReactNode, RefObject } from 'react';
+import { useRef, useState } from 'react';
+import { shardsText } from '../catalogue/shards.ts';
+import { text } from '../catalogue.ts';
+import type { Mark } from './marks.ts';
+import { PlanView } from './plan-view.tsx';
+import { Button } from '../ui/button.tsx';
+import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { toast } from '../ui/toast.ts';
+import { TypedName } from '../ui/typed-name.tsx';
+import { systemEnvironment } from '../../lib/client/environment.ts';
+import { ConfmanError } from '../../lib/client/errors.ts';
+import type { ShardOptions, ShardOutcome } from '../../lib/client/resources/shards.ts';
+import type { ConfmanClient } from '../../lib/client/create-client.ts';
+import type { Answer } from '../../lib/client/types.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { outcomeOf } from '../entries/editor/use-save.ts';
+
+/** Time limit for a change. It is longer than an election. */
+const CHANGE_MS = 20_000;
+
+/** A change of the registry. The same request is used for the plan and for the change itself. */
+export interface ShardRequest {
+  /** Id that is equal for equal requests, because a plan is valid only for its own request. */
+  readonly id: string;
+  readonly ask: (shards: ConfmanClient['shards'], options: ShardOptions) => Promise<Answer<ShardOutcome>>;
+}
+
+export interface ChangeDialogProps {
+  readonly title: string;
+  readonly children: ReactNode;
+  /** Request for the change; null if the fields are invalid. `onAsk` then explains the problem. */
+  readonly request: ShardRequest | null;
+  /** Called when the reader asks for a plan of what is in the fields; null if there are no fields, so that the plan is made at once. */
+  readonly onAsk: (() => void) | null;
+  /** Whether there is no plan, because the change moves nothing. */
+  readonly plain?: boolean | undefined;
+  /** Text for a plan without moves, if it means that nothing would change. */
+  readonly idle?: string | undefined;
+  readonly words: { readonly submit: string; readonly submitting: string };
+  readonly done: string;
+  readonly danger?: boolean | undefined;
+  /** Name that has to be typed as a confirmation. */
+  readonly confirm?: { readonly label: string; readonly name: string } | undefined;
+  /** Epoch of the registry that the page knows. If it increases, the plan is made again. */
+  readonly epoch: number;
+  readonly marks: ReadonlyMap<string, Mark>;
+  readonly initialFocus?: RefObject<HTMLElement | null> | undefined;
+  readonly onClose: () => void;
+}
+
+/** Dialog for a change of where namespaces are stored. It first shows what would move, and then makes the change. */
+export function ChangeDialog(props: ChangeDialogProps): ReactElement {
+  const { title, children, request, onAsk, plain = false, idle, words, done, danger = false, confirm, marks, onClose } = props;
+  const way = useRef<HTMLButtonElement>(null);
+  const [typed, setTyped] = useState('');
+  const plan = usePlan(props);
+  const change = useChange(request, done, onClose);
+  const already = plan.error instanceof ConfmanError && plan.error.code === 'nothing-to-change';
+  const nothing = idle !== undefined && (already || plan.data?.moves.length === 0);
+  const ready = request !== null && (plain || (plan.data !== null && !nothing));
+  const may = ready && !change.isPending && (confirm === undefined || typed.trim() === confirm.name);
+  const asks = !ready && !nothing && (onAsk !== null || plan.error !== null);
+
+  const submit = (): void => {
+    if (may) change.mutate();
+    else if (asks && !change.isPending) {
+      change.reset();
+      plan.show();
+    }
+  };
+
+  return (
+    <Dialog
+      open
+      onOpenChange={(open) => (open || change.isPending ? undefined : onClose())}
+      title={title}
+      initialFocus={props.initialFocus ?? way}
+    >
+      <form
+        className="flex min-h-0 flex-col"
+        noValidate
+        onSubmit={(event) => {
+          event.preventDefault();
+          submit();
+        }}
+      >
+        <DialogBody className="flex flex-col gap-4">
+          {children}
+          <div aria-live="polite" className="empty:hidden">
+            {nothing ? <Notice look="info" title={idle} /> : <PlanPart plan={plan} marks={marks} />}
+          </div>
+          {confirm === undefined || !ready ? null : <TypedName label={confirm.label} value={typed} onChange={setTyped} />}
+          {change.error === null ? null : <Failure error={change.error} planning={false} />}
+        </DialogBody>
+        <DialogFooter>
+          <Button ref={way} look="quiet" onClick={onClose} disabled={change.isPending}>
+            {text.cancel}
+          </Button>
+          {asks ? (
+            <Button type="submit" look="primary">
+              {plan.error === null ? shardsText.plan.show : text.tryAgain}
+            </Button>
+          ) : (
+            <Button type="submit" look={danger ? 'danger' : 'primary'} aria-disabled={!may}>
+              {change.isPending ? words.submitting : words.submit}
+            </Button>
+          )}
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}
+
+interface Planning {
+  /** The plan; null if it was not requested, is still loading, or cannot be made. */
+  readonly data: Extract<ShardOutcome, { readonly plan: true }> | null;
+  readonly loading: boolean;
+  readonly error: Error | null;
+  readonly show: () => void;
+}
+
+/** Returns the plan of the current request. */
+function usePlan({ request, onAsk, plain = false, epoch }: ChangeDialogProps): Planning {
+  const { reader } = useConsole();
+  const [asked, setAsked] = useState<string | null>(onAsk === null && !plain ? (request?.id ?? null) : null);
+  const wanted = request !== null && asked === request.id;
+  const { data, error, isFetching, refetch } = useQuery({
+    queryKey: ['shard-plan', request?.id ?? '', epoch],
+    queryFn: async ({ signal }) => {
+      if (request === null) return null;
+      return (await request.ask(reader.client.shards, { dryRun: true, idempotencyKey: null, timeoutMs: CHANGE_MS, signal })).data;
+    },
+    enabled: wanted,
+    staleTime: 0,
+    gcTime: 0,
+    retry: false,
+    refetchOnWindowFocus: false,
+  });
+  return {
+    data: wanted && !isFetching && data?.plan === true ? data : null,
+    loading: wanted && isFetching,
+    error: wanted && !isFetching ? error : null,
+    show: () => {
+      if (request === null) onAsk?.();
+      else if (wanted) void refetch();
+      else setAsked(request.id);
+    },
+  };
+}
+
+function PlanPart({ plan, marks }: { readonly plan: Planning; readonly marks: ReadonlyMap<string, Mark> }): ReactElement | null {
+  if (plan.data !== null) return <PlanView plan={plan.data} marks={marks} />;
+  if (plan.error !== null) return <Failure error={plan.error} planning />;
+  if (!plan.loading) return null;
+  return (
+    <output aria-label={shardsText.plan.loading} className="block">
+      <SkeletonLines lines={3} />
+    </output>
+  );
+}
+
+/** Makes the change. A repeated request keeps its idempotency key, so it never makes the change twice, even if an answer was lost. */
+function useChange(request: ShardRequest | null, done: string, onDone: () => void) {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const sent = useRef<{ readonly id: string; readonly idempotencyKey: string } | null>(null);
+  return useMutation({
+    mutationFn: async () => {
+      if (request === null) throw new TypeError('there is nothing to ask for');
+      if (sent.current?.id !== request.id) sent.current = { id: request.id, idempotencyKey: systemEnvironment.uniqueId() };
+      return request.ask(reader.client.shards, { idempotencyKey: sent.current.idempotencyKey, timeoutMs: CHANGE_MS });
+    },
+    onSuccess: () => {
+      void queries.invalidateQueries({ queryKey: keys.registry() });
+      void queries.invalidateQueries({ queryKey: ['placement'] });
+      toast({ title: done, look: 'ok' });
+      onDone();
+    },
+    onError: (error) => {
+      // A refused request may succeed later, so the next attempt gets a new idempotency key.
+      if (outcomeOf(error).kind === 'refused') sent.current = null;
+    },
+  });
+}
+
+function Failure({ error, planning }: { readonly error: Error; readonly planning: boolean }): ReactElement {
+  const words = shardsText.plan;
+  const unknown = !planning && outcomeOf(error).kind === 'unknown';
+  const problem = error instanceof ConfmanError ? error.problem : null;
+  if (unknown)
+    return (
+      <Notice look="warn" live="assertive" title={words.unknownTitle}>
+        {words.unknown}
+      </Notice>
+    );
+  return (
+    <Notice look="bad" live="assertive" title={problem?.title ?? (planning ? words.failedTitle : words.failed)}>
+      {sentence(error.message)}
+    </Notice>
+  );
+}
+
+function sentence(message: string): string {
+  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`;
+}

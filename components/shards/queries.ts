@@ -1,0 +1,71 @@
+import { queryOptions } from '@tanstack/react-query';
+import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
+import type { Registry } from '../../lib/contract/schemas/shards.ts';
+import { keys } from '../shell/queries/keys.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import { failuresOf } from '../shell/queries/retry.ts';
+
+/** Interval between reads while a move is under way, in case the event stream is lost. */
+const BUSY_MS = 2_000;
+/** Interval between reads otherwise, in case the event stream is lost. */
+const IDLE_MS = 30_000;
+
+/** Whether a move or another change is under way. */
+function isBusy({ moves, groups }: Registry): boolean {
+  return moves.some(({ phase }) => phase === 'announced') || groups.some(({ state }) => state === 'retiring');
+}
+
+/** Query for the groups, routes, partitions and moves. They are read more often while a change is under way. */
+export function registryQuery(reader: Reader) {
+  return queryOptions({
+    queryKey: keys.registry(),
+    queryFn: ({ client, queryKey, signal }) => reader.client.shards.registry({ ...reader.options(failuresOf(client, queryKey)), signal }),
+    refetchInterval: ({ state }) => (state.data !== undefined && isBusy(state.data.data) ? BUSY_MS : IDLE_MS),
+  });
+}
+
+/** Query for the group of a namespace, and the reason. */
+export function placementQuery(reader: Reader, namespace: string) {
+  return queryOptions({
+    queryKey: keys.placement(namespace),
+    queryFn: ({ client, queryKey, signal }) =>
+      reader.client.shards.placement(namespace, { ...reader.options(failuresOf(client, queryKey)), signal }),
+  });
+}
+
+/** Times of a finished move, taken from the audit. */
+export interface MoveTimes {
+  /** Time of its end, in milliseconds since 1970. */
+  readonly doneAtMs: number;
+  /** Time from the fence to the registry entry with the new group; null if the fence is no longer in the audit. */
+  readonly fenceMs: number | null;
+}
+
+const ACTIONS: readonly AuditAction[] = ['range.fenced', 'move.completed'];
+const EVENTS_PER_ACTION = 100;
+
+/** Query for the end and fence time of finished moves, by move. */
+export function moveTimesQuery(reader: Reader) {
+  return queryOptions({
+    queryKey: keys.moveTimes(),
+    queryFn: async ({ client, queryKey, signal }): Promise<Readonly<Record<string, MoveTimes>>> => {
+      const options = { ...reader.options(failuresOf(client, queryKey)), limit: EVENTS_PER_ACTION, signal };
+      const pages = await Promise.all(ACTIONS.map((action) => reader.client.audit({ ...options, action }).page()));
+      return moveTimesOf(pages.flatMap(({ data }) => data.items));
+    },
+  });
+}
+
+/** Computes the times of moves from their audit events. The messages of these events begin with the name of the move. */
+export function moveTimesOf(events: readonly Pick<AuditEvent, 'action' | 'message' | 'time'>[]): Readonly<Record<string, MoveTimes>> {
+  const fenced = new Map<string, number>();
+  for (const { action, message, time } of events) if (action === 'range.fenced') fenced.set(message, Date.parse(time));
+  const times: Record<string, MoveTimes> = {};
+  for (const { action, message, time } of events) {
+    const move = message.split(' ')[0] ?? '';
+    if (action !== 'move.completed' || move === '') continue;
+    const fencedAtMs = fenced.get(move);
+    times[move] = { doneAtMs: Date.parse(time), fenceMs: fencedAtMs === undefined ? null : Math.max(0, Date.parse(time) - fencedAtMs) };
+  }
+  return times;
+}

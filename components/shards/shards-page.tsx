@@ -1,0 +1,266 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { Plus } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { Suspense, useMemo, useState } from 'react';
+import { useAddress } from '../shell/navigation/use-address.ts';
+import { shardsText } from '../catalogue/shards.ts';
+import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
+import { FinishedMovesTable } from './finished-moves-table.tsx';
+import { GroupsTable } from './groups-table.tsx';
+import type { Mark } from './marks.ts';
+import { marksOf } from './marks.ts';
+import { MovesList } from './moves-list.tsx';
+import { RoutesTable } from './routes-table.tsx';
+import { isAlone, underWay } from './preconditions.ts';
+import { Button } from '../ui/button.tsx';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { Notice } from '../ui/notice.tsx';
+import { Page, Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { namespaceFault } from '../../lib/contract/names.ts';
+import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import type { Registry } from '../../lib/contract/schemas/shards.ts';
+import { moveTimesQuery, placementQuery, registryQuery } from './queries.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { useLive } from '../shell/live/live-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import type { FirstFailure } from '../shell/reads/read-state.ts';
+import { readState } from '../shell/reads/read-state.ts';
+import { useMayAct } from '../shell/use-may-act.ts';
+import type { ShardWork } from './shard-dialog.tsx';
+import { MapPanel } from './map-panel.tsx';
+import { PlacementPanel } from './placement-panel.tsx';
+
+const ShardDialog = lazyPart(async () => (await import('./shard-dialog.tsx')).ShardDialog);
+
+/** Level of the cluster that is needed for groups. */
+const LEVEL = 2;
+const NO_MARKS: ReadonlyMap<string, Mark> = new Map();
+
+/** Page that shows which group stores which namespaces, what is moving, and which changes are possible. */
+export function ShardsPage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
+  const { reader, session } = useConsole();
+  const { status } = useLive();
+  const { query: address } = useAddress();
+  const mayAct = useMayAct();
+  const [work, setWork] = useState<ShardWork | null>(null);
+  const options = registryQuery(reader);
+  const read = useQuery({ ...options, enabled: session.scope === null });
+  const state = readState(read, session.scope === null ? failure : null);
+  const registry = read.data?.data ?? null;
+  const groups = registry?.groups;
+  const marks = useMemo(() => (groups === undefined ? NO_MARKS : marksOf(groups)), [groups]);
+  const asked = address.get('namespace');
+  const namespace = asked !== null && namespaceFault(asked) === null ? asked : null;
+  const alone = registry !== null && isAlone(registry);
+  return (
+    <Page
+      title={shardsText.title}
+      lead={shardsText.lead}
+      beside={
+        registry === null || read.data === undefined ? null : (
+          <>
+            <FreshnessBadge read={read.data.meta} />
+            <span className="tnum text-xs text-ink-faint" title={shardsText.epochMeaning}>
+              {shardsText.epoch(registry.epoch)}
+            </span>
+          </>
+        )
+      }
+      actions={
+        registry === null || !mayAct || alone ? null : (
+          <Button look="primary" onClick={() => setWork({ kind: 'create' })}>
+            <Plus aria-hidden />
+            {shardsText.groups.create}
+          </Button>
+        )
+      }
+    >
+      <div className="flex flex-col gap-4">
+        <div className="empty:hidden">
+          <ReadNotices state={state} queryKey={options.queryKey} data={read.data} />
+        </div>
+        {session.scope === null ? null : (
+          <Notice look="info" title={shardsText.notYours.scopedTitle}>
+            {shardsText.notYours.scoped}
+          </Notice>
+        )}
+        {registry !== null ? (
+          <Content registry={registry} alone={alone} marks={marks} namespace={namespace} mayAct={mayAct} onWork={setWork} />
+        ) : state.failure === null && session.scope === null ? (
+          <Panel>
+            <SkeletonLines lines={8} />
+          </Panel>
+        ) : null}
+        {registry === null ? <PlacementPanel namespace={namespace} marks={marks} /> : null}
+      </div>
+      {work === null || registry === null ? null : (
+        <Suspense>
+          <ShardDialog
+            work={work}
+            registry={registry}
+            nodes={status?.nodes.map(({ id }) => id) ?? []}
+            marks={marks}
+            onClose={() => setWork(null)}
+          />
+        </Suspense>
+      )}
+    </Page>
+  );
+}
+
+interface ContentProps {
+  readonly registry: Registry;
+  readonly alone: boolean;
+  readonly marks: ReadonlyMap<string, Mark>;
+  readonly namespace: string | null;
+  readonly mayAct: boolean;
+  readonly onWork: (work: ShardWork) => void;
+}
+
+function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentProps): ReactElement {
+  const { reader } = useConsole();
+  const { status } = useLive();
+  const times = useQuery(moveTimesQuery(reader));
+  const placement = useQuery({ ...placementQuery(reader, namespace ?? ''), enabled: namespace !== null });
+  const moving = underWay(registry) !== null;
+  const found = namespace !== null && placement.data?.data.by !== 'prefix' ? (placement.data?.data.partition ?? null) : null;
+  return (
+    <>
+      {mayAct && !moving ? null : <p className="text-sm text-ink-soft">{mayAct ? shardsText.notYours.moving : shardsText.notYours.key}</p>}
+      {registry.moves.length === 0 ? null : (
+        <Panel title={shardsText.moves.title}>
+          <MovesList
+            registry={registry}
+            status={status}
+            marks={marks}
+            actions={
+              mayAct
+                ? {
+                    onAbort: (move) => onWork({ kind: 'abort', move }),
+                    onRetry: () => onWork({ kind: 'retry' }),
+                    onStay: (move) => onWork({ kind: 'stay', move }),
+                    disabled: moving,
+                  }
+                : null
+            }
+          />
+        </Panel>
+      )}
+      {alone ? (
+        <Alone raises={status !== null && status.cluster.level < LEVEL} onCreate={mayAct ? () => onWork({ kind: 'create' }) : null} />
+      ) : null}
+      <GroupsPanel registry={registry} status={status} marks={marks} onWork={mayAct && !alone ? onWork : null} />
+      <PlacementPanel namespace={namespace} marks={marks} />
+      {alone ? null : (
+        <>
+          <MapPanel registry={registry} marks={marks} found={found} onWork={mayAct ? onWork : null} moving={moving} />
+          <RoutesPanel registry={registry} marks={marks} moving={moving} onWork={mayAct ? onWork : null} />
+        </>
+      )}
+      {registry.ledger.length === 0 ? null : (
+        <Panel title={shardsText.done.title} flush>
+          <FinishedMovesTable ledger={registry.ledger} marks={marks} times={times.data ?? {}} />
+        </Panel>
+      )}
+    </>
+  );
+}
+
+interface GroupsPanelProps {
+  readonly registry: Registry;
+  readonly status: ClusterStatus | null;
+  readonly marks: ReadonlyMap<string, Mark>;
+  /** Opens the dialog of a change; null if the reader may not make changes, or none are possible. */
+  readonly onWork: ((work: ShardWork) => void) | null;
+}
+
+function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProps): ReactElement {
+  const ended = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
+  const retiring = registry.groups.some(({ state }) => state === 'retiring');
+  return (
+    <Panel title={shardsText.groups.title} flush>
+      <GroupsTable
+        registry={registry}
+        status={status}
+        marks={marks}
+        onRetire={onWork === null ? null : (group) => onWork({ kind: 'retire', group })}
+      />
+      {retiring || ended.length > 0 ? (
+        <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
+          {retiring ? `${shardsText.groups.retiring} ` : null}
+          {ended.length === 0 ? null : shardsText.groups.ended(ended)}
+        </p>
+      ) : null}
+    </Panel>
+  );
+}
+
+interface RoutesPanelProps {
+  readonly registry: Registry;
+  readonly marks: ReadonlyMap<string, Mark>;
+  /** Whether another change has to end first. */
+  readonly moving: boolean;
+  /** Opens the dialog of a change; null if the reader may not make changes. */
+  readonly onWork: ((work: ShardWork) => void) | null;
+}
+
+function RoutesPanel({ registry: { routes }, marks, moving, onWork }: RoutesPanelProps): ReactElement {
+  return (
+    <Panel
+      title={shardsText.routes.title}
+      flush
+      actions={
+        onWork === null ? undefined : (
+          <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'route', route: null })}>
+            <Plus aria-hidden />
+            {shardsText.routes.add}
+          </Button>
+        )
+      }
+    >
+      {routes.length === 0 ? (
+        <p className="px-4 pt-3 text-sm">{shardsText.routes.empty}</p>
+      ) : (
+        <RoutesTable
+          routes={routes}
+          marks={marks}
+          actions={
+            onWork === null
+              ? null
+              : {
+                  onMove: (route) => onWork({ kind: 'route', route }),
+                  onRemove: (route) => onWork({ kind: 'unroute', route }),
+                  disabled: moving,
+                }
+          }
+        />
+      )}
+      <p className="px-4 py-2.5 text-xs text-ink-faint">{shardsText.routes.hint}</p>
+    </Panel>
+  );
+}
+
+/** Explains the purpose of groups while there is only one. */
+function Alone({ raises, onCreate }: { readonly raises: boolean; readonly onCreate: (() => void) | null }): ReactElement {
+  const words = shardsText.one;
+  return (
+    <Panel title={words.title}>
+      <div className="flex max-w-3xl flex-col gap-2 text-sm text-ink-soft">
+        <p>{words.body}</p>
+        <p>{words.when}</p>
+        <p>
+          {words.cost} {raises ? words.level : null}
+        </p>
+        {onCreate === null ? null : (
+          <Button className="mt-1 self-start" onClick={onCreate}>
+            <Plus aria-hidden />
+            {words.create}
+          </Button>
+        )}
+      </div>
+    </Panel>
+  );
+}

@@ -1,0 +1,190 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import type { ReactElement, ReactNode } from 'react';
+import { createContext, useContext, useEffect, useMemo, useRef, useState } from 'react';
+import { createClient } from '../../lib/client/create-client.ts';
+import { Session } from '../../lib/client/session.ts';
+import type { Notice } from '../../lib/client/types.ts';
+import type { Session as SignedIn } from '../../lib/contract/schemas/access.ts';
+import { forwardingReads } from './reads/leader-reads.ts';
+import type { Reader } from './queries/reader.ts';
+import type { ReadingChoice } from './reads/token-cookie.ts';
+import { encodeReadingCookie, readingCookieName } from './reads/token-cookie.ts';
+import { nodeBehind, setNodeBehind } from './reads/node-behind.ts';
+import { SignInWhenEnded } from './sign-in/sign-in-when-ended.tsx';
+import { browserSlots, cookieSlot, tokenStorage } from './reads/token-storage.ts';
+import { watchSession } from './sign-in/watch-session.ts';
+
+/** Maximum waiting time of the first attempt. It is short, so that the page can soon show what it waits for. Later attempts wait longer. */
+const FIRST_WAIT_MS = 300;
+const WAIT_MS = 1500;
+/** Maximum waiting time of a linearizable read, which needs an answer from a quorum. */
+const QUORUM_WAIT_MS = 5000;
+
+export type Dropped = Extract<Notice, { type: 'version-dropped' }>;
+
+export interface Console {
+  readonly clusterId: string;
+  readonly clusterName: string;
+  /** Command that starts Confman: `./confman` in a checkout, and `confman` if it is installed. */
+  readonly command: string;
+  readonly nonce: string;
+  readonly session: SignedIn;
+  readonly reader: Reader;
+  /** Lets the leader answer all reads, including those that are waiting, until this node has caught up. */
+  readonly readFromLeader: (node: string) => Promise<void>;
+  readonly choice: ReadingChoice;
+  readonly setChoice: (choice: ReadingChoice) => void;
+  /** Versions that this cluster has refused. The reader has not been told yet. */
+  readonly dropped: readonly Dropped[];
+  readonly dismissDropped: () => void;
+  /** Adds versions that the server's render has dropped. */
+  readonly takeDropped: (dropped: readonly Dropped[]) => void;
+}
+
+const Context = createContext<Console | null>(null);
+
+/** Returns the client, the session and the settings that all pages of the console need. */
+export function useConsole(): Console {
+  const console = useContext(Context);
+  if (console === null) throw new Error('useConsole is for pages below the console layout');
+  return console;
+}
+
+export interface ConsoleProviderProps {
+  readonly clusterId: string;
+  readonly clusterName: string;
+  readonly command: string;
+  readonly nonce: string;
+  readonly session: SignedIn;
+  readonly choice: ReadingChoice;
+  readonly children: ReactNode;
+}
+
+export function ConsoleProvider({
+  clusterId,
+  clusterName,
+  command,
+  nonce,
+  session,
+  choice: firstChoice,
+  children,
+}: ConsoleProviderProps): ReactElement {
+  const queries = useQueryClient();
+  const [dropped, setDropped] = useState<readonly Dropped[]>([]);
+  const [choice, setChoice] = useState(firstChoice);
+  const choiceNow = useRef(choice);
+  const [hasEnded, setEnded] = useState(false);
+
+  // The server renders these components too, but reads nothing through them. It has no place to store a token.
+  const client = useMemo(
+    () =>
+      createClient({
+        endpoints: [''],
+        source: 'console',
+        session: typeof document === 'undefined' ? new Session() : Session.over(tokenStorage(browserSlots(clusterId))),
+        retry: { attemptsMax: 4 },
+        timeouts: { totalMs: 12_000 },
+        fetch: watchSession(
+          forwardingReads(
+            async (url, init) => fetch(url, init),
+            () => nodeBehind(clusterId) !== null,
+          ),
+          () => setEnded(true),
+        ),
+        onNotice: (notice) => {
+          if (notice.type === 'version-dropped') setDropped((before) => [...before, notice]);
+        },
+      }),
+    [clusterId],
+  );
+
+  useEffect(() => shareToken(client.session, clusterId), [client, clusterId]);
+
+  // Answers from the server's render count as seen. Each token is observed only once. Otherwise every event of a query could bring back
+  // versions that the session has dropped after a restore, because they are still in the cache.
+  useEffect(() => {
+    const seen = new WeakMap<object, string>();
+    return queries.getQueryCache().subscribe(({ query }) => {
+      const token = (query.state.data as { readonly meta?: { readonly token?: string | null } } | undefined)?.meta?.token;
+      if (typeof token !== 'string' || seen.get(query) === token) return;
+      seen.set(query, token);
+      client.session.observe(token);
+    });
+  }, [queries, client]);
+
+  const value = useMemo((): Console => {
+    return {
+      clusterId,
+      clusterName,
+      command,
+      nonce,
+      session,
+      choice,
+      reader: {
+        client,
+        options: (failures) => {
+          const { mode, node } = choiceNow.current;
+          const options = { restricted: 'omit', ...(mode === 'session' ? {} : { consistency: mode }) } as const;
+          if (nodeBehind(clusterId) !== null) return options;
+          const maxWaitMs = mode === 'linearizable' ? QUORUM_WAIT_MS : failures === 0 ? FIRST_WAIT_MS : WAIT_MS;
+          return { ...options, maxWaitMs, node: node ?? undefined };
+        },
+      },
+      readFromLeader: async (node) => {
+        setNodeBehind(clusterId, node);
+        const waiting = queries.getQueryCache().findAll({ fetchStatus: 'fetching' });
+        // Waiting reads are cancelled first. Otherwise they would be used instead of the new ones.
+        await Promise.all(waiting.map(({ queryKey }) => queries.cancelQueries({ queryKey, exact: true })));
+        await Promise.all(waiting.map(({ queryKey }) => queries.refetchQueries({ queryKey, exact: true })));
+      },
+      setChoice: (next) => {
+        cookieSlot(readingCookieName(clusterId)).write(encodeReadingCookie(next));
+        setNodeBehind(clusterId, null);
+        choiceNow.current = next;
+        setChoice(next);
+        void queries.invalidateQueries();
+      },
+      dropped,
+      dismissDropped: () => setDropped([]),
+      takeDropped: (more) => {
+        // `drop` returns null if the session no longer contains the history, so the reader is told only once.
+        const news = more.filter(({ history }) => client.session.drop(history) !== null);
+        if (news.length > 0) setDropped((before) => [...before, ...news]);
+      },
+    };
+  }, [clusterId, clusterName, command, nonce, session, choice, client, queries, dropped]);
+
+  return (
+    <Context value={value}>
+      <SignInWhenEnded hasEnded={hasEnded} onDone={() => setEnded(false)}>
+        {children}
+      </SignInWhenEnded>
+    </Context>
+  );
+}
+
+/**
+ * Merges the versions that other tabs have seen into the session: at once if the tabs can communicate, and whenever this tab becomes
+ * visible.
+ */
+function shareToken(session: Session, clusterId: string): () => void {
+  const slots = browserSlots(clusterId);
+  const takeUp = (): void => {
+    const state = tokenStorage(slots).load();
+    if (state !== null) session.observe(state.token);
+  };
+  const onStorage = (event: StorageEvent): void => {
+    if (event.key === null || event.key.endsWith(clusterId)) takeUp();
+  };
+  const onVisible = (): void => {
+    if (document.visibilityState === 'visible') takeUp();
+  };
+  window.addEventListener('storage', onStorage);
+  document.addEventListener('visibilitychange', onVisible);
+  return () => {
+    window.removeEventListener('storage', onStorage);
+    document.removeEventListener('visibilitychange', onVisible);
+  };
+}

@@ -1,0 +1,56 @@
+import { QueryClient } from '@tanstack/react-query';
+import { expect, test, vi } from 'vitest';
+import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import { keys } from '../queries/keys.ts';
+import { catchUp } from './catch-up.ts';
+import type { LiveHooks } from './live-stream.ts';
+import { LiveStream } from './live-stream.ts';
+
+const at = (index: number): string => `0123abcd.89abcdef/5:${index}`;
+const event = (name: string, id: string | null): ConsoleEvent => ({ type: 'event', event: name, id, data: { changes: [] } });
+
+/** Creates a tab of a browser. If it holds the stream, the stream contains the given events and then stays open. */
+function tab(said: readonly ConsoleEvent[], signal: AbortSignal) {
+  const hooks = { onStart: vi.fn<LiveHooks['onStart']>(), onGap: vi.fn<LiveHooks['onGap']>(), onEvent: vi.fn<LiveHooks['onEvent']>() };
+  async function* events(): AsyncGenerator<ConsoleEvent> {
+    yield* said;
+    await new Promise((resolve) => {
+      signal.addEventListener('abort', resolve, { once: true });
+    });
+  }
+  const stream = new LiveStream({ events } as unknown as ConfmanClient, 'tabs-of-a-test', null, 0, hooks);
+  return { hooks, stream, ended: stream.run(signal) };
+}
+
+test('every tab learns from which state on it hears of all changes, once', async () => {
+  const ending = new AbortController();
+  const first = tab([{ type: 'connected', endpoint: '' }, event('bookmark', at(7)), event('change', at(9))], ending.signal);
+  await vi.waitFor(() => expect(first.hooks.onEvent).toHaveBeenCalledTimes(2));
+  const second = tab([], ending.signal);
+  await vi.waitFor(() => expect(second.stream.state().connection).toBe('live'));
+  await vi.waitFor(() => expect(second.hooks.onStart.mock.calls).toEqual([[at(9)]]));
+  expect(first.hooks.onStart.mock.calls).toEqual([[at(7)]]);
+  expect(first.hooks.onGap).not.toHaveBeenCalled();
+  ending.abort();
+  await Promise.all([first.ended, second.ended]);
+});
+
+test('what was read before the stream began is read again, and nothing else', () => {
+  const queries = new QueryClient();
+  const read = (index: number) => ({ data: {}, meta: { token: at(index) } });
+  const [old, current, audit] = [keys.entry('a', 'old'), keys.namespaces(), keys.audit({})];
+  queries.setQueryData(old, read(6));
+  queries.setQueryData(current, { pages: [read(7)] });
+  queries.setQueryData(audit, { pages: [read(6)] });
+  queries.setQueryData(keys.latest(), read(6));
+  const stale = (): readonly unknown[] =>
+    queries
+      .getQueryCache()
+      .findAll({ predicate: ({ state }) => state.isInvalidated })
+      .map(({ queryKey }) => queryKey);
+  catchUp(queries, at(6));
+  expect(stale()).toEqual([]);
+  catchUp(queries, at(7));
+  expect(stale()).toEqual([old, keys.latest()]);
+});

@@ -1,0 +1,188 @@
+import type { Sample } from './lag-samples.ts';
+import { sampleOf, withSample } from './lag-samples.ts';
+import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import { runInElectedTab } from './tab-election.ts';
+
+/** Pause before a refused stream is requested again. */
+const REFUSED_MS = 5_000;
+
+/** Messages between the tabs: the events of the shared stream, and the request of a new tab for the current state. */
+export type LiveMessage =
+  | { readonly type: 'hello' }
+  | ({ readonly type: 'connection' } & Pick<LiveState, 'connection' | 'partial'>)
+  /** Every change after this state is reported. */
+  | { readonly type: 'from'; readonly token: string }
+  | { readonly type: 'event'; readonly event: string; readonly data: unknown };
+
+export interface LiveState {
+  readonly connection: 'connecting' | 'live' | 'lost';
+  /** Whether the stream contains only the status. Changes and audit events are missing while some group cannot be reached. */
+  readonly partial: boolean;
+  readonly status: ClusterStatus | null;
+  /** Time when the status arrived; null if there is none. */
+  readonly statusAtMs: number | null;
+  /** Lag of the replicas in the last minutes. */
+  readonly samples: readonly Sample[];
+}
+
+export interface LiveHooks {
+  /** Called once, when this tab starts to receive every change after the state in the token. */
+  readonly onStart: (token: string) => void;
+  /** Called if changes may have been missed, because the connection was interrupted, or there were too many of them. */
+  readonly onGap: () => void;
+  readonly onEvent: (event: string, data: unknown) => void;
+}
+
+/**
+ * The event stream of this browser. Browsers allow only six connections per host, so one tab holds the connection and passes the events to
+ * the others. When it is closed, another tab takes over.
+ */
+export class LiveStream {
+  #state: LiveState;
+  readonly #listeners = new Set<() => void>();
+  readonly #hearers = new Set<LiveHooks['onEvent']>();
+  readonly #client: ConfmanClient;
+  readonly #name: string;
+  readonly #hooks: LiveHooks;
+  #channel: BroadcastChannel | null = null;
+  #holdsStream = false;
+  /** Whether the stream has reported the state from which it contains all changes. */
+  #whole = false;
+  /** State up to which the stream has reported all changes; null before it has begun. */
+  #toldUpTo: string | null = null;
+  /** Whether this tab knows the state from which it receives all changes. */
+  #started = false;
+
+  constructor(client: ConfmanClient, name: string, first: ClusterStatus | null, nowMs: number, hooks: LiveHooks) {
+    this.#client = client;
+    this.#name = name;
+    this.#hooks = hooks;
+    this.#state = {
+      connection: 'connecting',
+      partial: false,
+      status: first,
+      statusAtMs: first === null ? null : nowMs,
+      samples: first === null ? [] : [sampleOf(first, nowMs)],
+    };
+  }
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  };
+
+  /** Passes every event to `hearer` until the returned function is called. */
+  listen(hearer: LiveHooks['onEvent']): () => void {
+    this.#hearers.add(hearer);
+    return () => void this.#hearers.delete(hearer);
+  }
+
+  readonly state = (): LiveState => this.#state;
+
+  /** Receives events until the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    if (typeof BroadcastChannel !== 'undefined') {
+      const channel = new BroadcastChannel(this.#name);
+      this.#channel = channel;
+      channel.addEventListener('message', ({ data }: MessageEvent<LiveMessage>) => this.#hear(data));
+      channel.postMessage({ type: 'hello' } satisfies LiveMessage);
+      signal.addEventListener('abort', () => channel.close(), { once: true });
+    }
+    await runInElectedTab(this.#name, signal, (turn) => this.#hold(turn));
+  }
+
+  async #hold(signal: AbortSignal): Promise<void> {
+    this.#holdsStream = true;
+    while (!signal.aborted) {
+      try {
+        for await (const event of this.#client.events({ topics: ['cluster', 'changes', 'audit', 'moves', 'readers', 'requests'], signal }))
+          this.#take(event);
+      } catch {
+        if (signal.aborted) break;
+        // The stream was refused, for example because the session has ended. The page tries again, because the reader may sign in again
+        // without leaving it.
+        this.#tell({ type: 'connection', connection: 'lost', partial: false });
+        await rest(REFUSED_MS, signal);
+      }
+    }
+    this.#holdsStream = false;
+  }
+
+  #take(event: ConsoleEvent): void {
+    switch (event.type) {
+      case 'connected':
+        this.#whole = false;
+        this.#tell({ type: 'connection', connection: 'live', partial: false });
+        return;
+      case 'disconnected':
+        this.#tell({ type: 'connection', connection: 'lost', partial: false });
+        return;
+      case 'event':
+        // A stream with all changes begins with a bookmark.
+        if (event.event === 'bookmark') this.#whole = true;
+        if (this.#state.partial === this.#whole) this.#tell({ type: 'connection', connection: 'live', partial: !this.#whole });
+        if (event.id !== null) this.#toldUpTo = event.id;
+        if (event.event === 'bookmark' && event.id !== null) this.#tell({ type: 'from', token: event.id });
+        this.#tell({ type: 'event', event: event.event, data: event.data });
+    }
+  }
+
+  /** Handles a message in this tab, and sends it to the others. */
+  #tell(message: LiveMessage): void {
+    this.#channel?.postMessage(message);
+    this.#hear(message);
+  }
+
+  #hear(message: LiveMessage): void {
+    switch (message.type) {
+      case 'hello':
+        if (!this.#holdsStream) return;
+        this.#channel?.postMessage({
+          type: 'connection',
+          connection: this.#state.connection,
+          partial: this.#state.partial,
+        } satisfies LiveMessage);
+        if (this.#state.status !== null)
+          this.#channel?.postMessage({ type: 'event', event: 'cluster', data: this.#state.status } satisfies LiveMessage);
+        if (this.#toldUpTo !== null) this.#channel?.postMessage({ type: 'from', token: this.#toldUpTo } satisfies LiveMessage);
+        return;
+      case 'from':
+        if (this.#started) return;
+        this.#started = true;
+        this.#hooks.onStart(message.token);
+        return;
+      case 'connection': {
+        const recovered = this.#state.connection === 'lost' && message.connection === 'live';
+        this.#set({ ...this.#state, connection: message.connection, partial: message.partial });
+        if (recovered) this.#hooks.onGap();
+        return;
+      }
+      case 'event':
+        if (message.event === 'cluster') this.#takeStatus(message.data as ClusterStatus);
+        // There were more changes than the node remembers for a stream.
+        if (message.event === 'compacted') this.#hooks.onGap();
+        this.#hooks.onEvent(message.event, message.data);
+        for (const hearer of this.#hearers) hearer(message.event, message.data);
+    }
+  }
+
+  #takeStatus(status: ClusterStatus): void {
+    const nowMs = Date.now();
+    this.#set({ ...this.#state, status, statusAtMs: nowMs, samples: withSample(this.#state.samples, sampleOf(status, nowMs)) });
+  }
+
+  #set(state: LiveState): void {
+    this.#state = state;
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+/** Resolves after some time, or when the signal aborts. */
+function rest(ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, ms);
+    signal.addEventListener('abort', () => (clearTimeout(timer), resolve()), { once: true });
+  });
+}

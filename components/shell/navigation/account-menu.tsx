@@ -1,0 +1,39 @@
+'use client';
+
+import { CircleUserRound } from 'lucide-react';
+import type { ReactElement } from 'react';
+import type { Session } from '../../../lib/contract/schemas/access.ts';
+import { text } from '../../catalogue.ts';
+import { Button } from '../../ui/button.tsx';
+import { OnDemand } from '../../ui/on-demand.tsx';
+
+export type ThemeName = 'light' | 'dark' | 'system';
+
+export interface AccountMenuProps {
+  readonly session: Session;
+  readonly theme: ThemeName;
+  readonly onTheme: (theme: ThemeName) => void;
+  readonly onSignOut: () => void;
+  /** Signs out here and at the provider whose account was used to sign in. */
+  readonly onSignOutAtProvider: () => void;
+}
+
+const load = () => import('./account-menu-popup.tsx');
+
+/** Menu that shows who is signed in. It changes the theme and signs out. */
+export function AccountMenu(props: AccountMenuProps): ReactElement {
+  const { key, role } = props.session;
+  return (
+    <OnDemand
+      kind="menu"
+      load={load}
+      popup={props}
+      trigger={
+        <Button look="quiet" aria-label={text.account.open(key.name)} title={text.account.roles[role]}>
+          <CircleUserRound aria-hidden />
+          <span className="max-w-40 truncate max-sm:hidden">{key.name}</span>
+        </Button>
+      }
+    />
+  );
+}

@@ -1,0 +1,35 @@
+'use client';
+
+import { Menu } from 'lucide-react';
+import type { ReactElement, ReactNode } from 'react';
+import type { Role } from '../../../lib/contract/model.ts';
+import { text } from '../../catalogue.ts';
+import { Button } from '../../ui/button.tsx';
+import { OnDemand } from '../../ui/on-demand.tsx';
+
+export interface NavDrawerProps {
+  readonly path: string;
+  readonly role: Role;
+  /** Number of change requests that wait for the user. */
+  readonly inbox: ReactNode;
+  readonly clusterName: string;
+  readonly clusterId: string;
+}
+
+const load = () => import('./nav-drawer-popup.tsx');
+
+/** Navigation for narrow screens, where the bar has no room for it. */
+export function NavDrawer(props: NavDrawerProps): ReactElement {
+  return (
+    <OnDemand
+      kind="dialog"
+      load={load}
+      popup={props}
+      trigger={
+        <Button look="quiet" size="icon" className="-ml-2 lg:hidden" aria-label={text.openMenu}>
+          <Menu aria-hidden />
+        </Button>
+      }
+    />
+  );
+}

@@ -1,0 +1,39 @@
+'use client';
+
+import { Search } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { text } from '../../catalogue.ts';
+import { Button } from '../../ui/button.tsx';
+import { Kbd } from '../../ui/kbd.tsx';
+import { usePageKeys } from '../../ui/page-keys.ts';
+
+/**
+ * Button that opens the command palette. Ctrl+K also opens it from anywhere; on a Mac it is Cmd+K, because Ctrl+K is used for editing
+ * there.
+ */
+export function PaletteButton({ onOpen }: { readonly onOpen: () => void }): ReactElement {
+  usePageKeys(
+    (event) => {
+      const mac = navigator.userAgent.includes('Mac');
+      if (event.key.toLowerCase() !== 'k' || event.altKey || event.shiftKey || !(mac ? event.metaKey : event.ctrlKey)) return;
+      event.preventDefault();
+      onOpen();
+    },
+    { first: true },
+  );
+  return (
+    <Button
+      onClick={onOpen}
+      aria-label={text.palette.open}
+      aria-keyshortcuts="Control+K Meta+K"
+      aria-haspopup="dialog"
+      className="text-ink-soft max-sm:border-0 max-sm:bg-transparent max-sm:px-2 max-sm:shadow-none xl:w-52 xl:justify-start"
+    >
+      <Search aria-hidden />
+      <span className="max-sm:hidden">{text.palette.openShort}</span>
+      <span className="ml-auto max-xl:hidden">
+        <Kbd>{text.palette.shortcut}</Kbd>
+      </span>
+    </Button>
+  );
+}

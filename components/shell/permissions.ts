@@ -1,0 +1,17 @@
+'use client';
+
+import type { Role } from '../../lib/contract/model.ts';
+import { ROLES } from '../../lib/contract/model.ts';
+import { covers } from '../../lib/contract/scope.ts';
+import { useConsole } from './console-provider.tsx';
+
+/** Returns whether the reader has a role, or a higher one, in a namespace. */
+export function useMay(role: Exclude<Role, 'viewer'>, namespace: string): boolean {
+  return useMayIn()(role, namespace);
+}
+
+/** Like `useMay`, for components that deal with several namespaces. */
+export function useMayIn(): (role: Exclude<Role, 'viewer'>, namespace: string) => boolean {
+  const { grants } = useConsole().session;
+  return (role, namespace) => grants.some((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && covers(grant.scope, namespace));
+}

@@ -1,0 +1,27 @@
+'use client';
+
+import type { DehydratedState } from '@tanstack/react-query';
+import { HydrationBoundary, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement, ReactNode } from 'react';
+import { useEffect, useEffectEvent, useMemo } from 'react';
+import { onlyNewer } from './newest.ts';
+import type { Dropped } from '../console-provider.tsx';
+import { useConsole } from '../console-provider.tsx';
+
+export interface HydrateProps {
+  readonly state: DehydratedState;
+  /** Versions that the server's render has dropped. */
+  readonly dropped: readonly Dropped[];
+  readonly children: ReactNode;
+}
+
+/** Adds the data that the server has read to the cache of the page, except where the cache already has a later version. */
+export function Hydrate({ state, dropped, children }: HydrateProps): ReactElement {
+  const queries = useQueryClient();
+  const { takeDropped } = useConsole();
+  const take = useEffectEvent(takeDropped);
+  useEffect(() => take(dropped), [dropped]);
+  // Each state is compared with the cache only once, when it arrives.
+  const newer = useMemo(() => onlyNewer(state, queries), [state, queries]);
+  return <HydrationBoundary state={newer}>{children}</HydrationBoundary>;
+}

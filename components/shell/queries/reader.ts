@@ -1,0 +1,16 @@
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { ReadOptions } from '../../../lib/client/types.ts';
+
+/**
+ * How queries read: the client, and options such as mode, node and maximum wait. Server and browser each have their own reader and share
+ * the queries.
+ */
+export interface Reader {
+  readonly client: ConfmanClient;
+  /**
+   * Returns the options of one read.
+   *
+   * @param failures how often this read has failed already
+   */
+  readonly options: (failures: number) => ReadOptions;
+}

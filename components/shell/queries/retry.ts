@@ -1,0 +1,17 @@
+import type { QueryClient, QueryKey } from '@tanstack/react-query';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+
+/** Whether a read failed because the node is behind. Then it is worth repeating. */
+export function isBehind(error: unknown): boolean {
+  return isConfmanError(error, 'version-not-reached');
+}
+
+/** Repeats a read without limit if the node is behind. Other failures are not repeated here, because the client has done so already. */
+export function retryWhileBehind(_failures: number, error: unknown): boolean {
+  return isBehind(error);
+}
+
+/** Returns how often the read that is under way has failed. Each further attempt gets more time. */
+export function failuresOf(client: QueryClient, queryKey: QueryKey): number {
+  return client.getQueryState(queryKey)?.fetchFailureCount ?? 0;
+}

@@ -1,0 +1,38 @@
+import type { FetchNextPageOptions, QueryKey } from '@tanstack/react-query';
+import { hashKey } from '@tanstack/react-query';
+import { useEffect, useState } from 'react';
+
+/** The parts of an infinite query that this needs. */
+interface Pages {
+  readonly data: { readonly pages: readonly unknown[] } | undefined;
+  readonly hasNextPage: boolean;
+  readonly isFetching: boolean;
+  readonly fetchNextPage: (options?: FetchNextPageOptions) => Promise<{ readonly isFetchNextPageError: boolean }>;
+}
+
+export interface More {
+  /** Loads the next page; null if there is none. */
+  readonly load: (() => void) | null;
+  readonly isLoading: boolean;
+}
+
+/**
+ * Loads one more page of a list when the user asks for it. A change of the list makes the cache read the shown pages again, which cancels
+ * the request for the next one. It is then made once more, and never cancels such a read itself.
+ */
+export function useLoadMore(list: Pages, queryKey: QueryKey): More {
+  const { data, hasNextPage, isFetching, fetchNextPage } = list;
+  const of = hashKey(queryKey);
+  const count = data?.pages.length ?? 0;
+  const [wanted, setWanted] = useState<{ readonly of: string; readonly count: number } | null>(null);
+  const isOwed = hasNextPage && wanted?.of === of && wanted.count > count;
+  useEffect(() => {
+    if (!isOwed || isFetching) return;
+    const load = async (): Promise<void> => {
+      const { isFetchNextPageError } = await fetchNextPage({ cancelRefetch: false });
+      if (isFetchNextPageError) setWanted(null);
+    };
+    void load();
+  }, [isOwed, isFetching, fetchNextPage]);
+  return { load: hasNextPage ? () => setWanted({ of, count: count + 1 }) : null, isLoading: isOwed };
+}

@@ -1,0 +1,29 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { useId } from 'react';
+import { Notice } from '../../ui/notice.tsx';
+import { SkeletonLines } from '../../ui/skeleton.tsx';
+import type { Reader } from './reader.ts';
+import { useConsole } from '../console-provider.tsx';
+
+export interface Snapshot<T> {
+  readonly data: T | undefined;
+  /** Placeholder or error to show until the data is there. */
+  readonly notice: ReactElement | null;
+}
+
+/** Reads the data of a dialog once. It is never refetched, because edits must not change while the user reviews them. */
+export function useSnapshot<T>(
+  read: (reader: Reader) => Promise<T>,
+  placeholder: ReactElement | null = <SkeletonLines lines={3} />,
+): Snapshot<T> {
+  const { reader } = useConsole();
+  const queryKey = ['snapshot', useId()];
+  const { data, error } = useQuery({ queryKey, queryFn: async () => read(reader), staleTime: 'static', gcTime: 0 });
+  return {
+    data,
+    notice: data !== undefined ? null : error === null ? placeholder : <Notice look="bad" live="assertive" title={error.message} />,
+  };
+}

@@ -1,0 +1,33 @@
+import type { ReactElement } from 'react';
+import { restoredText } from '../../catalogue/restored.ts';
+import { Button } from '../../ui/button.tsx';
+import { Notice } from '../../ui/notice.tsx';
+import type { Dropped } from '../console-provider.tsx';
+
+/** Notice that versions which this browser has seen do not belong to the cluster, or no longer do. It is shown once. */
+export function RestoredNotice({
+  dropped,
+  onDismiss,
+}: {
+  readonly dropped: readonly Dropped[];
+  readonly onDismiss: () => void;
+}): ReactElement {
+  const versions = dropped.map(({ version }) => version).join(', ');
+  const foreign = dropped.every(({ code }) => code === 'version-of-another-cluster');
+  return (
+    <div className="px-3 pt-3 sm:px-4">
+      <Notice
+        look="warn"
+        live="assertive"
+        title={restoredText.title}
+        actions={
+          <Button size="sm" onClick={onDismiss}>
+            {restoredText.dismiss}
+          </Button>
+        }
+      >
+        {foreign ? restoredText.elsewhere(versions) : restoredText.body(versions)}
+      </Notice>
+    </div>
+  );
+}

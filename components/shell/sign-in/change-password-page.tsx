@@ -1,0 +1,74 @@
+'use client';
+
+import type { ReactElement, SubmitEvent } from 'react';
+import { useRef, useState } from 'react';
+import { signInText } from '../../catalogue/sign-in.ts';
+import { text } from '../../catalogue.ts';
+import { paths } from '../paths.ts';
+import { Button, buttonStyle } from '../../ui/button.tsx';
+import { Field, TextInput } from '../../ui/field.tsx';
+import { useFocusAtStart } from '../../ui/focus.ts';
+import { Notice } from '../../ui/notice.tsx';
+import { useHydrated } from '../../ui/use-hydrated.ts';
+import { createClient } from '../../../lib/client/create-client.ts';
+import { isConfmanError } from '../../../lib/client/errors.ts';
+import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
+
+const { change: said, invitation } = signInText;
+const SECRET = { type: 'password', maxLength: PASSWORD_CHARS_MAX, className: 'h-9' };
+
+/** Form with which a local user replaces their password. */
+export function ChangePassword(): ReactElement {
+  const hydrated = useHydrated();
+  const first = useRef<HTMLInputElement>(null);
+  const [state, setState] = useState<'editing' | 'saving' | 'saved'>('editing');
+  const [error, setError] = useState<string | null>(null);
+  useFocusAtStart(first);
+  const submit = async (event: SubmitEvent<HTMLFormElement>): Promise<void> => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    // Not trimmed: spaces belong to the password.
+    const [password, newPassword] = [form.get('password') as string, form.get('new') as string];
+    const fault = password === '' || newPassword === '' ? said.empty : newPassword === form.get('repeated') ? null : invitation.differs;
+    setError(fault);
+    if (fault !== null) return;
+    setState('saving');
+    try {
+      await createClient({ endpoints: [''] }).users.changePassword({ password, newPassword });
+      setState('saved');
+    } catch (failure) {
+      setError(isConfmanError(failure) ? (failure.status === 401 ? said.signedOut : failure.message) : text.failure.otherTitle);
+      setState('editing');
+    }
+  };
+  return (
+    <form method="post" onSubmit={(event) => void submit(event)} className="flex flex-col gap-4" noValidate>
+      {error === null ? null : (
+        <Notice look="bad" live="assertive" title={said.failed}>
+          {error}
+        </Notice>
+      )}
+      {state === 'saved' ? (
+        <Notice look="ok" live="polite" title={said.saved} />
+      ) : (
+        <>
+          <Field label={said.current}>
+            {(control) => <TextInput {...control} {...SECRET} ref={first} name="password" autoComplete="current-password" />}
+          </Field>
+          <Field label={said.next} hint={invitation.hint(PASSWORD_CHARS_MIN)}>
+            {(control) => <TextInput {...control} {...SECRET} name="new" autoComplete="new-password" />}
+          </Field>
+          <Field label={invitation.repeat}>
+            {(control) => <TextInput {...control} {...SECRET} name="repeated" autoComplete="new-password" />}
+          </Field>
+          <Button type="submit" look="primary" size="lg" disabled={!hydrated || state === 'saving'}>
+            {said.title}
+          </Button>
+        </>
+      )}
+      <a href={paths.home} className={buttonStyle({ size: 'lg' })}>
+        {said.back}
+      </a>
+    </form>
+  );
+}

@@ -1,0 +1,67 @@
+'use client';
+
+import type { ReactElement, RefObject, SubmitEvent } from 'react';
+import { useState } from 'react';
+import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
+import { signInText } from '../../catalogue/sign-in.ts';
+import { Button } from '../../ui/button.tsx';
+import { Field, fieldText, TextInput } from '../../ui/field.tsx';
+import { useHydrated } from '../../ui/use-hydrated.ts';
+
+const { invitation } = signInText;
+
+export interface PasswordFormProps {
+  /** Reference to the first field to fill in. */
+  readonly field: RefObject<HTMLInputElement | null>;
+  /** Username of an invited user, who chooses a new password. */
+  readonly invited?: string | undefined;
+  readonly pending: boolean;
+  readonly error: string | null;
+  readonly onSubmit: (credential: { username: string; password: string }) => void;
+}
+
+export function PasswordForm({ field, invited, pending, error, onSubmit }: PasswordFormProps): ReactElement {
+  const hydrated = useHydrated();
+  const [fault, setFault] = useState<string | null>(null);
+  const isNew = invited !== undefined;
+  const hint = invitation.hint(PASSWORD_CHARS_MIN);
+  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    const form = new FormData(event.currentTarget);
+    // Not trimmed: spaces belong to the password.
+    const password = form.get('password') as string;
+    const unfit = Array.from(password).length < PASSWORD_CHARS_MIN ? hint : password === form.get('repeated') ? null : invitation.differs;
+    setFault(isNew ? unfit : null);
+    if (!isNew || unfit === null) onSubmit({ username: fieldText(form, 'username'), password });
+  };
+  const secret = {
+    type: 'password',
+    maxLength: PASSWORD_CHARS_MAX,
+    autoComplete: isNew ? 'new-password' : 'current-password',
+    className: 'h-9',
+  };
+  return (
+    <form method="post" onSubmit={submit} className="flex flex-col gap-4" noValidate>
+      <Field label={signInText.username}>
+        {(control) => (
+          <TextInput
+            {...control}
+            {...(isNew ? { value: invited, readOnly: true } : { ref: field })}
+            name="username"
+            autoComplete="username"
+            autoCapitalize="none"
+            spellCheck={false}
+            className="h-9"
+          />
+        )}
+      </Field>
+      <Field label={signInText.password} hint={isNew ? hint : undefined} error={fault ?? error}>
+        {(control) => <TextInput {...control} {...secret} ref={isNew ? field : undefined} name="password" />}
+      </Field>
+      {isNew ? <Field label={invitation.repeat}>{(control) => <TextInput {...control} {...secret} name="repeated" />}</Field> : null}
+      <Button type="submit" look="primary" size="lg" disabled={!hydrated || pending}>
+        {pending ? signInText.submitting : isNew ? invitation.submit : signInText.withPassword}
+      </Button>
+    </form>
+  );
+}

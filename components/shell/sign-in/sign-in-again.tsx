@@ -1,0 +1,65 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useEffect, useEffectEvent, useRef } from 'react';
+import { sessionEndedText } from '../../catalogue/session-ended.ts';
+import { signInText } from '../../catalogue/sign-in.ts';
+import { SignInForm } from './sign-in-form.tsx';
+import { buttonStyle } from '../../ui/button.tsx';
+import { Dialog, DialogBody } from '../../ui/dialog.tsx';
+import { useConsole } from '../console-provider.tsx';
+import { useSignIn } from './use-sign-in.ts';
+import { PasswordForm } from './password-form.tsx';
+import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+
+/** Interval at which the dialog looks for a sign-in in another tab. */
+const POLL_MS = 2_000;
+
+/** Dialog for signing in without leaving the page, if the session has ended while the reader was typing. */
+export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly onDone: () => void }): ReactElement {
+  const { session, reader } = useConsole();
+  const isLocal = session.issuer === LOCAL_ISSUER;
+  const { pending, error, signIn } = useSignIn(onDone, isLocal ? signInText.wrongPassword : signInText.wrongKey);
+  const poll = useEffectEvent(async () => {
+    const now = await reader.client.signIn.whoAmI({ session: false }).catch(() => null);
+    if (now !== null) onDone();
+  });
+  useEffect(() => {
+    const look = (): void => {
+      if (!document.hidden) void poll();
+    };
+    const timer = setInterval(look, POLL_MS);
+    addEventListener('focus', look);
+    return () => {
+      clearInterval(timer);
+      removeEventListener('focus', look);
+    };
+  }, []);
+  const Form = isLocal ? PasswordForm : SignInForm;
+  const field = useRef<HTMLInputElement>(null);
+  return (
+    <Dialog
+      open={open}
+      onOpenChange={(next) => {
+        if (!next) onDone();
+      }}
+      title={sessionEndedText.title}
+      description={sessionEndedText.lead}
+      initialFocus={field}
+    >
+      <DialogBody className="flex flex-col gap-4">
+        {session.issuer !== undefined && !isLocal ? (
+          <a href="/api/v1/session/start" target="_blank" rel="noreferrer" className={buttonStyle({ look: 'plain', size: 'lg' })}>
+            {signInText.inNewTab}
+          </a>
+        ) : null}
+        <Form
+          field={field}
+          pending={pending}
+          error={error}
+          onSubmit={(credential: Parameters<typeof signIn>[0]) => void signIn(credential)}
+        />
+      </DialogBody>
+    </Dialog>
+  );
+}

@@ -1,0 +1,97 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useEffect, useEffectEvent, useRef } from 'react';
+import { signInText } from '../../catalogue/sign-in.ts';
+import { SignInForm } from './sign-in-form.tsx';
+import { SignInProblem } from './sign-in-problem.tsx';
+import { buttonStyle } from '../../ui/button.tsx';
+import { useFocusAtStart } from '../../ui/focus.ts';
+import { useSignIn } from './use-sign-in.ts';
+import { PasswordForm } from './password-form.tsx';
+import { useFragment } from './use-fragment.ts';
+import { paths } from '../paths.ts';
+
+export interface SignInProps {
+  readonly next: string;
+  /** Label of the button that leads to the provider; null if there is none. */
+  readonly provider: string | null;
+  /** Whether there are local users. */
+  readonly passwords: boolean;
+  readonly keys: 'shown' | 'folded';
+  /** Code of the problem if signing in through the provider has just failed; null otherwise. */
+  readonly problem: string | null;
+}
+
+/** Page for signing in. It then loads the requested page completely, because everything on it depends on the signed-in person. */
+export function SignIn({ next, provider, passwords, keys, problem }: SignInProps): ReactElement {
+  const { pending, error, signIn } = useSignIn(() => location.assign(next));
+  const field = useRef<HTMLInputElement>(null);
+  const button = useRef<HTMLAnchorElement>(null);
+  const username = useRef<HTMLInputElement>(null);
+  const byPassword = useSignIn(() => location.assign(next), signInText.wrongPassword);
+  const byLink = useSignIn(() => location.replace(next), signInText.usedLink);
+  const link = new URLSearchParams(useFragment()).get('link');
+  const redeem = useEffectEvent((token: string) => void byLink.signIn(token));
+  useEffect(() => {
+    if (link !== null) redeem(link);
+  }, [link]);
+  useFocusAtStart(provider === null ? (passwords ? username : field) : button);
+  const form = (
+    <SignInForm field={field} pending={pending || byLink.pending} error={error ?? byLink.error} onSubmit={(key) => void signIn(key)} />
+  );
+  if (provider === null && !passwords) return form;
+  const start = `/api/v1/session/start?return=${encodeURIComponent(next)}`;
+  return (
+    <div className="flex flex-col gap-4">
+      {problem === null ? null : <SignInProblem code={problem} />}
+      {/* Ordinary links, because a script cannot follow redirects over other sites. */}
+      {provider === null ? null : (
+        <a ref={button} href={start} className={buttonStyle({ look: 'primary', size: 'lg' })}>
+          {provider}
+        </a>
+      )}
+      {provider === null || problem === null ? null : (
+        <a href={`${start}&switch=true`} className={buttonStyle({ size: 'lg' })}>
+          {signInText.switchAccount}
+        </a>
+      )}
+      {passwords ? (
+        <PasswordForm
+          field={username}
+          pending={byPassword.pending}
+          error={byPassword.error}
+          onSubmit={(user) => void byPassword.signIn(user)}
+        />
+      ) : null}
+      {keys === 'shown' ? (
+        <>
+          <p className="text-center text-sm text-ink-faint">{signInText.or}</p>
+          {form}
+        </>
+      ) : (
+        <details open={problem !== null || link !== null}>
+          <summary className="cursor-pointer text-sm text-ink-soft">{signInText.withKey}</summary>
+          <div className="pt-4">{form}</div>
+        </details>
+      )}
+    </div>
+  );
+}
+
+/** Form at which an invited user sets a password. */
+export function AcceptInvitation(): ReactElement {
+  const { pending, error, signIn } = useSignIn(() => location.replace(paths.home), signInText.invitation.invalid);
+  const link = new URLSearchParams(useFragment());
+  const field = useRef<HTMLInputElement>(null);
+  useFocusAtStart(field);
+  return (
+    <PasswordForm
+      field={field}
+      invited={link.get('user') ?? ''}
+      pending={pending}
+      error={error}
+      onSubmit={(user) => void signIn({ ...user, invitation: link.get('token') ?? '' })}
+    />
+  );
+}

@@ -1,0 +1,44 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import type { ReactElement, ReactNode } from 'react';
+import { Suspense, useCallback, useState } from 'react';
+import { lazyPart } from '../../ui/lazy-part.ts';
+import { OverDialogs } from '../../ui/over-dialogs.ts';
+
+const SignInAgain = lazyPart(async () => (await import('./sign-in-again.tsx')).SignInAgain);
+
+export interface SignInWhenEndedProps {
+  /** Whether a change was refused because the session has ended. */
+  readonly hasEnded: boolean;
+  readonly onDone: () => void;
+  readonly children: ReactNode;
+}
+
+/**
+ * Asks for a new sign-in if the session has ended during any work, so that nothing that was typed is lost. The question is on top of the
+ * open dialog, or on the page if there is none.
+ */
+export function SignInWhenEnded({ hasEnded, onDone, children }: SignInWhenEndedProps): ReactElement {
+  const queries = useQueryClient();
+  const [dialogs, setDialogs] = useState(0);
+  const onOpen = useCallback(() => {
+    setDialogs((open) => open + 1);
+    return () => setDialogs((open) => open - 1);
+  }, []);
+  const done = (): void => {
+    onDone();
+    void queries.invalidateQueries();
+  };
+  const question = hasEnded ? (
+    <Suspense>
+      <SignInAgain open onDone={done} />
+    </Suspense>
+  ) : null;
+  return (
+    <>
+      <OverDialogs value={{ dialog: question, onOpen }}>{children}</OverDialogs>
+      {dialogs === 0 ? question : null}
+    </>
+  );
+}

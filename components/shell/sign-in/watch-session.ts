@@ -1,0 +1,32 @@
+import { sessionEndedText } from '../../catalogue/session-ended.ts';
+import type { Fetch } from '../../../lib/client/fetch.ts';
+
+/**
+ * Returns a `fetch` that notices the end of the session. If a change or the event stream is refused for this reason, `onEnded` is called, and the refusal says
+ * so. The node's own explanation is for programs, which send keys.
+ */
+export function watchSession(send: Fetch, onEnded: () => void): Fetch {
+  let isStreamRefused = false;
+  return async (url, init) => {
+    const answer = await send(url, init);
+    if (url.includes('/api/v1/events')) {
+      // The stream ends with the session and reconnects. Only its first refusal counts, so that the dialog can be dismissed.
+      const isRefused = answer.status === 401 || answer.status === 403;
+      if (isRefused && !isStreamRefused) onEnded();
+      isStreamRefused = isRefused;
+    }
+    if (answer.status !== 401 || init.method === 'GET') return answer;
+    onEnded();
+    const body = explained(await answer.text());
+    return { status: answer.status, headers: answer.headers, body: null, text: async () => body };
+  };
+}
+
+function explained(body: string): string {
+  try {
+    return JSON.stringify({ ...(JSON.parse(body) as object), detail: sessionEndedText.refused });
+  } catch {
+    // A proxy may refuse requests without a problem document.
+    return body;
+  }
+}

@@ -1,0 +1,117 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
+import type { EntryType } from '../../../lib/contract/model.ts';
+import { entryText } from '../../catalogue/entry.ts';
+import { reportMissing } from '../missing-parts.ts';
+import type { ValueFault } from '../../../lib/values/fault.ts';
+import type * as CodeMirror from './codemirror.ts';
+
+export interface CodeEditorProps {
+  readonly value: string;
+  readonly type: EntryType;
+  readonly readOnly: boolean;
+  readonly label: string;
+  readonly nonce: string;
+  /** Whether the editor gets the focus as soon as it is loaded. */
+  readonly takesFocus?: boolean | undefined;
+  readonly onChange: (value: string) => void;
+  readonly onFault: (fault: ValueFault | null) => void;
+  readonly onSave: () => void;
+  /** Called with the editor when it is loaded, so that the caller can jump to a line. */
+  readonly onReady?: ((editor: CodeMirror.Editor) => void) | undefined;
+}
+
+/**
+ * Editor for a value. The first render shows a plain text field, which stays if the editor cannot be loaded. Text that was typed into the
+ * field is kept.
+ */
+export function CodeEditor(props: CodeEditorProps): ReactElement {
+  const { value, type, readOnly, label, nonce, takesFocus = false, onChange, onFault, onSave, onReady } = props;
+  const [editor, setEditor] = useState<CodeMirror.Editor | null>(null);
+  const [failed, setFailed] = useState(false);
+  const place = useRef<HTMLDivElement>(null);
+  const field = useRef<HTMLTextAreaElement>(null);
+  const hadFocus = useRef(false);
+  const changed = useEffectEvent(onChange);
+  const faulted = useEffectEvent(onFault);
+  const saved = useEffectEvent(onSave);
+
+  const create = useEffectEvent((createEditor: typeof CodeMirror.createEditor): CodeMirror.Editor | null => {
+    if (place.current === null) return null;
+    hadFocus.current = document.activeElement === field.current && field.current !== null;
+    const created = createEditor({
+      parent: place.current,
+      value,
+      type,
+      readOnly,
+      label,
+      nonce,
+      onChange: (next) => changed(next),
+      onFault: (fault) => faulted(fault),
+      onSave: () => saved(),
+    });
+    setEditor(created);
+    onReady?.(created);
+    return created;
+  });
+
+  useEffect(() => {
+    let gone = false;
+    let created: CodeMirror.Editor | null = null;
+    let takeBack: (() => void) | null = null;
+    const start = async (): Promise<void> => {
+      try {
+        const { createEditor } = await import('./codemirror.ts');
+        takeBack?.();
+        setFailed(false);
+        if (!gone && created === null) created = create(createEditor);
+      } catch {
+        if (gone) return;
+        setFailed(true);
+        takeBack ??= reportMissing(() => void start());
+      }
+    };
+    void start();
+    return () => {
+      gone = true;
+      takeBack?.();
+      created?.destroy();
+    };
+  }, []);
+
+  // A hidden element cannot get the focus, so this waits until the text field has been replaced.
+  useEffect(() => {
+    if (hadFocus.current) editor?.focus();
+  }, [editor]);
+  useEffect(() => editor?.setValue(value), [editor, value]);
+  useEffect(() => editor?.setType(type), [editor, type]);
+  useEffect(() => editor?.setReadOnly(readOnly), [editor, readOnly]);
+
+  return (
+    <div className="relative flex min-h-0 flex-1 flex-col">
+      <div ref={place} className={editor === null ? 'hidden' : 'min-h-0 flex-1 overflow-hidden [&>.cm-editor]:h-full'} />
+      {editor === null ? (
+        <textarea
+          ref={field}
+          // oxlint-disable-next-line jsx-a11y/no-autofocus -- the reader has asked for this value, and can continue by keyboard
+          autoFocus={takesFocus}
+          value={value}
+          // The field is read-only if the value contains carriage returns, because a text field would change all line ends.
+          readOnly={readOnly || value.includes('\r')}
+          aria-label={label}
+          spellCheck={false}
+          onChange={(event) => onChange(event.target.value)}
+          onKeyDown={(event) => {
+            if (event.key !== 's' || !(event.ctrlKey || event.metaKey)) return;
+            event.preventDefault();
+            onSave();
+          }}
+          className="scroll-thin min-h-0 flex-1 resize-none bg-transparent py-3 pr-3 pl-[4.6rem] font-mono text-[13px] leading-5 outline-none"
+        />
+      ) : null}
+      {failed ? <p className="border-t px-3 py-1.5 text-xs text-warn">{entryText.entry.editorFailed}</p> : null}
+    </div>
+  );
+}

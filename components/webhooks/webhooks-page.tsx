@@ -1,0 +1,104 @@
+'use client';
+
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { Plus } from 'lucide-react';
+import type { ReactElement } from 'react';
+import { Suspense, useState } from 'react';
+import { webhookText as words } from '../catalogue/webhooks.ts';
+import { Button } from '../ui/button.tsx';
+import { lazyPart } from '../ui/lazy-part.ts';
+import { Page } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { Webhook, WebhookChange } from '../../lib/contract/schemas/webhooks.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { ReadNotices } from '../shell/reads/read-notices.tsx';
+import { readState } from '../shell/reads/read-state.ts';
+import { WebhookCard } from './webhook-card.tsx';
+
+const WebhookDialog = lazyPart(async () => (await import('./webhook-dialog.tsx')).WebhookDialog);
+const SecretDialog = lazyPart(async () => (await import('../identity/secret-dialog.tsx')).SecretDialog);
+const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
+
+const QUERY_KEY = ['webhooks'] as const;
+const REFRESH_MS = 2_500;
+
+type Open =
+  | { readonly kind: 'edit'; readonly hook: Webhook | null }
+  | { readonly kind: 'rotate' | 'delete'; readonly hook: Webhook }
+  | { readonly kind: 'secret'; readonly change: WebhookChange };
+
+export function WebhooksPage(): ReactElement {
+  const { webhooks } = useConsole().reader.client;
+  const list = useQuery({ queryKey: QUERY_KEY, queryFn: ({ signal }) => webhooks.list({ signal }), refetchInterval: REFRESH_MS });
+  const [open, setOpen] = useState<Open | null>(null);
+  const change = useMutation({
+    mutationFn: (send: () => Promise<{ readonly data: WebhookChange }>) => send(),
+    onSuccess: async ({ data }) => {
+      setOpen(data.secret === null ? null : { kind: 'secret', change: data });
+      await list.refetch();
+    },
+  });
+  const show = (next: Open | null): void => {
+    change.reset();
+    setOpen(next);
+  };
+  const hooks = list.data?.data.items;
+  return (
+    <Page
+      title={words.title}
+      lead={words.lead}
+      actions={
+        <Button look="primary" onClick={() => show({ kind: 'edit', hook: null })}>
+          <Plus aria-hidden />
+          {words.create}
+        </Button>
+      }
+    >
+      <ReadNotices state={readState(list, null)} queryKey={QUERY_KEY} data={list.data} />
+      {list.isPending ? <SkeletonLines lines={4} /> : null}
+      {hooks?.length === 0 ? <p className="text-ink-soft">{words.none}</p> : null}
+      <div className="flex flex-col gap-4">
+        {hooks?.map((hook) => (
+          <WebhookCard key={hook.name} hook={hook} onOpen={(kind) => show({ kind, hook })} onChanged={() => list.refetch()} />
+        ))}
+      </div>
+      <Suspense>
+        {open?.kind === 'edit' ? (
+          <WebhookDialog
+            hook={open.hook}
+            pending={change.isPending}
+            error={change.error?.message ?? null}
+            onSubmit={(name, body) =>
+              change.mutate(() =>
+                webhooks.put(name, body, open.hook === null ? { ifNoneMatch: '*' } : { ifMatch: String(open.hook.revision) }),
+              )
+            }
+            onClose={() => show(null)}
+          />
+        ) : null}
+        {open?.kind === 'rotate' || open?.kind === 'delete' ? (
+          <ConfirmDialog
+            title={words[open.kind].title(open.hook.name)}
+            submit={words[open.kind].submit}
+            submitting={words.working}
+            danger={open.kind === 'delete'}
+            pending={change.isPending}
+            error={change.error === null ? null : { title: words.failed, body: change.error.message }}
+            onSubmit={() => change.mutate(() => webhooks[open.kind](open.hook.name))}
+            onClose={() => show(null)}
+          >
+            <p>{words[open.kind].body}</p>
+          </ConfirmDialog>
+        ) : null}
+        {open?.kind === 'secret' ? (
+          <SecretDialog
+            title={words.secretTitle(open.change.name)}
+            name={open.change.name}
+            secret={open.change.secret}
+            onDone={() => show(null)}
+          />
+        ) : null}
+      </Suspense>
+    </Page>
+  );
+}
