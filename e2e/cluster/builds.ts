@@ -74,7 +74,7 @@ function replaced(text: string, pairs: readonly (readonly [string, string])[]): 
 export async function nextLevelBuild(today: number): Promise<Build> {
   const next = today + 1;
   const edits: Readonly<Record<string, readonly (readonly [string, string])[]>> = {
-    'server/state/levels.ts': [[`COMMAND_LEVEL_MAX = ${today};`, `COMMAND_LEVEL_MAX = ${next};`]],
+    'lib/contract/command-levels.ts': [[`COMMAND_LEVEL_MAX = ${today};`, `COMMAND_LEVEL_MAX = ${next};`]],
     'server/state/codec.ts': [
       ['      requestId: command.requestId,\n', `      [level >= ${next} ? 'request' : 'requestId']: command.requestId,\n`],
       ["'header', names)", `'header', level < ${next} ? names : names.map((name) => (name === 'requestId' ? 'request' : name)))`],

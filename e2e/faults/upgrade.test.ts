@@ -1,7 +1,7 @@
 /** A rolling upgrade: node by node, under load, from the previous release to a program of the next level. */
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { COMMAND_LEVEL_MAX } from '../../server/state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { expectAllWritten } from '../cluster/agree.ts';
 import { hasPreviousRelease, nextLevelBuild, previousBuild } from '../cluster/builds.ts';
 import type { Build } from '../cluster/builds.ts';

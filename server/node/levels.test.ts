@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { COMMAND_LEVEL_MAX } from '../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { Hello, PeerState } from '../peers/types.ts';
 import { commonToMembers, spokenLevels, tooOld } from './levels.ts';
 

@@ -4,7 +4,7 @@
  * is refused, and ends.
  */
 import type { Hello, PeerState, PeerTransport } from '../peers/types.ts';
-import { COMMAND_LEVEL_MAX } from '../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 
 /** This program is too old to take part. The message says what to do. */

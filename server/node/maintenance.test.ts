@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ENCRYPTION_LEVEL, PEOPLE_LEVEL } from '../state/levels.ts';
+import { ENCRYPTION_LEVEL, PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import { decodeCommand } from '../state/codec.ts';
 import type { StateMachine } from '../state/types.ts';
 import { Maintenance, type MaintenanceOptions } from './maintenance.ts';

@@ -9,7 +9,7 @@ import type { CommandBody } from '../state/types.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { Logger, Runtime } from './runtime.ts';
 import type { EncryptionReporter } from './node-encryption.ts';
-import { ENCRYPTION_LEVEL } from '../state/levels.ts';
+import { ENCRYPTION_LEVEL } from '../../lib/contract/command-levels.ts';
 
 export interface MaintenanceOptions {
   readonly groups: Pick<NodeGroups, 'leads' | 'machine' | 'propose'>;

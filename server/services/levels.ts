@@ -1,4 +1,4 @@
-/** Command levels that services wait for. A level never changes its meaning; `server/state/levels.ts` lists them all. */
+/** Command levels that services wait for. A level never changes its meaning; `lib/contract/command-levels.ts` lists them all. */
 import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
 import type { WaitOptions, WaitOutcome } from '../engine/types.ts';
 import type { Call } from './call.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { ENTRY_TYPES } from '../../lib/contract/model.ts';
 import { decodeCommand, encodeCommand, readStamp, stampCommand } from './codec.ts';
 import { MalformedCommandError, UnknownCommandError } from './errors.ts';
-import { COMMAND_LEVEL_MAX } from './levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { del, put, write } from './testing/harness.ts';
 import type { Command, CommandBody, Operation, Stamp } from './types.ts';
 

@@ -16,7 +16,7 @@ import { assert } from '../../lib/kernel/assert.ts';
 import { count, fields, nullable, text } from './codec-fields.ts';
 import { packBody, unpackBody } from './commands/body.ts';
 import { MalformedCommandError, UnknownCommandError } from './errors.ts';
-import { COMMAND_LEVEL_MAX, PEOPLE_LEVEL } from './levels.ts';
+import { COMMAND_LEVEL_MAX, PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import type { Command, Stamp } from './types.ts';
 import type { ValueEncoding } from './commands/fields.ts';
 

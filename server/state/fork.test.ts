@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createGenesis } from './copy.ts';
 import { forkState } from './fork.ts';
-import { COMMAND_LEVEL_MAX } from './levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { GENESIS, Harness, put, write } from './testing/harness.ts';
 import type { MemberInfo } from './member-info.ts';

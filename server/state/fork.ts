@@ -13,7 +13,7 @@ import { formatClock } from '../clock/hlc.ts';
 import { type Connection, connectWriter } from './database.ts';
 import { migrate } from './ddl.ts';
 import { withNamedErrors } from './errors.ts';
-import { PEOPLE_LEVEL } from './levels.ts';
+import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import { readApplied, readCluster } from './genesis.ts';
 import { AUDIT_ORDINALS, audit, cluster, documents, lineages, meta, registry } from './schema.ts';
 import { confOfMembers, type MemberInfo } from './member-info.ts';

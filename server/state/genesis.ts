@@ -5,7 +5,7 @@ import { must } from '../../lib/kernel/assert.ts';
 import type { ConfState } from '../raft/types.ts';
 import type { Connection } from './database.ts';
 import { createTables, markFormat } from './ddl.ts';
-import { FIRST_CHANGE, PEOPLE_LEVEL } from './levels.ts';
+import { FIRST_CHANGE, PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import { cluster, lineages, meta, terms } from './schema.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { StateIdentity } from './types.ts';

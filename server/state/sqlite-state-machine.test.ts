@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { Database } from '../sqlite/driver.ts';
 import { encodeCommand } from './codec.ts';
 import { MalformedCommandError, StateFormatError, StateWriteError, UnknownCommandError } from './errors.ts';
-import { COMMAND_LEVEL_MAX } from './levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { SqliteStateMachine, TERMS_KEPT } from './sqlite-state-machine.ts';
 import { SqliteStateReader } from './sqlite-state-reader.ts';
 import type { CommandBody } from './types.ts';

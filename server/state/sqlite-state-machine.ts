@@ -18,7 +18,7 @@ import { contentHash } from './content-hash.ts';
 import { type Connection, connectMemory, connectWriter } from './database.ts';
 import { isBlank, migrate } from './ddl.ts';
 import { StateCorruptionError, StateFormatError, namedStateError, withNamedErrors } from './errors.ts';
-import { COMMAND_LEVEL_MAX } from './levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { type Genesis, readCluster, writeGenesis } from './genesis.ts';
 import { prepareRegistry } from './read/registry.ts';
 import { readTerms } from './read/terms.ts';

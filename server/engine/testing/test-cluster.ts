@@ -8,7 +8,7 @@ import { type ClockValue, HybridClock } from '../../clock/hlc.ts';
 import type { Entry } from '../../raft/types.ts';
 import { encodeCommand } from '../../state/codec.ts';
 import type { Genesis } from '../../state/genesis.ts';
-import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { Command, Lineage, Stamp } from '../../state/types.ts';
 import { TestEngine } from './test-engine.ts';
 

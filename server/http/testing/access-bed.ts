@@ -6,7 +6,7 @@ import { onTestFinished } from 'vitest';
 import { TestBrowser } from '../../auth/testing/provider-process.ts';
 import { TestIssuer } from '../../auth/testing/test-issuer.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
-import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { ApiSettings } from '../runtime.ts';
 import { type TestApis, startTestApis } from './test-api.ts';
 

@@ -2,7 +2,7 @@
 import type { Role } from '../../../lib/contract/model.ts';
 import { hashSecret } from '../../auth/secret.ts';
 import type { TestCluster } from '../../engine/testing/test-cluster.ts';
-import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { CommandBody } from '../../state/types.ts';
 
 const ISSUER = 'https://id.example.com';

@@ -4,7 +4,7 @@ import { MemoryDisk } from '../../log/memory-device.ts';
 import { MemoryLogStore } from '../../log/memory-log-store.ts';
 import type { GroupWrite } from '../../log/types.ts';
 import { encodeCommand, readLevel, readStamp } from '../../state/codec.ts';
-import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { Message } from '../../raft/types.ts';
 import type { Stamp } from '../../state/types.ts';

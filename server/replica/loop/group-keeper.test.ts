@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { MemoryLogStore } from '../../log/memory-log-store.ts';
 import { encodeCommand } from '../../state/codec.ts';
-import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { CommandBody, CommandResult } from '../../state/types.ts';
 import type { GroupList, GroupLister, ListedGroup } from './group-keeper.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';

@@ -1,7 +1,7 @@
 /** Compares cached with uncached reads of a real state, whose published index and reader thread may lag. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { COMMAND_LEVEL_MAX } from '../../state/levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, START_MS, TestLog, del, put, write } from '../../state/testing/harness.ts';
 import type { CommandBody, Operation, Query, QueryName, ReadAnswer } from '../../state/types.ts';

@@ -3,7 +3,7 @@ import type { LogPosition } from '../../../lib/contract/model.ts';
 import { COMMANDS } from '../commands/table.ts';
 import type { Command, CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { rollBackIfInvalid } from '../rollouts/apply.ts';
 import { parseRequestHash } from '../../encryption/envelope.ts';
 

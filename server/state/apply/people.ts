@@ -7,7 +7,7 @@ import type { CommandResult, PeopleCommandBody } from '../types.ts';
 import type { ApplyContext } from './context.ts';
 import type { Budget } from './sweep.ts';
 import { NO_CLAIMS } from '../../../lib/contract/users.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { changeRules } from './documents.ts';
 
 /** Most people that a cluster keeps. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ALL_ENTRIES, EXPIRE_NOTHING, Harness, START_MS, del, put, write } from '../testing/harness.ts';
-import { COMMAND_LEVEL_MAX } from '../levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { Queries } from '../types.ts';
 import { keyRange } from './list.ts';
 

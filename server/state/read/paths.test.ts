@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { pathOf } from '../../../lib/contract/paths.ts';
-import { COMMAND_LEVEL_MAX } from '../levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { Harness, del, put, write } from '../testing/harness.ts';
 import type { PathAnswer, PathAsk } from '../types.ts';
 

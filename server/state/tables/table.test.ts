@@ -5,7 +5,7 @@ import type { MoveCursor } from '../../shards/import.ts';
 import { contentHash } from '../content-hash.ts';
 import { type Connection, connectMemory } from '../database.ts';
 import { StateCorruptionError } from '../errors.ts';
-import { COMMAND_LEVEL_MAX } from '../levels.ts';
+import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { EXPIRE_NOTHING, GENESIS, Harness, put, write } from '../testing/harness.ts';
 import { replayLevel3 } from '../testing/level-3.ts';
