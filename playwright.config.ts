@@ -1,6 +1,7 @@
 import { defineConfig, devices } from '@playwright/test';
 
 import { systemChromium } from './scripts/browser.mjs';
+import { chosenSuite } from './scripts/suites.mjs';
 
 const executablePath = systemChromium();
 
@@ -14,7 +15,10 @@ const QUIET = [
   '--no-first-run',
 ];
 
+const QUICK = /@quick:/;
+
 export default defineConfig({
+  ...{ quick: { grep: QUICK }, long: { grepInvert: QUICK }, all: {} }[chosenSuite()],
   testDir: 'e2e',
   testMatch: '**/*.spec.ts',
   outputDir: 'test-results',

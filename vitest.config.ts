@@ -1,5 +1,7 @@
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration, type UserWorkspaceConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+import { chosenSuite, filesOf } from './scripts/suites.mjs';
 
 /** Two cores is the size of machine that the whole suite is planned for. */
 const workers = 2;
@@ -34,7 +36,18 @@ class InOrder extends BaseSequencer {
   }
 }
 
-const sourceOnly = ['**/node_modules/**', '**/dist/**', '**/.next/**'];
+const SOURCE_ONLY = ['**/node_modules/**', '**/dist/**', '**/.next/**'];
+/** Setups that build what is stale: everything, or only the server, for tests that need no pages. */
+const BUILT = { globalSetup: ['scripts/build-for-tests.ts'] };
+const SERVER_BUILT = { globalSetup: ['scripts/build-server-for-tests.ts'] };
+
+type Options = NonNullable<UserWorkspaceConfig['test']>;
+
+/** A project with those of its files that belong to the chosen suite. */
+function project(name: string, include: string[], { exclude = [], ...options }: Options = {}): TestProjectInlineConfiguration {
+  const files = filesOf({ name, include, exclude: [...SOURCE_ONLY, ...exclude] }, chosenSuite());
+  return { extends: true, test: { name, testTimeout: HANGS_MS, hookTimeout: HANGS_MS, ...options, ...files } };
+}
 
 export default defineConfig({
   resolve: { alias: { '@': import.meta.dirname } },
@@ -56,115 +69,26 @@ export default defineConfig({
     unstubEnvs: true,
     unstubGlobals: true,
     projects: [
-      { extends: true, test: { name: 'architecture', ...shared, include: ['server/architecture/**/*.test.ts'], exclude: sourceOnly } },
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          ...shared,
-          include: ['{lib,server,app,components}/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts'],
-          exclude: [...sourceOnly, 'server/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
-          testTimeout: HANGS_MS,
-          hookTimeout: HANGS_MS,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'cli',
-          ...shared,
-          include: ['server/cli/**/*.test.ts'],
-          exclude: sourceOnly,
-          // Its tests run the bundle that is shipped, and need no pages.
-          globalSetup: ['scripts/build-server-for-tests.ts'],
-          testTimeout: HANGS_MS,
-          hookTimeout: HANGS_MS,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'sim',
-          ...shared,
-          include: ['server/sim/**/*.sim.test.ts'],
-          exclude: sourceOnly,
-          // It runs beside other stages, maybe on a machine that is busy with other things.
-          testTimeout: 1_800_000,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'api',
-          ...shared,
-          include: ['server/**/*.api.test.ts', 'lib/**/*.api.test.ts'],
-          exclude: sourceOnly,
-          globalSetup: ['scripts/build-for-tests.ts'],
-          testTimeout: HANGS_MS,
-          hookTimeout: HANGS_MS,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'faults',
-          ...shared,
-          include: ['e2e/faults/**/*.test.ts'],
-          exclude: sourceOnly,
-          globalSetup: ['scripts/build-for-tests.ts'],
-          // The longest take a minute where nothing else runs.
-          testTimeout: 2 * HANGS_MS,
-          hookTimeout: 2 * HANGS_MS,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          // Longer trials of packages and deployments, each by a command of its own.
-          name: 'trials',
-          include: ['e2e/packages/trials/*.test.ts'],
-          exclude: sourceOnly,
-          globalSetup: ['scripts/build-for-tests.ts'],
-          testTimeout: 1_800_000,
-          hookTimeout: 1_800_000,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          // Rollouts to real programs, through outages of minutes: `npm run test:rollouts`.
-          name: 'rollouts',
-          include: ['e2e/rollouts/*.test.ts'],
-          exclude: sourceOnly,
-          globalSetup: ['scripts/build-server-for-tests.ts'],
-          testTimeout: 2 * HANGS_MS,
-          hookTimeout: HANGS_MS,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          // Encryption, rotation and purge through upgrades and crashes, on every kind of log: `npm run test:encryption`.
-          name: 'encryption',
-          include: ['e2e/encryption/*.test.ts'],
-          exclude: sourceOnly,
-          globalSetup: ['scripts/build-server-for-tests.ts'],
-          testTimeout: 2 * HANGS_MS,
-          hookTimeout: HANGS_MS,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'packages',
-          include: ['e2e/packages/*.test.ts'],
-          exclude: sourceOnly,
-          globalSetup: ['scripts/build-for-tests.ts'],
-          testTimeout: HANGS_MS,
-          // Packages come from the registry when nothing was installed on this machine before.
-          hookTimeout: 600_000,
-        },
-      },
+      project('architecture', ['server/architecture/**/*.test.ts'], shared),
+      project('unit', ['{lib,server,app,components}/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts'], {
+        ...shared,
+        exclude: ['server/architecture/**', 'server/cli/**', '**/*.api.test.ts', '**/*.sim.test.ts'],
+      }),
+      // Its tests run the bundle that is shipped.
+      project('cli', ['server/cli/**/*.test.ts'], { ...shared, ...SERVER_BUILT }),
+      // It runs at a low priority, beside other stages.
+      project('sim', ['server/sim/**/*.sim.test.ts'], { ...shared, testTimeout: 1_800_000 }),
+      project('api', ['{lib,server}/**/*.api.test.ts'], { ...shared, ...BUILT }),
+      // The longest take a minute where nothing else runs.
+      project('faults', ['e2e/faults/**/*.test.ts'], { ...shared, ...BUILT, testTimeout: 2 * HANGS_MS, hookTimeout: 2 * HANGS_MS }),
+      // Rollouts to real programs, through outages of minutes.
+      project('rollouts', ['e2e/rollouts/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      // Encryption, rotation and purge through upgrades and crashes, on every kind of log.
+      project('encryption', ['e2e/encryption/*.test.ts'], { ...SERVER_BUILT, testTimeout: 2 * HANGS_MS }),
+      // Packages come from the registry when nothing was installed on this machine before.
+      project('packages', ['e2e/packages/*.test.ts'], { ...BUILT, hookTimeout: 600_000 }),
+      // Trials with heavy outside programs, each by a command of its own.
+      project('trials', ['e2e/packages/trials/*.test.ts'], { ...BUILT, testTimeout: 1_800_000, hookTimeout: 1_800_000 }),
     ],
   },
 });

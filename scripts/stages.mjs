@@ -1,4 +1,4 @@
-// The stages of `npm test`, in order: cheap ones first.
+// The stages of `npm test` and `npm run test:long`, in order: cheap ones first.
 
 /**
  * @typedef {object} Stage
@@ -12,8 +12,21 @@
  * @property {number} minutesMax a stage that takes longer hangs: it is ended and has failed
  */
 
-/** @param {string} project */
-const vitest = (project) => ['vitest', 'run', '--project', project];
+/**
+ * @param {string} name a project of vitest.config.ts
+ * @param {string} title
+ * @param {Stage['needs']} needs
+ * @param {number} minutesMax
+ * @returns {Stage}
+ */
+const vitest = (name, title, needs, minutesMax) => ({
+  name,
+  title,
+  kind: 'vitest',
+  command: ['vitest', 'run', '--project', name],
+  needs,
+  minutesMax,
+});
 
 /**
  * What the stages that start nodes stand on. The stages between it and the first of those run while it is made.
@@ -28,34 +41,57 @@ export const BUILD = {
   minutesMax: 15,
 };
 
-/** @type {readonly Stage[]} */
-export const STAGES = [
+/** Stages that only read the sources. The build begins among them. @type {readonly Stage[]} */
+const CHECKS = [
   { name: 'format', title: 'formatting', kind: 'check', command: ['oxfmt', '--check'], needs: 'packages', minutesMax: 3 },
   { name: 'lint', title: 'lint and types', kind: 'check', command: ['oxlint'], needs: 'packages', minutesMax: 15 },
   { name: 'dead', title: 'dead code', kind: 'check', command: ['knip'], needs: 'packages', minutesMax: 5 },
   BUILD,
   {
     name: 'audit',
-    title: 'known weaknesses of packages',
+    title: 'vulnerabilities of packages',
     kind: 'audit',
     command: ['node', 'scripts/audit.mjs'],
     needs: 'packages',
     minutesMax: 2,
   },
-  { name: 'architecture', title: 'architecture rules', kind: 'vitest', command: vitest('architecture'), needs: 'packages', minutesMax: 5 },
-  { name: 'sim', title: 'simulation', kind: 'vitest', command: vitest('sim'), needs: 'installation', beside: 'computes', minutesMax: 70 },
-  {
-    name: 'faults',
-    title: 'faults, on real processes',
-    kind: 'vitest',
-    command: vitest('faults'),
-    needs: 'build',
-    beside: 'waits',
-    minutesMax: 60,
-  },
-  { name: 'unit', title: 'unit tests', kind: 'vitest', command: vitest('unit'), needs: 'installation', minutesMax: 40 },
-  { name: 'cli', title: 'the command line, as it is shipped', kind: 'vitest', command: vitest('cli'), needs: 'build', minutesMax: 30 },
-  { name: 'api', title: 'API, on both doors', kind: 'vitest', command: vitest('api'), needs: 'build', minutesMax: 15 },
-  { name: 'packages', title: 'installed packages', kind: 'vitest', command: vitest('packages'), needs: 'build', minutesMax: 20 },
-  { name: 'browser', title: 'browser', kind: 'playwright', command: ['playwright', 'test'], needs: 'build', apart: true, minutesMax: 30 },
+  vitest('architecture', 'architecture rules', 'packages', 5),
 ];
+
+/** @type {Stage} */
+const SIM = { ...vitest('sim', 'simulation', 'installation', 70), beside: 'computes' };
+const UNIT = vitest('unit', 'unit tests', 'installation', 40);
+const CLI = vitest('cli', 'command line', 'build', 30);
+const API = vitest('api', 'API, on real processes', 'build', 15);
+const FAULTS = vitest('faults', 'faults, on real processes', 'build', 60);
+const PACKAGES = vitest('packages', 'packages and manual', 'build', 20);
+/** @type {Stage} */
+const BROWSER = {
+  name: 'browser',
+  title: 'browser',
+  kind: 'playwright',
+  command: ['playwright', 'test'],
+  needs: 'build',
+  apart: true,
+  minutesMax: 30,
+};
+
+/** @type {readonly Stage[]} */
+const LONG = [
+  SIM,
+  { ...vitest('encryption', 'encryption, on every log', 'build', 60), beside: 'waits' },
+  FAULTS,
+  UNIT,
+  API,
+  vitest('rollouts', 'rollouts to real programs', 'build', 30),
+  // Packing writes to dist/, from which the other stages start their nodes.
+  { ...PACKAGES, apart: true },
+  BROWSER,
+];
+
+/** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
+export const STAGES = {
+  quick: [...CHECKS, SIM, { ...FAULTS, beside: 'waits' }, UNIT, CLI, API, PACKAGES, BROWSER],
+  long: [BUILD, ...LONG],
+  all: [...CHECKS, CLI, ...LONG],
+};

@@ -139,6 +139,17 @@ export function reconcile(tally, ending) {
 }
 
 /**
+ * Counts skipped tests as failed.
+ * @param {Tally} tally
+ * @returns {Tally}
+ */
+export function failSkipped(tally) {
+  if (tally.skipped === 0) return tally;
+  const notes = [...tally.notes, `${tally.skipped} skipped, which counts as a failure in this suite`];
+  return { passed: tally.passed, failed: tally.failed + tally.skipped, skipped: 0, notes };
+}
+
+/**
  * Returns the last line of a test run, in the form that readers of test reports expect.
  * @param {readonly Tally[]} tallies
  */

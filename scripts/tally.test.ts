@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 
-import { closingLine, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
+import { closingLine, failSkipped, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
 
 const GREEN = { passed: 3, failed: 0, skipped: 0, notes: [] };
 
@@ -101,4 +101,14 @@ describe('reconcile', () => {
 test('closes with the sums, and names skipped tests only when there are any', () => {
   expect(closingLine([GREEN, { ...GREEN, failed: 2 }])).toBe('6 passed, 2 failed');
   expect(closingLine([GREEN, { ...GREEN, skipped: 1 }])).toBe('6 passed, 0 failed, 1 skipped');
+});
+
+test('failSkipped counts skipped tests as failed, and keeps what they lack', () => {
+  expect(failSkipped({ passed: 3, failed: 1, skipped: 2, notes: ['2 not run: with an etcd'] })).toEqual({
+    passed: 3,
+    failed: 3,
+    skipped: 0,
+    notes: ['2 not run: with an etcd', '2 skipped, which counts as a failure in this suite'],
+  });
+  expect(failSkipped(GREEN)).toEqual(GREEN);
 });

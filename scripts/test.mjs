@@ -1,4 +1,4 @@
-// `npm test`: installs and builds what is missing, runs every stage, goes on after one that fails, and ends with one line of numbers.
+// `npm test` and `npm run test:long`: installs and builds what is missing, runs every stage, goes on after one that fails, and ends with one line of numbers.
 // It may use nothing but what Node ships, because on a fresh clone there is nothing else.
 
 import { spawn } from 'node:child_process';
@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 
 import { NOT_RUN } from './audit.mjs';
 import { ensureChromium } from './browser.mjs';
@@ -13,7 +14,8 @@ import { checkNode, ensureInstalled, ensurePackages, ROOT, SetupError, WORK_DIR 
 import { BUILD, STAGES } from './stages.mjs';
 import { ensureParsers } from './parsers.mjs';
 import { ensureStores } from './stores.mjs';
-import { closingLine, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
+import { chosenSuite } from './suites.mjs';
+import { closingLine, failSkipped, reconcile, tallyPlaywright, tallyVitest } from './tally.mjs';
 
 /** @typedef {import('./stages.mjs').Stage} Stage */
 /** @typedef {import('./tally.mjs').Tally} Tally */
@@ -99,13 +101,16 @@ function readReport(file) {
   }
 }
 
+/** In the long suite, a skipped test fails. @param {Tally} tally */
+const strictly = (tally) => (chosenSuite() === 'long' ? failSkipped(tally) : tally);
+
 /**
  * @param {Stage} stage
  * @param {number | 'inherit'} output
  * @returns {Promise<Tally>}
  */
 async function runStage(stage, output) {
-  const file = join(REPORTS, `${stage.name}.json`);
+  const file = join(REPORTS, `${chosenSuite()}-${stage.name}.json`);
   rmSync(file, { force: true });
   switch (stage.kind) {
     case 'check': {
@@ -123,14 +128,14 @@ async function runStage(stage, output) {
       const ports = output === 'inherit' ? {} : { TEST_PORTS: '6' };
       const ending = await run([...stage.command, ...reporters], { CONFMAN_BUILD: 'none', ...ports }, stage, output);
       const report = /** @type {import('./tally.mjs').VitestReport | null} */ (readReport(file));
-      return reconcile(report === null ? null : tallyVitest(report), ending);
+      return strictly(reconcile(report === null ? null : tallyVitest(report), ending));
     }
     case 'playwright': {
       ensureChromium();
       const env = { CONFMAN_BUILD: 'none', PLAYWRIGHT_JSON_OUTPUT_FILE: file };
       const ending = await run([...stage.command, '--reporter=list,json'], env, stage, output);
       const report = /** @type {import('./tally.mjs').PlaywrightReport | null} */ (readReport(file));
-      return reconcile(report === null ? null : tallyPlaywright(report), ending);
+      return strictly(reconcile(report === null ? null : tallyPlaywright(report), ending));
     }
     default:
       throw new Error(`a stage of unknown kind: ${stage.name}`);
@@ -169,7 +174,7 @@ async function shown(title, work) {
  * @returns {() => Promise<Outcome>} waits for its end
  */
 function beside(stage) {
-  const file = join(REPORTS, `${stage.name}.log`);
+  const file = join(REPORTS, `${chosenSuite()}-${stage.name}.log`);
   const output = openSync(file, 'w');
   const ended = timed(stage.title, () => runStage(stage, output)).finally(() => closeSync(output));
   return async () => {
@@ -187,15 +192,30 @@ function describe({ title, seconds, tally }) {
   return `${tally.failed > 0 ? '✗' : '✓'} ${title.padEnd(28)} ${counts.padEnd(32)} ${seconds.toFixed(1).padStart(7)} s${notes}`;
 }
 
-/** @param {readonly string[]} args */
-function stagesOf(args) {
-  if (args.length === 0) return STAGES;
-  const known = STAGES.map(({ name }) => name);
-  const names = (args.length === 2 && args[0] === '--only' ? args[1] : '')?.split(',') ?? [];
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new SetupError(`usage: npm test [-- --only STAGE,STAGE]; the stages are ${known.join(', ')}`);
-  const chosen = STAGES.filter(({ name }) => names.includes(name));
-  return STAGES.filter((stage) => chosen.includes(stage) || (stage === BUILD && chosen.some(({ needs }) => needs === 'build')));
+const USAGE = 'usage: npm test [-- --suite quick|long|all] [--only STAGE,STAGE]';
+
+/** @param {string[]} args */
+function optionsOf(args) {
+  try {
+    return parseArgs({ args, options: { suite: { type: 'string', default: 'quick' }, only: { type: 'string' } } }).values;
+  } catch {
+    throw new SetupError(USAGE);
+  }
+}
+
+/** @param {string[]} args */
+function choiceOf(args) {
+  const { suite: asked, only } = optionsOf(args);
+  const suite = /** @type {const} */ (['quick', 'long', 'all']).find((known) => known === asked);
+  if (suite === undefined) throw new SetupError(USAGE);
+  const known = STAGES[suite].map(({ name }) => name);
+  // `tidy` is the name that the stage has in version 0.1.0.
+  const names = only?.split(',').map((name) => (name === 'tidy' ? 'architecture' : name)) ?? known;
+  if (names.some((name) => !known.includes(name)))
+    throw new SetupError(`${USAGE}; the stages of the ${suite} suite are ${known.join(', ')}`);
+  const chosen = STAGES[suite].filter(({ name }) => names.includes(name));
+  const builds = chosen.some(({ needs }) => needs === 'build');
+  return { suite, stages: STAGES[suite].filter((stage) => chosen.includes(stage) || (stage === BUILD && builds)) };
 }
 
 /**
@@ -205,7 +225,7 @@ function stagesOf(args) {
 async function runAll(stages) {
   // npm waits for the network for much of its time.
   const packages = await shown('packages and stores', async () =>
-    Promise.all([ensurePackages(), ensureStores(), ensureParsers()]).then(() => PASSED),
+    Promise.all([ensurePackages(), ensureStores(), chosenSuite() === 'quick' ? null : ensureParsers()]).then(() => PASSED),
   );
   if (packages.tally.failed > 0) return [packages];
 
@@ -258,11 +278,12 @@ for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
 
 try {
   checkNode();
-  const stages = stagesOf(process.argv.slice(2));
+  const { suite, stages } = choiceOf(process.argv.slice(2));
+  process.env['CONFMAN_SUITE'] = suite;
   mkdirSync(REPORTS, { recursive: true });
   const outcomes = await runAll(stages);
   const tallies = outcomes.map(({ tally }) => tally);
-  console.log(`\n${outcomes.map(describe).join('\n')}\n\n${closingLine(tallies)}`);
+  console.log(`\n── summary\n${outcomes.map(describe).join('\n')}\n\n${closingLine(tallies)}`);
   process.exitCode = tallies.some((tally) => tally.failed > 0) ? 1 : 0;
 } catch (error) {
   if (!(error instanceof SetupError)) throw error;

@@ -103,15 +103,18 @@ export const condaForge = () => (hasCommands('micromamba') ? [installFromConda] 
 /**
  * Returns the way from Debian if this machine has apt-get.
  * @param {string} name a package whose programs run from any folder and need no other package
+ * @param {string} [folder] where the package has its programs
  * @returns {readonly Way[]}
  */
-export const debian = (name) => (hasCommands('apt-get', 'dpkg-deb') ? [async (_tool, home) => unpackFromDebian(name, home)] : []);
+export const debian = (name, folder = 'usr/bin') =>
+  hasCommands('apt-get', 'dpkg-deb') ? [async (_tool, home) => unpackFromDebian(name, folder, home)] : [];
 
 /**
  * @param {string} name
+ * @param {string} folder
  * @param {string} home
  */
-async function unpackFromDebian(name, home) {
+async function unpackFromDebian(name, folder, home) {
   mkdirSync(join(home, 'lists', 'partial'), { recursive: true });
   // A new machine has no lists of packages yet. They are downloaded to a folder of this installation, which needs no rights.
   const own = ['-o', `Dir::State::lists=${join(home, 'lists')}`, '-o', `Dir::Cache=${home}`];
@@ -120,7 +123,7 @@ async function unpackFromDebian(name, home) {
   const file = readdirSync(home).find((each) => each.endsWith('.deb'));
   if (!isThere || file === undefined || !(await succeeds('dpkg-deb', ['-x', file, 'root'], { cwd: home }))) return null;
   for (const each of readdirSync(home)) if (each !== 'root') rmSync(join(home, each), { recursive: true });
-  return join(home, 'root', 'usr', 'bin');
+  return join(home, 'root', folder);
 }
 
 /**

@@ -1,0 +1,26 @@
+/** The core of the tests in `e2e/rollouts`. */
+import { expect, onTestFinished, test } from 'vitest';
+import { RealCluster } from '../cluster/cluster.ts';
+import { until } from '../cluster/until.ts';
+import { Fleet } from '../rollouts/fleet.ts';
+
+test('a bad value reaches one program and is rolled back, and a good one reaches all although the leader dies', async () => {
+  const cluster = await RealCluster.start();
+  onTestFinished(async () => cluster.stop());
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  fleet.run(2);
+  await fleet.connected();
+  await until('both programs run', () => fleet.starts.join() === 'good,good');
+
+  const bad = await fleet.put('bad');
+  expect([bad.code, bad.out]).toEqual([7, expect.stringMatching(/rolled back: web-\d exited .*; 1 instance never saw it\n$/)]);
+  await until('the program has recovered', () => fleet.starts.includes('good bad good'));
+  expect([fleet.starts.toSorted(), await fleet.revision()]).toEqual([['good', 'good bad good'], 1]);
+
+  const good = fleet.put('better', '--bake', '2s');
+  await until('the first program has the candidate', () => fleet.starts.some((values) => values.endsWith('better')));
+  await (await cluster.leader()).kill();
+  const { code, out, err } = await good;
+  expect(code, out + err).toBe(0);
+  expect([fleet.starts.toSorted(), await fleet.revision()]).toEqual([['good bad good better', 'good better'], 2]);
+});

@@ -1,0 +1,53 @@
+// Which test files belong to `npm test` (quick), and which to `npm run test:long`. For each Vitest project one suite is listed, and the
+// other one has all remaining files, so a new file always runs in exactly one. Browser tests are quick if they have a tag `@quick:FEATURE`.
+
+/** @typedef {'quick' | 'long' | 'all'} Suite */
+
+const API = 'server/http/api-suite/node-door.api.test.ts';
+const PROTECTIONS = 'e2e/faults/protections.test.ts';
+
+/**
+ * The files with which `npm test` tests each feature on real processes.
+ * @type {Readonly<Record<string, readonly string[]>>}
+ */
+export const ON_PROCESSES = {
+  entries: [API, 'e2e/faults/tokens.test.ts'],
+  policies: [API, PROTECTIONS],
+  schemas: [PROTECTIONS],
+  'change-requests': [API, PROTECTIONS],
+  rollouts: ['e2e/faults/rollout.test.ts'],
+  webhooks: ['e2e/faults/webhooks.test.ts'],
+  restricted: [PROTECTIONS],
+  encryption: ['e2e/faults/encryption.test.ts'],
+  identity: [API],
+  cluster: ['e2e/faults/kill.test.ts', 'e2e/faults/restore-policies.test.ts'],
+  shards: ['e2e/faults/moves.test.ts'],
+  audit: [API],
+  consul: ['e2e/faults/consul.test.ts'],
+};
+
+const onProcesses = [...new Set(Object.values(ON_PROCESSES).flat())];
+
+/** @type {Readonly<Record<string, { suite: Suite, files: readonly string[] }>>} */
+export const LISTED = {
+  unit: { suite: 'long', files: ['lib/values/own-parsers.test.ts', 'server/shared-log/postgres/pooler.test.ts'] },
+  sim: { suite: 'quick', files: ['server/sim/seeds-1.sim.test.ts'] },
+  api: { suite: 'quick', files: [API] },
+  faults: { suite: 'quick', files: onProcesses.filter((file) => file !== API) },
+  packages: { suite: 'quick', files: ['e2e/packages/manual.test.ts'] },
+};
+
+/** Suite that the test runner has chosen. Vitest and Playwright run any test when they are started directly. */
+export const chosenSuite = () => /** @type {Suite} */ (process.env['CONFMAN_SUITE'] ?? 'all');
+
+/**
+ * Narrows the files of a Vitest project to those of a suite.
+ * @param {{ name: string, include: string[], exclude: string[] }} project
+ * @param {Suite} suite
+ * @returns {{ include: string[], exclude: string[] }}
+ */
+export function filesOf({ name, include, exclude }, suite) {
+  const listed = LISTED[name];
+  if (listed === undefined || suite === 'all') return { include, exclude };
+  return listed.suite === suite ? { include: [...listed.files], exclude } : { include, exclude: [...exclude, ...listed.files] };
+}
