@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useMemo, useState } from 'react';
+import { SHARDS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { shardsText } from '../catalogue/shards.ts';
 import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
@@ -35,8 +36,6 @@ import { PlacementPanel } from './placement-panel.tsx';
 
 const ShardDialog = lazyPart(async () => (await import('./shard-dialog.tsx')).ShardDialog);
 
-/** Level of the cluster that is needed for groups. */
-const LEVEL = 2;
 const NO_MARKS: ReadonlyMap<string, Mark> = new Map();
 
 /** Page that shows which group stores which namespaces, what is moving, and which changes are possible. */
@@ -150,7 +149,10 @@ function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentP
         </Panel>
       )}
       {alone ? (
-        <Alone raises={status !== null && status.cluster.level < LEVEL} onCreate={mayAct ? () => onWork({ kind: 'create' }) : null} />
+        <Alone
+          raises={status !== null && status.cluster.level < SHARDS_LEVEL}
+          onCreate={mayAct ? () => onWork({ kind: 'create' }) : null}
+        />
       ) : null}
       <GroupsPanel registry={registry} status={status} marks={marks} onWork={mayAct && !alone ? onWork : null} />
       <PlacementPanel namespace={namespace} marks={marks} />

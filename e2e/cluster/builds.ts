@@ -84,7 +84,7 @@ export async function nextLevelBuild(today: number): Promise<Build> {
   const edit: Plugin = {
     name: 'next-level',
     setup: (build) => {
-      build.onLoad({ filter: /server\/state\/(levels|codec)\.ts$/ }, async ({ path }) => ({
+      build.onLoad({ filter: /(contract\/command-levels|state\/codec)\.ts$/ }, async ({ path }) => ({
         contents: replaced(await readFile(path, 'utf8'), edits[path.slice(ROOT.length + 1)] ?? []),
         loader: 'ts',
       }));

@@ -12,20 +12,45 @@
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
  */
 
+/** Lowest level that this program still speaks. */
+export const COMMAND_LEVEL_MIN = 1;
 /** Highest level that this program can apply. */
 export const COMMAND_LEVEL_MAX = 6;
+/** Level at which a new cluster begins. */
+export const FIRST_LEVEL = 1;
 
-/** Lowest level at which commands and events have the ids of actors and the epoch of the rules. */
+// Each constant below is the lowest level at which its comment holds.
+
+/** A cluster can have several groups. */
+export const SHARDS_LEVEL = 2;
+/** The heartbeats of all groups share one frame. Below it, each group sends its own. */
+export const BEATS_LEVEL = 2;
+/** The idempotency record of a request has the namespace that it was about. */
+export const SUBJECTS_LEVEL = 2;
+
+/** A cluster has people and documents, and numbers its changes. Commands and events have the ids of actors and the epoch of the rules. */
 export const PEOPLE_LEVEL = 3;
 
-/** Lowest level at which every withdrawal of a user's access begins a new epoch, and commands for the whole cluster are guarded by it. */
+/**
+ * A cluster has descriptions of entries, change requests and local users. Every withdrawal of a user's access begins a new epoch, which
+ * guards the commands for the whole cluster.
+ */
 export const REVIEW_LEVEL = 4;
 
-/** Lowest level at which values can be encrypted and purged. */
+/** Values can be encrypted and purged. */
 export const ENCRYPTION_LEVEL = 5;
 
-/** Lowest level at which removals of users and the issuers of credentials are stored, and local users can be changed. */
+/** Removals of users and the issuers of credentials are stored, and local users can be changed. */
 export const IDENTITY_LEVEL = 6;
-
-/** Lowest number of a change. Clients see 1 if there never was one. */
-export const FIRST_CHANGE = 2;
+/** Every node puts the lineage into its session cookies. */
+export const BOUND_SESSIONS_LEVEL = 6;
+/** Change requests have an origin and parts, and can be superseded. */
+export const PIPELINE_LEVEL = 6;
+/** Every node applies policies to paths, and knows `review.except`. */
+export const PATHS_LEVEL = 6;
+/** Every node enforces required keys. */
+export const REQUIRED_LEVEL = 6;
+/** Texts can be redacted, and refused reveals are audited. */
+export const SECRETS_LEVEL = 6;
+/** Webhooks have batches and the topic `secrets`, and are encrypted. */
+export const WEBHOOKS_LEVEL = 6;

@@ -1,9 +1,7 @@
+import { BOUND_SESSIONS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { Engine } from '../engine/types.ts';
 import type { SessionLineage } from './session-cookie.ts';
-
-/** Lowest command level at which every node puts the lineage into its cookies. */
-const BOUND_SESSIONS_LEVEL = 6;
 
 /** A cookie without a lineage may be from before a restore. It counts if there was none, or while older nodes may still seal such cookies. */
 export function sessionLineage(engine: Pick<Engine, 'identity' | 'view'>): SessionLineage {

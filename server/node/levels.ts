@@ -3,8 +3,8 @@
  * members know a higher one, the leader raises the cluster's level by a log entry. A node whose program does not know the cluster's level
  * is refused, and ends.
  */
+import { COMMAND_LEVEL_MAX, COMMAND_LEVEL_MIN } from '../../lib/contract/command-levels.ts';
 import type { Hello, PeerState, PeerTransport } from '../peers/types.ts';
-import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import type { MemberInfo } from '../state/member-info.ts';
 
 /** This program is too old to take part. The message says what to do. */
@@ -12,12 +12,9 @@ export class ProgramTooOldError extends Error {
   override readonly name = 'ProgramTooOldError';
 }
 
-/** Lowest level that this program still speaks. */
-const LEVEL_MIN = 1;
-
 /** Levels to name in a handshake. A program that does not know the cluster's level is refused. */
 export function spokenLevels(clusterLevel: number | null): Pick<Hello, 'levelMin' | 'levelMax'> {
-  return { levelMin: Math.max(LEVEL_MIN, clusterLevel ?? LEVEL_MIN), levelMax: COMMAND_LEVEL_MAX };
+  return { levelMin: Math.max(COMMAND_LEVEL_MIN, clusterLevel ?? COMMAND_LEVEL_MIN), levelMax: COMMAND_LEVEL_MAX };
 }
 
 /**

@@ -10,9 +10,6 @@ import { assert } from '../../lib/kernel/assert.ts';
 import type { Message, PeerId } from '../raft/types.ts';
 import { ByteReader, ByteWriter, str8Bytes, WireError } from './bytes.ts';
 
-/** Level from which on both ends know the frame. Below it, each group sends its own heartbeats. */
-export const BEATS_LEVEL = 2;
-
 /** Most heartbeats in one set. If there are more, all are sent as ordinary messages. */
 const SET_MAX = 4096;
 

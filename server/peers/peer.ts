@@ -1,4 +1,5 @@
-import { BEATS_LEVEL, BeatsIn } from './beats.ts';
+import { BEATS_LEVEL } from '../../lib/contract/command-levels.ts';
+import { BeatsIn } from './beats.ts';
 import { BulkLink } from './bulk-link.ts';
 import { WireError } from './bytes.ts';
 import { readRaftBody } from './codec.ts';

@@ -1,6 +1,7 @@
+import { BEATS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { assert } from '../../lib/kernel/assert.ts';
 import type { Message } from '../raft/types.ts';
-import { type BeatsFrame, BEATS_LEVEL, BeatsOut, type QueuedMessages } from './beats.ts';
+import { type BeatsFrame, BeatsOut, type QueuedMessages } from './beats.ts';
 import { ByteWriter } from './bytes.ts';
 import { planRaftFrames, type RaftFramePlan, writeRaftBody } from './codec.ts';
 import type { Connection } from './connection.ts';

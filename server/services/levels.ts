@@ -1,29 +1,8 @@
-/** Command levels that services wait for. A level never changes its meaning; `lib/contract/command-levels.ts` lists them all. */
+/** Waits for a command level that a group is about to reach. */
 import { MAX_WAIT_MS_DEFAULT } from '../../lib/contract/headers.ts';
 import type { WaitOptions, WaitOutcome } from '../engine/types.ts';
 import type { Call } from './call.ts';
 import type { Sources } from './settings.ts';
-
-/** Lowest level at which a cluster can have several groups. */
-export const SHARDS_LEVEL = 2;
-
-/** Lowest level at which a cluster has people and documents, and numbers its changes. */
-export const PEOPLE_LEVEL = 3;
-
-/** Lowest level at which a cluster has descriptions of entries, change requests and local users. */
-export const REVIEW_LEVEL = 4;
-
-/** Lowest level at which values can be encrypted and purged. */
-export const ENCRYPTION_LEVEL = 5;
-
-/** Lowest level at which removals of users and the issuers of credentials are stored, and local users can be changed. */
-export const IDENTITY_LEVEL = 6;
-
-/** Lowest level at which webhooks have batches and the topic `secrets`, and are encrypted. */
-export const WEBHOOKS_LEVEL = 6;
-
-/** Lowest level at which texts can be redacted, and refused reveals are audited. */
-export const SECRETS_LEVEL = 6;
 
 /** The parts of `Services` that show whether a level is about to rise. */
 export interface Rising {

@@ -9,7 +9,7 @@
  *     ...  the values of the puts in UTF-8, or their envelopes, one after the other; their lengths are in the header
  *
  * Values are outside the JSON, so that a large value costs one copy and no scan. The stamp comes before everything that a proposer encodes,
- * so that the leader can set it without decoding the rest. `levels.ts` says what each level means.
+ * so that the leader can set it without decoding the rest. `lib/contract/command-levels.ts` says what each level means.
  */
 import { isUtf8 } from 'node:buffer';
 import { assert } from '../../lib/kernel/assert.ts';

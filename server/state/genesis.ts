@@ -1,14 +1,17 @@
 /** Creates the first state of a group: identity and configuration, without content. */
 import { asc } from 'drizzle-orm';
+import { PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { must } from '../../lib/kernel/assert.ts';
 import type { ConfState } from '../raft/types.ts';
 import type { Connection } from './database.ts';
 import { createTables, markFormat } from './ddl.ts';
-import { FIRST_CHANGE, PEOPLE_LEVEL } from '../../lib/contract/command-levels.ts';
 import { cluster, lineages, meta, terms } from './schema.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { StateIdentity } from './types.ts';
+
+/** Lowest number of a change. Clients see 1 if there never was one. */
+export const FIRST_CHANGE = 2;
 
 /** Contents of a new state. */
 export interface Genesis {

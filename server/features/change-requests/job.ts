@@ -2,12 +2,12 @@
  * Publishes requests with `whenApproved` once they are approved. It runs on the node that drives moves. Each command names the step that it
  * follows, so two nodes that both believe they lead do no harm, and a cancellation that comes first wins.
  */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/access/place.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { REVIEW_LEVEL } from '../../services/levels.ts';
 import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { Approvals } from '../../services/change-requests/approvals.ts';
 import { placeOf } from '../../services/change-requests/read.ts';

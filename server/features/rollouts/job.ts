@@ -1,4 +1,5 @@
 /** Observes every active rollout once a second, and proposes what `decide` returns. It runs on the node that drives moves. */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/judge.ts';
@@ -6,7 +7,6 @@ import { CLUSTER_GROUP } from '../../services/access/place.ts';
 import { driverCall, publishBody, stepBody, submit } from '../../services/change-requests/submit.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { REVIEW_LEVEL } from '../../services/levels.ts';
 import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
 import { type Decision, decide, stop } from '../../services/rollouts/decide.ts';
 import { HealthMonitor } from '../../services/rollouts/health.ts';

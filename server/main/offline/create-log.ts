@@ -1,6 +1,7 @@
 /** Creates the log of a cluster in a store, for a new cluster or for one whose nodes have kept the log themselves. */
 import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { FIRST_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { must } from '../../../lib/kernel/assert.ts';
 import { encodeRecord } from '../../shared-log/record.ts';
@@ -13,9 +14,6 @@ import { raisedTerm } from './new-lineage.ts';
 import { Recovery } from './recovery.ts';
 
 export { SCHEMA } from '../../shared-log/postgres/schema.ts';
-
-/** Level of commands at which a new cluster begins. It rises as soon as all nodes support a higher one. */
-const FIRST_LEVEL = 1;
 
 /** Creates the log of a new cluster in the store, unless it already has a log with this name. */
 export async function createLog(settings: StoreSettings, drawId: () => string): Promise<'created' | 'exists'> {

@@ -1,4 +1,5 @@
 /** Checks before a credential or a grant is issued. */
+import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { fits } from '../../auth/access-rules.ts';
 import type { Principal } from '../../auth/principal.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
@@ -7,7 +8,6 @@ import { ServiceError } from '../errors.ts';
 import { timeOf } from '../rows.ts';
 import { hasWildcard } from '../../../lib/contract/scope.ts';
 import type { Call } from '../call.ts';
-import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../levels.ts';
 import { requireDocuments } from '../rules/documents.ts';
 
 const INSTEAD = 'sign in as a user, or use an admin API key without expiry';

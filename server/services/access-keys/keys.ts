@@ -1,4 +1,5 @@
 /** Lists, creates and revokes API keys. Only administrators of the whole cluster may do so. */
+import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { ApiKeyList, CreateKeyAnswer, CreateKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret } from '../../auth/secret.ts';
@@ -10,7 +11,6 @@ import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
-import { PEOPLE_LEVEL } from '../levels.ts';
 import { tellEpoch } from '../rules/documents.ts';
 import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';

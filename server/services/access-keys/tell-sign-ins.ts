@@ -1,10 +1,10 @@
 /**
  * Writes sign-ins to the audit that change nothing else in the state. Each is written once, however often the proposal has to be repeated.
  */
+import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { SignInNotes, SignInsTold } from '../../auth/sign-in-notes.ts';
 import type { Engine } from '../../engine/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
-import { PEOPLE_LEVEL } from '../levels.ts';
 import type { Sources } from '../settings.ts';
 
 const TIMEOUT_MS = 5_000;

@@ -1,4 +1,5 @@
 /** Creates, edits and reverts change requests. Every change is stored with its type and its base revision. */
+import { PIPELINE_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { NewChangeRequest, ProposedOperation, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
 import { type RequestOrigin, TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
 import type { AnswerOf, ProposedChange } from '../../state/types.ts';
@@ -10,11 +11,10 @@ import { judgedPut } from '../entries/judged-put.ts';
 import { checkBytes, checkKeys } from '../entries/write-batch.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace } from '../guards.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
 import { requireLevelAt } from '../rules/documents.ts';
 import { Approvals } from './approvals.ts';
 import { type RequestName, outOfDate } from './errors.ts';
-import { PIPELINE_LEVEL, hasPipelineLevel } from './level.ts';
+import { hasPipelineLevel } from './level.ts';
 import { findRequest } from './read.ts';
 import { type Submitted, stepBody, submit } from './submit.ts';
 import { withRestricted } from '../restricted/permission.ts';

@@ -1,4 +1,5 @@
 /** Reads and lists change requests. */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { AnswerOf, Query, RequestPlace, RequestRow } from '../../state/types.ts';
@@ -7,7 +8,6 @@ import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireNamespace, requireRight } from '../guards.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
 import { decodeCursor, encodeVectorCursor, isRevision, isText, reachingCursor } from '../lists/cursor.ts';
 import { factsOf, gather } from '../lists/gather.ts';
 import { timeOf } from '../rows.ts';

@@ -1,11 +1,11 @@
 /** What activations and purges share: both begin with a command in `default`, and then go through every group. */
+import { ENCRYPTION_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { CommandBody } from '../../state/types.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { type Written, writeCommand } from '../access/write.ts';
 import type { Call, WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { ENCRYPTION_LEVEL } from '../levels.ts';
 import { requireDocuments } from '../rules/documents.ts';
 
 /** @throws ServiceError `level-too-low` */

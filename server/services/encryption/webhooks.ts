@@ -1,9 +1,9 @@
 /** Brings all revisions of all webhooks to the active key: after an activation, and after an upgrade or restore of an encrypted cluster. */
+import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { EncryptionState } from '../../state/types.ts';
-import { WEBHOOKS_LEVEL } from '../levels.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Whether some webhook is not encrypted with the active key, and whether that has to wait for an upgrade. */

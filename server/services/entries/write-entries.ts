@@ -1,4 +1,5 @@
 /** Writes entries of one namespace in one command. */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type {
   Change,
   CheckOperation,
@@ -14,7 +15,6 @@ import { judgedAgain, judgedPut } from './judged-put.ts';
 import type { WantedPut } from './judged-put.ts';
 import { refusalOf } from '../access/refusals.ts';
 import { writeCommand, writeDeadline } from '../access/write.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
 import { requireLevelAt } from '../rules/documents.ts';
 
 export interface WantedDelete extends Omit<DeleteOperation, 'op'> {

@@ -1,4 +1,5 @@
 /** Reads entries by path in all groups: one entry, or all below a prefix, with the index that Consul's clients wait for. */
+import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type EntryName, candidatesOf, pathOf } from '../../../lib/contract/paths.ts';
 import { mayIn } from '../../auth/principal.ts';
 import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../../state/types.ts';
@@ -6,7 +7,7 @@ import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireRight } from '../guards.ts';
-import { PEOPLE_LEVEL, reachesLevel } from '../levels.ts';
+import { reachesLevel } from '../levels.ts';
 import { factsOf, gather } from '../lists/gather.ts';
 import { narrowedCaller } from '../access-keys/recheck.ts';
 

@@ -2,6 +2,7 @@
  * Erases a text from messages, change requests and descriptions. The text must not be stored, so nobody can finish a redaction that fails:
  * its caller repeats it.
  */
+import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { REDACTION_PLACES_MAX } from '../../../lib/contract/redaction.ts';
 import type { Redaction, RedactionRequest } from '../../../lib/contract/schemas/redaction.ts';
@@ -14,7 +15,6 @@ import type { Call, ReadResult, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
-import { SECRETS_LEVEL } from '../levels.ts';
 import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { requireDocuments } from '../rules/documents.ts';
 

@@ -1,4 +1,5 @@
 /** Changes of where namespaces live. Each changes the registry, or returns the plan for that; the data then follows by moves. */
+import { SHARDS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { unreachable } from '../../../lib/kernel/assert.ts';
 import type {
   CreateGroupRequest,
@@ -20,7 +21,6 @@ import { CLUSTER_GROUP } from '../access/place.ts';
 import { ServiceError } from '../errors.ts';
 import { factsOf } from '../lists/gather.ts';
 import { requireCluster } from '../guards.ts';
-import { SHARDS_LEVEL } from '../levels.ts';
 import { partsOf } from './registry.ts';
 import { type Written, writeCommand, writeDeadline } from '../access/write.ts';
 

@@ -3,13 +3,13 @@
  * reads are buffered, once per caller, value and day.
  */
 import { LRUCache } from 'lru-cache';
+import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { AuditedRead } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { maxWaitOf } from '../access/replica-reads.ts';
 import type { Call } from '../call.ts';
 import { ServiceError } from '../errors.ts';
-import { SECRETS_LEVEL } from '../levels.ts';
 import { revealRequired } from './permission.ts';
 import type { ValueName } from './redact.ts';
 import { RefusalAudit } from './refusal-audit.ts';

@@ -1,9 +1,9 @@
 /** This node's copy of the latest rollout of each namespace that has instances. All their streams share one read per change. */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { InstanceRow, Query, ReadAnswer, RolloutRow } from '../../state/types.ts';
 import type { Access } from '../access/access.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Most namespaces that are cached. */

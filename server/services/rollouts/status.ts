@@ -1,4 +1,5 @@
 /** Describes rollouts to users: the replicated state, completed by the reports that the nodes hold in memory. */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type Plan, isActive } from '../../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutInstance, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
@@ -9,7 +10,6 @@ import type { RequestName } from '../change-requests/errors.ts';
 import { approvalsFor, findRequest } from '../change-requests/read.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { REVIEW_LEVEL } from '../levels.ts';
 import { timeOf } from '../rows.ts';
 import type { Census } from './instances.ts';
 import { withRestricted } from '../restricted/permission.ts';

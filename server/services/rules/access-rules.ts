@@ -1,4 +1,5 @@
 /** Access rules: they grant rights to people and workloads by what an issuer claims about them. For administrators of the whole cluster. */
+import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type {
   AccessRuleChange,
   AccessRuleDocument,
@@ -24,7 +25,6 @@ import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
-import { IDENTITY_LEVEL } from '../levels.ts';
 import { timeOf } from '../rows.ts';
 import { changeDocument, readDocument, requireDocuments } from './documents.ts';
 import { requireMayGrant, requireScopeLevel } from '../access-keys/issuing.ts';

@@ -2,6 +2,7 @@
  * Documents: access rules, policies and webhooks. Group `default` keeps them. A change is judged here by the documents of one epoch. If the
  * epoch has changed when the command is applied, the state machine refuses it and the change is judged again.
  */
+import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { DocumentKind, DocumentRow } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
@@ -10,7 +11,7 @@ import { writeCommand, writeDeadline } from '../access/write.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { PEOPLE_LEVEL, reachesLevel } from '../levels.ts';
+import { reachesLevel } from '../levels.ts';
 import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { tellGroups } from './tell-groups.ts';
 

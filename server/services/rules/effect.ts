@@ -1,5 +1,6 @@
 /** Reports what a change of a policy does to the entries, readers and requests that exist. A dry run and the change itself say the same. */
 import { isDeepStrictEqual } from 'node:util';
+import { PATHS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { policyPaths } from '../../../lib/contract/coverage.ts';
 import { countText, namesText } from '../../../lib/contract/policy-text.ts';
 import type { PolicyChange, SchemaImpact } from '../../../lib/contract/schemas/policies.ts';
@@ -15,8 +16,6 @@ import { type Matches, findMatches } from './pattern-matches.ts';
 import { missingWarnings } from './required-keys.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 
-/** Lowest level at which all nodes apply policies to paths, and know `review.except`. */
-export const PATHS_LEVEL = 6;
 const NAMED_MAX = 50;
 
 type Effect = Pick<PolicyChange, 'weaker' | 'matches' | 'mismatches'> & { readonly warnings: string[] };

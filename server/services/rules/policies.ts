@@ -1,4 +1,5 @@
 /** Policies of paths. A policy holds for a namespace and everything below it, in whatever group that is. */
+import { PATHS_LEVEL, PEOPLE_LEVEL, REQUIRED_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type PolicyContent, type PolicyInForce, policyPaths } from '../../../lib/contract/policy.ts';
 import type {
   PolicyAnswer,
@@ -16,13 +17,11 @@ import { approverShortage, checkApprovers, countApprovers } from '../change-requ
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster, requireNamespace, requireRight } from '../guards.ts';
-import { PEOPLE_LEVEL, REVIEW_LEVEL } from '../levels.ts';
 import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readDocument, requireDocuments } from './documents.ts';
-import { PATHS_LEVEL, effectOf } from './effect.ts';
+import { effectOf } from './effect.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from '../change-requests/released.ts';
-import { REQUIRED_LEVEL } from './required-keys.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 

@@ -7,8 +7,6 @@ import { ServiceError } from '../errors.ts';
 import { scanBelow } from './scan-below.ts';
 import type { PolicyEdit } from './weakened.ts';
 
-/** Lowest level at which every node enforces required keys. */
-export const REQUIRED_LEVEL = 6;
 const SCAN_MS_MAX = 2000;
 const NAMED_MAX = 10;
 

@@ -1,4 +1,5 @@
 /** Invites, lists, changes, resets and removes users. For cluster administrators. */
+import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
 import type {
   ChangedUser,
@@ -24,7 +25,6 @@ import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../context.ts';
 import { ServiceError, asServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
-import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../levels.ts';
 import { copyOf, listAccessRules, putAccessRule } from '../rules/access-rules.ts';
 import { requireDocuments, tellEpoch } from '../rules/documents.ts';
 import { listLeftovers } from './leftovers.ts';

@@ -1,4 +1,5 @@
 /** Signs a local user in with a password, or with an invitation that sets one, and changes passwords. */
+import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { passwordFault } from '../../../lib/contract/password-strength.ts';
 import type { Session } from '../../../lib/contract/schemas/access.ts';
 import type { ChangePasswordRequest, PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
@@ -16,7 +17,6 @@ import { writeCommand } from '../access/write.ts';
 import type { WriteCall } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
-import { IDENTITY_LEVEL } from '../levels.ts';
 import { requireDocuments, tellEpoch } from '../rules/documents.ts';
 import { type CookieChange, type PeopleTools, sessionCookie } from '../people/sign-in.ts';
 import { grantsOfUser, localUserId, requireLocalUsers, stateOf } from './local-users.ts';

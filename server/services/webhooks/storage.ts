@@ -1,8 +1,8 @@
 /** Reads and writes the documents of webhooks, which an encrypted cluster encrypts. */
+import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { EncryptionError } from '../../encryption/envelope.ts';
 import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
 import type { Engine } from '../../engine/types.ts';
-import { WEBHOOKS_LEVEL } from '../levels.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { StoredWebhook } from './model.ts';

@@ -1,4 +1,5 @@
 /** Manages webhooks, for cluster administrators. The URL is never returned, and a secret only by the change that creates it. */
+import { REVIEW_LEVEL, WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../../lib/contract/schemas/webhooks.ts';
 import { covers } from '../../../lib/contract/scope.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
@@ -12,7 +13,6 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { requireCluster } from '../guards.ts';
-import { REVIEW_LEVEL, WEBHOOKS_LEVEL } from '../levels.ts';
 import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { urlFault } from '../outbound/rules.ts';
 import { timeOf } from '../rows.ts';

@@ -2,10 +2,10 @@
  * Clients who edit, review and publish change requests while their namespace moves. They decide by the state of any replica and do not wait
  * for each other, so their commands race. Only the state machine stands between them and a wrong publication.
  */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { REVIEW_LEVEL } from '../../services/levels.ts';
 import type { AnswerOf, CommandBody, RequestResult, StateReader, Step } from '../../state/types.ts';
 import type { Gateway } from './gateway.ts';
 import type { MoverContext } from './mover-client.ts';

@@ -2,11 +2,11 @@
  * Rollouts while their namespace moves. Two drivers run the real decisions on the state of any replica, and race with each other, with
  * rejections and with writes.
  */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { completePlan, isActive } from '../../../lib/contract/rollouts.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { REVIEW_LEVEL } from '../../services/levels.ts';
 import { type Timers, decide } from '../../services/rollouts/decide.ts';
 import type { CommandBody, RolloutRow, StateReader, Step } from '../../state/types.ts';
 import type { Gateway } from './gateway.ts';

@@ -1,14 +1,11 @@
 /** Applies one command: looks up the record of an idempotent request, runs the command, and stores the answer. */
+import { REVIEW_LEVEL, SUBJECTS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { COMMANDS } from '../commands/table.ts';
 import type { Command, CommandBody, CommandResult } from '../types.ts';
 import type { ApplyContext } from './context.ts';
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { rollBackIfInvalid } from '../rollouts/apply.ts';
 import { parseRequestHash } from '../../encryption/envelope.ts';
-
-/** Lowest command level at which the record of a request has the namespace that it was about. */
-const LEVEL_OF_SUBJECTS = 2;
 
 export interface Outcome {
   readonly result: CommandResult;
@@ -75,7 +72,7 @@ export function applyCommand(context: ApplyContext, command: Command): Outcome {
     const { term, index } = position;
     // At level 1 the record stays without a namespace. A program that does not know level 2 applies the same bytes, and must get the same
     // content.
-    const subject = command.level >= LEVEL_OF_SUBJECTS ? (namespace ?? '') : null;
+    const subject = command.level >= SUBJECTS_LEVEL ? (namespace ?? '') : null;
     statements.insertRecorded.run({ scope, request, term, index, timeMs, namespace: subject, result: JSON.stringify(result) });
   }
   return { result, replayed: false, resultPosition: position };

@@ -2,9 +2,9 @@
  * Documents, and the epoch of the rules: the log index in `default` of the last change of a document or revocation of a key. Applying a
  * command only compares epochs. The proposer judges what the documents say.
  */
+import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { AuditAction } from '../../../lib/contract/model.ts';
 import type { CommandResult, DocumentKind, PeopleCommandBody } from '../types.ts';
-import { WEBHOOKS_LEVEL } from '../webhooks/types.ts';
 import type { ApplyContext } from './context.ts';
 
 type PutDocument = Extract<PeopleCommandBody, { type: 'put-document' }>;

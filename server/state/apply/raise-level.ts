@@ -1,6 +1,7 @@
 /** Raises the level at which leaders may propose. It never falls. */
+import { COMMAND_LEVEL_MAX, IDENTITY_LEVEL, PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { UnknownCommandError } from '../errors.ts';
-import { COMMAND_LEVEL_MAX, FIRST_CHANGE, IDENTITY_LEVEL, PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { FIRST_CHANGE } from '../genesis.ts';
 import type { CommandBody, CommandResult } from '../types.ts';
 import { recoverFromAudit } from '../users/from-audit.ts';
 import type { ApplyContext } from './context.ts';

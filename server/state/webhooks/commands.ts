@@ -1,5 +1,6 @@
+import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Commands } from '../commands/declaration.ts';
-import { ENCRYPT_FIELDS, RECORD_FIELDS, type WebhookCommandBody, WEBHOOKS_LEVEL } from './types.ts';
+import { ENCRYPT_FIELDS, RECORD_FIELDS, type WebhookCommandBody } from './types.ts';
 
 export const WEBHOOK_COMMANDS: Commands<WebhookCommandBody['type']> = {
   'record-webhook': {

@@ -2,9 +2,6 @@
 import { type InferShape, count, list, object, text, value } from '../commands/fields.ts';
 import type { audit } from '../schema.ts';
 
-/** Lowest level at which webhooks have batches and the topic `secrets`, and are encrypted. */
-export const WEBHOOKS_LEVEL = 6;
-
 /** Records the progress of a webhook, unless its document is no longer at `revision`. */
 export const RECORD_FIELDS = { name: text, revision: count, progress: value };
 /** Replaces the content of revisions in place, unless `epoch` is no longer that of the active key. */
