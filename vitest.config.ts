@@ -12,7 +12,7 @@ const HANGS_MS = 300_000;
 /**
  * Files that run in one process share its modules: to load them anew for each of hundreds of files takes as long as half of the tests.
  * No test may therefore replace a module, or leave anything behind in one. Clusters that one file hands on to the next are the exception
- * (`e2e/cluster/kept-clusters.ts`).
+ * (`e2e/cluster/cluster-pool.ts`).
  */
 const shared = { isolate: false };
 

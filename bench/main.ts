@@ -11,12 +11,12 @@ import type { Context } from './parts/context.ts';
 import { measureEngines } from './parts/engines.ts';
 import { measureFailover } from './parts/failover.ts';
 import { expectGroups, measureGroups } from './parts/groups.ts';
-import { measureHop } from './parts/hop.ts';
+import { measureHop } from './parts/gateway-hop.ts';
 import { expectIdleGroups, measureIdleGroups } from './parts/idle-groups.ts';
-import { expectLargeCopy, measureLargeCopy } from './parts/large-copy.ts';
+import { expectLargeSnapshot, measureLargeSnapshot } from './parts/large-snapshot.ts';
 import { expectLateness, measureLateness } from './parts/lateness.ts';
 import { expectReads, measureReads } from './parts/reads.ts';
-import { measureScatter } from './parts/scatter.ts';
+import { measureScatter } from './parts/scatter-gather.ts';
 import { expectWrites, measureWrites } from './parts/writes.ts';
 import { expectManyEntries, measureManyEntries } from './parts/many-entries.ts';
 import { Processes } from './processes.ts';
@@ -49,7 +49,7 @@ async function measure(context: Context): Promise<Report> {
   const lateness = wanted('lateness') ? await measureLateness(context) : null;
   const failover = wanted('failover') ? await measureFailover(context) : null;
   const catchUp = wanted('catch-up') ? await measureCatchUp(context) : null;
-  const largeCopy = wanted('snapshot') ? await measureLargeCopy(context) : null;
+  const largeCopy = wanted('snapshot') ? await measureLargeSnapshot(context) : null;
   const groups = wanted('groups') ? await measureGroups(context) : null;
   const idleGroups = wanted('idle-groups') ? await measureIdleGroups(context) : null;
   const hop = wanted('gateway') ? await measureHop(context) : null;
@@ -85,7 +85,7 @@ async function measure(context: Context): Promise<Report> {
       ...(writes === null ? [] : expectWrites(writes)),
       ...(addedWait === null ? [] : expectAddedWait(addedWait)),
       ...(lateness === null ? [] : expectLateness(lateness)),
-      ...(largeCopy === null ? [] : expectLargeCopy(largeCopy)),
+      ...(largeCopy === null ? [] : expectLargeSnapshot(largeCopy)),
       ...(groups === null ? [] : expectGroups(groups)),
       ...(idleGroups === null ? [] : expectIdleGroups(idleGroups)),
       ...(blockingQueries === null ? [] : expectBlockingQueries(blockingQueries)),

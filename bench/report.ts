@@ -6,12 +6,12 @@ import type { CatchUp } from './parts/catch-up.ts';
 import type { Expectation } from './parts/context.ts';
 import type { Engines } from './parts/engines.ts';
 import type { Failover } from './parts/failover.ts';
-import type { Hop } from './parts/hop.ts';
+import type { Hop } from './parts/gateway-hop.ts';
 import type { Idle } from './parts/idle-groups.ts';
-import type { LargeCopy } from './parts/large-copy.ts';
+import type { LargeSnapshot } from './parts/large-snapshot.ts';
 import type { Lateness } from './parts/lateness.ts';
 import type { Latency, ManyEntries } from './parts/many-entries.ts';
-import type { Scatter } from './parts/scatter.ts';
+import type { Scatter } from './parts/scatter-gather.ts';
 import type { Writes } from './parts/writes.ts';
 import type { Point } from './rounds.ts';
 import type { Spread } from './stats.ts';
@@ -31,7 +31,7 @@ export interface Report {
   readonly lateness: Lateness | null;
   readonly failover: Failover | null;
   readonly catchUp: readonly CatchUp[] | null;
-  readonly largeCopy: LargeCopy | null;
+  readonly largeCopy: LargeSnapshot | null;
   readonly groups: readonly Point[] | null;
   readonly idleGroups: readonly Idle[] | null;
   readonly hop: Hop | null;
@@ -165,7 +165,7 @@ function catchUpText({ way, missed, ms, startMs, elections }: CatchUp): string {
   return `  ${missed} writes missed, back by the ${way} in ${figure(ms)} ms, of which ${figure(startMs)} to start; ${elections} elections meanwhile`;
 }
 
-function largeCopyText(copy: LargeCopy): string {
+function largeCopyText(copy: LargeSnapshot): string {
   return `  ${copy.stateMb} MB in ${figure(copy.ms)} ms; ${copy.elections} elections, term ${copy.termBefore} before and ${copy.termAfter} after; consensus loops late by ${figure(copy.lateP99Ms)} ms at p99, ${figure(copy.lateMaxMs)} at most; ${copy.writes} writes meanwhile, the slowest ${figure(copy.slowestWriteMs)} ms`;
 }
 

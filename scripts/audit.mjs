@@ -47,7 +47,7 @@ export function shippedPackages({ dependencies = {}, bundled = [] }, lockfile) {
  * @param {ReadonlySet<string>} shipped names of packages; vulnerabilities in others do not affect the product
  * @returns {Verdict}
  */
-export function judgeAudit(report, shipped) {
+export function checkAudit(report, shipped) {
   /** @type {Report} */
   let parsed;
   try {
@@ -70,7 +70,7 @@ async function audit() {
   const args = ['audit', '--json', '--fetch-retries=0', '--fetch-timeout=20000'];
   const child = spawn('npm', args, { cwd: ROOT, stdio: ['ignore', 'pipe', 'ignore'] });
   const failed = new Promise((resolve) => child.once('error', (error) => resolve(JSON.stringify({ message: error.message }))));
-  const verdict = judgeAudit(await Promise.race([text(child.stdout), /** @type {Promise<string>} */ (failed)]), shipped);
+  const verdict = checkAudit(await Promise.race([text(child.stdout), /** @type {Promise<string>} */ (failed)]), shipped);
   console.log(verdict.text);
   return verdict.kind === 'clean' ? 0 : verdict.kind === 'found' ? 1 : NOT_RUN;
 }

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
-import { judgeAudit, shippedPackages } from './audit.mjs';
+import { checkAudit, shippedPackages } from './audit.mjs';
 
 const report = (vulnerabilities: object): string => JSON.stringify({ auditReportVersion: 2, vulnerabilities });
 
 test('passes what is clean, fails what is known to be weak, and never takes silence for either', () => {
   const shipped = new Set(['a', 'b']);
-  expect(judgeAudit(report({}), shipped).kind).toBe('clean');
-  expect(judgeAudit(report({ a: { severity: 'low', range: '<1' } }), shipped)).toEqual({ kind: 'clean', text: 'low: a <1' });
-  expect(judgeAudit(report({ b: { severity: 'high', range: '*' } }), shipped)).toEqual({ kind: 'found', text: 'high: b *' });
-  expect(judgeAudit(report({ tool: { severity: 'high', range: '*' } }), shipped).kind).toBe('clean');
+  expect(checkAudit(report({}), shipped).kind).toBe('clean');
+  expect(checkAudit(report({ a: { severity: 'low', range: '<1' } }), shipped)).toEqual({ kind: 'clean', text: 'low: a <1' });
+  expect(checkAudit(report({ b: { severity: 'high', range: '*' } }), shipped)).toEqual({ kind: 'found', text: 'high: b *' });
+  expect(checkAudit(report({ tool: { severity: 'high', range: '*' } }), shipped).kind).toBe('clean');
   const offline = JSON.stringify({ message: '405 Method Not Allowed', error: { summary: '', detail: '' } });
-  expect(judgeAudit(offline, shipped)).toEqual({ kind: 'not-run', text: 'npm audit could not be answered: 405 Method Not Allowed' });
-  expect(judgeAudit('', shipped).kind).toBe('not-run');
-  expect(judgeAudit('{}', shipped).kind).toBe('not-run');
+  expect(checkAudit(offline, shipped)).toEqual({ kind: 'not-run', text: 'npm audit could not be answered: 405 Method Not Allowed' });
+  expect(checkAudit('', shipped).kind).toBe('not-run');
+  expect(checkAudit('{}', shipped).kind).toBe('not-run');
 });
 
 test('takes for shipped what is installed or bundled, with all that it stands on, and no tool', () => {

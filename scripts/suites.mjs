@@ -30,7 +30,7 @@ const onProcesses = [...new Set(Object.values(ON_PROCESSES).flat())];
 
 /** @type {Readonly<Record<string, { suite: Suite, files: readonly string[] }>>} */
 export const LISTED = {
-  unit: { suite: 'long', files: ['lib/values/own-parsers.test.ts', 'server/shared-log/postgres/pooler.test.ts'] },
+  unit: { suite: 'long', files: ['lib/values/own-parsers.test.ts', 'server/external-log/postgres/pooler.test.ts'] },
   sim: { suite: 'quick', files: ['server/sim/seeds-1.sim.test.ts'] },
   api: { suite: 'quick', files: [API] },
   faults: { suite: 'quick', files: onProcesses.filter((file) => file !== API) },

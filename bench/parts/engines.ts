@@ -1,6 +1,6 @@
 /** The same reads, writes and waits if the nodes keep the log, and if a store on the same disk keeps it. */
 import { tmpdir } from 'node:os';
-import { hasPostgres, PostgresServer } from '../../server/shared-log/testing/postgres-server.ts';
+import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
 import { getPlan, putPlan, seed } from '../payload.ts';
 import { measurePoint, type Point, type Subject } from '../rounds.ts';
 import { ConfmanCluster } from '../subjects/confman.ts';

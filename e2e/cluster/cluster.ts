@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import { STORE_PASSWORD } from '../../server/shared-log/testing/credentials.ts';
+import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { rawRequest } from './http.ts';
 import type { RawAnswer, RawRequest } from './http.ts';
 import { NodeProcess } from './node-process.ts';

@@ -2,7 +2,7 @@ import { createClient } from '../../lib/client/create-client.ts';
 import type { PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { paths } from '../../components/shell/paths.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectNothingMoved } from '../support/looks.ts';
+import { expectNothingMoved } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
 
 test('creates a key whose secret is shown once and works, and revokes it by name', async ({ as, cluster }) => {

@@ -3,7 +3,7 @@ import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
-import { expectUsableEverywhere, PHONE } from '../support/looks.ts';
+import { expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 
 test('has pages that everybody can use, at a desk and on a phone', async ({ as, api, namespace }) => {
   // Seven pages, and each is looked at in full.

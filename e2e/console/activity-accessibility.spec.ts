@@ -2,7 +2,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { AuditPage } from '../pages/audit-page.ts';
 import { HistoryPage } from '../pages/history-page.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectNothingMoved, expectUsableEverywhere, PHONE } from '../support/looks.ts';
+import { expectNothingMoved, expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 
 // That nothing moves while these pages are loaded at a desk is looked at in the tests of what they do.
 test('has pages of what happened that everybody can use, at a desk and on a phone', async ({ as, api, namespace }) => {

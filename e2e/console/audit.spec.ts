@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { AuditPage } from '../pages/audit-page.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectNothingMoved } from '../support/looks.ts';
+import { expectNothingMoved } from '../support/appearance.ts';
 
 test('shows who changed what, opens to the change, and keeps its filters in the address', async ({ as, api, namespace }) => {
   const { config } = api.client;

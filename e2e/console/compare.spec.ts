@@ -3,7 +3,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectUsable, LOOKS } from '../support/looks.ts';
+import { expectUsable, LOOKS } from '../support/appearance.ts';
 
 const dialogOf = (page: Page) => page.getByRole('dialog').and(page.locator(':not([aria-modal=false])'));
 

@@ -3,7 +3,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { HistoryPage } from '../pages/history-page.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectNothingMoved } from '../support/looks.ts';
+import { expectNothingMoved } from '../support/appearance.ts';
 
 test('compares any two revisions, and restores one after saying what it will do', async ({ as, api, namespace }) => {
   const { config } = api.client;

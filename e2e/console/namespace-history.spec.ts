@@ -1,7 +1,7 @@
 import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectUsable, LOOKS } from '../support/looks.ts';
+import { expectUsable, LOOKS } from '../support/appearance.ts';
 
 test('shows what a namespace was, and goes back to it in one change', async ({ as, api, namespace }) => {
   test.slow();

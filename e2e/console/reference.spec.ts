@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectNothingMoved } from '../support/looks.ts';
+import { expectNothingMoved } from '../support/appearance.ts';
 
 async function open(page: Page, operation?: string): Promise<void> {
   await page.goto(operation === undefined ? paths.reference : `${paths.reference}?op=${operation}`);

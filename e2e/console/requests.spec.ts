@@ -7,7 +7,7 @@ import { ServicePage } from '../pages/service-page.ts';
 import type { Api } from '../support/api.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 import { acceptInvitation } from '../support/invitation.ts';
-import { expectUsableEverywhere } from '../support/looks.ts';
+import { expectUsableEverywhere } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
 
 // The dry run of a valid value in a namespace under review is answered with `review-required`.

@@ -3,7 +3,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
-import { expectUsableEverywhere } from '../support/looks.ts';
+import { expectUsableEverywhere } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
 
 const environments = (service: string): readonly [string, string, string] => [`${service}/dev`, `${service}/staging`, `${service}/prod`];

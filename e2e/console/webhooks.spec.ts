@@ -1,7 +1,7 @@
 import { createClient } from '../../lib/client/create-client.ts';
 import { WebhookReceiver } from '../../server/http/testing/webhook-receiver.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { expectUsableEverywhere } from '../support/looks.ts';
+import { expectUsableEverywhere } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';
 
 // The test submits an invalid URL on purpose.

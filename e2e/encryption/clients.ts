@@ -2,14 +2,14 @@
 import { expect } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
-import type { Bed } from './bed.ts';
+import type { EncryptionFixture } from './fixture.ts';
 
 const ENTRY = entryPath('live', 'live');
 /** Reads of the main thread, with and without its cache, and of the reader thread. */
 const READS = [ENTRY, `${ENTRY}/history?limit=1`, '/namespaces/live/config', '/configs?prefix=live&search=count'];
 
 /** Until `work` is done, writes a counter, and expects each write in every kind of read and in a watch on every node. */
-export async function expectNoDisruption(bed: Bed, work: () => Promise<unknown>): Promise<void> {
+export async function expectNoDisruption(bed: EncryptionFixture, work: () => Promise<unknown>): Promise<void> {
   const { cluster, running } = bed;
   const watchHeaders = { 'x-api-key': cluster.adminKey, 'last-event-id': (await bed.ok('PUT', ENTRY, { value: 'start' })).token };
   const watches = await Promise.all(running.map(async ({ url }) => EventReader.open(`${url}/api/v1/watch?values=true`, watchHeaders)));

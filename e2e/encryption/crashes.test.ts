@@ -3,16 +3,16 @@ import { randomBytes } from 'node:crypto';
 import { watch } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { expectAllWritten } from '../cluster/agree.ts';
+import { expectAllWritten } from '../cluster/convergence.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
-import { Bed, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, OLD_KEY } from './fixture.ts';
 import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findStored } from './traces.ts';
 
 /** Resolves when a node has reached a step. It is called before the work begins. */
-type Step = (node: NodeProcess, bed: Bed) => Promise<unknown>;
+type Step = (node: NodeProcess, bed: EncryptionFixture) => Promise<unknown>;
 
 function fileAppears(pattern: RegExp): Step {
   return async ({ spec }) =>
@@ -50,7 +50,7 @@ const SCRUB_STEPS: Readonly<Record<string, Step>> = {
 const REWRITE_STEPS: Readonly<Record<string, Step>> = { rewriting: rowsLeftBelow(11_000), activating: rowsLeftBelow(Infinity) };
 
 /** Restarts the victims when the leader reaches a step of the work, and waits until the work is done. */
-async function crash(bed: Bed, victims: string, step: Step, work: () => Promise<unknown>): Promise<void> {
+async function crash(bed: EncryptionFixture, victims: string, step: Step, work: () => Promise<unknown>): Promise<void> {
   const leader = await bed.cluster.leader();
   await Promise.all([step(leader, bed).then(async () => bed.restart(victims === 'the leader' ? [leader] : bed.cluster.nodes)), work()]);
   await bed.until('all three nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === 3);
@@ -60,7 +60,7 @@ describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
   for (const log of LOGS)
     describe.runIf(log.isInstalled)(log.title, () => {
       test('at each step of a scrub and of a rewrite, under load', async () => {
-        const bed = await Bed.start(log);
+        const bed = await EncryptionFixture.start(log);
         const markers = await Markers.byEveryRoute(bed, 'shop');
         const before = await markers.readAll();
         await bed.fill(100);
@@ -90,7 +90,7 @@ describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
     });
 
   test('while a purge and an activation have reached only some groups', async () => {
-    const bed = await Bed.start(RAFT);
+    const bed = await EncryptionFixture.start(RAFT);
     const { cluster } = bed;
     const [n1, , n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
     await bed.distribute([OLD_KEY]);

@@ -3,12 +3,12 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
-import { STORE_PASSWORD } from '../../server/shared-log/testing/credentials.ts';
+import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../cluster/until.ts';
 import { entryPath } from '../../lib/contract/api-paths.ts';
-import { Bed, LATEST, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, LATEST, OLD_KEY } from './fixture.ts';
 import { LOGS, RAFT, type Store } from './logs.ts';
 
 const PATH = entryPath('shop', 'password');
@@ -25,7 +25,7 @@ for (const log of LOGS.filter((kind) => kind !== RAFT))
     const has = async (store: Store, text: string): Promise<boolean> => (await store.dump()).some(([, bytes]) => bytes.includes(text));
 
     test('a purge that is only in the Raft log leaves no trace in the first snapshot', async () => {
-      const bed = await Bed.start(RAFT, { nodes: 2 });
+      const bed = await EncryptionFixture.start(RAFT, { nodes: 2 });
       for (const value of ['hunter2 '.repeat(5000), 'replacement']) await bed.ok('PUT', PATH, { value });
       const follower = await bed.follower();
       await bed.cluster.get(follower, 'shop', 'password', LATEST);
@@ -37,7 +37,7 @@ for (const log of LOGS.filter((kind) => kind !== RAFT))
     });
 
     test('an encrypted backup is restored into the store', async () => {
-      const bed = await Bed.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
+      const bed = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
       await bed.ok('PUT', PATH, { value: 'hunter2' });
       const { folder, adminKey } = bed.cluster;
       const [file, data, flags] = [join(folder, 'backup'), join(folder, 'restored'), ['--encryption-key-file', join(folder, 'n1.keys')]];
@@ -55,7 +55,7 @@ for (const log of LOGS.filter((kind) => kind !== RAFT))
     });
 
     test('a node that fell behind keeps a key that is only in its memory', async () => {
-      const bed = await Bed.start(log, { keys: [OLD_KEY] });
+      const bed = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
       const node = await bed.follower();
       rmSync(join(bed.cluster.folder, `${node.id}.keys`));
       await bed.holdApply(node, true);

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { expectAllWritten } from '../cluster/agree.ts';
-import { Bed, LATEST, NEW_KEY, OLD_KEY } from './bed.ts';
+import { expectAllWritten } from '../cluster/convergence.ts';
+import { EncryptionFixture, LATEST, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces } from './traces.ts';
@@ -14,7 +14,7 @@ import { envelopeTraces, findTraces } from './traces.ts';
 const FILLER_BYTES = 4 * 2 ** 30;
 
 test('a node whose disk is too full for a scrub says so, keeps serving, and resumes when there is space', async () => {
-  const bed = await Bed.start(RAFT, { keys: [OLD_KEY, NEW_KEY] });
+  const bed = await EncryptionFixture.start(RAFT, { keys: [OLD_KEY, NEW_KEY] });
   const markers = await Markers.byEveryRoute(bed, 'shop');
   const folder = mkdtempSync(join(tmpdir(), 'confman-filler-'));
   const free = (): void => rmSync(folder, { recursive: true, force: true });

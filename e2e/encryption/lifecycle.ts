@@ -1,14 +1,14 @@
 /** From plaintext through a purge to encryption. `npm test` runs it on few nodes, `npm run test:encryption` on three. */
 import { expect } from 'vitest';
-import { expectEqualContents } from '../cluster/agree.ts';
-import { type Bed, OLD_KEY } from './bed.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
+import { type EncryptionFixture, OLD_KEY } from './fixture.ts';
 import { Markers } from './markers.ts';
 import { findTraces } from './traces.ts';
 
 /** Markers that end up in no live entry, and therefore in no search index. */
 const NOT_INDEXED = new Set(['refused', 'proposed', 'edited', 'candidate']);
 
-export async function expectPurgeAndActivationToRemoveTraces(bed: Bed): Promise<void> {
+export async function expectPurgeAndActivationToRemoveTraces(bed: EncryptionFixture): Promise<void> {
   const markers = await Markers.byEveryRoute(bed, 'shop');
   await markers.put('password', 'leaked');
   const found = (await findTraces(bed, markers.traces)).join('\n');

@@ -1,7 +1,7 @@
 /** The kinds of log that the tests run on, and dumps of the external ones. */
 import { gunzipSync } from 'node:zlib';
-import { EtcdServer, hasEtcd } from '../../server/shared-log/testing/etcd-server.ts';
-import { hasPostgres, PostgresServer } from '../../server/shared-log/testing/postgres-server.ts';
+import { EtcdServer, hasEtcd } from '../../server/external-log/testing/etcd-server.ts';
+import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
 
 export interface Store {
   readonly url: string;

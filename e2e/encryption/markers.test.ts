@@ -1,7 +1,7 @@
 /** With encryption, nothing that a cluster stores reveals a value. */
 import { describe, expect, test } from 'vitest';
 import { idOfKey } from '../../server/encryption/keyring.ts';
-import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { expectPurgeAndActivationToRemoveTraces } from './lifecycle.ts';
 import { LOGS } from './logs.ts';
 import { Markers } from './markers.ts';
@@ -10,7 +10,7 @@ import { findStored, findTraces } from './traces.ts';
 for (const log of LOGS)
   describe.runIf(log.isInstalled)(log.title, () => {
     test('a cluster that is formed with a key file encrypts from its first write', async () => {
-      const bed = await Bed.prepare(log, { keys: [OLD_KEY, NEW_KEY] });
+      const bed = await EncryptionFixture.prepare(log, { keys: [OLD_KEY, NEW_KEY] });
       for (const node of bed.cluster.nodes) node.start();
       const first = new Markers(bed, 'first');
       await first.put('k');
@@ -23,11 +23,11 @@ for (const log of LOGS)
     });
 
     test('a purge and an activation remove every trace from three nodes', async () => {
-      await expectPurgeAndActivationToRemoveTraces(await Bed.start(log));
+      await expectPurgeAndActivationToRemoveTraces(await EncryptionFixture.start(log));
     });
 
     test('a node that has not applied the activation puts no plaintext in the log', async () => {
-      const bed = await Bed.start(log);
+      const bed = await EncryptionFixture.start(log);
       await bed.distribute([OLD_KEY]);
       const markers = new Markers(bed, 'shop');
       const { token } = await markers.put('early');

@@ -7,7 +7,7 @@ import { EventReader } from '../../server/http/testing/sse.ts';
 import { revisionHash } from '../../server/state/value-hash.ts';
 import type { RawAnswer } from '../cluster/http.ts';
 import { until } from '../cluster/until.ts';
-import type { Bed } from './bed.ts';
+import type { EncryptionFixture } from './fixture.ts';
 import type { Trace } from './traces.ts';
 
 interface Revision {
@@ -34,14 +34,14 @@ function storedCrc(namespace: string, key: string, { revision, value, type, vers
 
 export class Markers {
   readonly traces: Trace[] = [];
-  readonly #bed: Bed;
+  readonly #bed: EncryptionFixture;
   readonly #namespace: string;
   readonly #path: string;
   readonly #values = new Map<string, string>();
   readonly #keys = new Set<string>();
   readonly #requests: string[] = [];
 
-  constructor(bed: Bed, namespace: string) {
+  constructor(bed: EncryptionFixture, namespace: string) {
     this.#bed = bed;
     this.#namespace = namespace;
     this.#path = `/api/v1/namespaces/${namespace}`;
@@ -154,7 +154,7 @@ export class Markers {
     instance.close();
   }
 
-  static async byEveryRoute(bed: Bed, namespace: string): Promise<Markers> {
+  static async byEveryRoute(bed: EncryptionFixture, namespace: string): Promise<Markers> {
     const markers = new Markers(bed, namespace);
     await markers.writeEntries();
     await markers.writeChangeRequests();

@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { idOfKey } from '../../server/encryption/keyring.ts';
-import { STORE_PASSWORD } from '../../server/shared-log/testing/credentials.ts';
-import { expectAllWritten } from '../cluster/agree.ts';
+import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { expectAllWritten } from '../cluster/convergence.ts';
 import { type Build, hasPreviousRelease, previousBuild } from '../cluster/builds.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
-import { Bed, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, OLD_KEY } from './fixture.ts';
 import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { findStored, findTraces } from './traces.ts';
@@ -18,14 +18,14 @@ const ONCE = { 'idempotency-key': 'once' };
 
 let previous: Build;
 
-async function upgrade(bed: Bed, node: NodeProcess): Promise<void> {
+async function upgrade(bed: EncryptionFixture, node: NodeProcess): Promise<void> {
   expect((await node.terminate()).code).toBe(0);
   node.program = PROGRAM;
   bed.writeKeys(node, [OLD_KEY]);
   await bed.restart([node]);
 }
 
-async function expectLevelTooLow({ cluster }: Bed, node: NodeProcess): Promise<void> {
+async function expectLevelTooLow({ cluster }: EncryptionFixture, node: NodeProcess): Promise<void> {
   const responses = await Promise.all([
     cluster.api(node, '/cluster/encryption', { method: 'PUT', body: { keyId: idOfKey(OLD_KEY) } }),
     cluster.api(node, `${entryPath('shop', 'restored')}/purge?confirm=shop`, { method: 'POST', body: { revisions: [1] } }),
@@ -40,7 +40,7 @@ interface Run {
   code: number | null;
 }
 
-function previousRun({ cluster }: Bed, key: string): Run {
+function previousRun({ cluster }: EncryptionFixture, key: string): Run {
   const args = ['run', '-n', 'shop', '--', 'sh', '-c', 'echo "[$PASSWORD]"; exec cat'];
   const child = spawn(process.execPath, [join(dirname(previous.program), 'cli.mjs'), ...args], {
     env: {
@@ -69,7 +69,7 @@ describe.runIf(hasPreviousRelease())('with the git history of the previous relea
     describe.runIf(log.isInstalled)(log.title, () => {
       test('its data is encrypted under load, while leaders are killed and a node is down', async () => {
         // That release does not pass `log-password` on to PostgreSQL.
-        const bed = await Bed.start(log, { program: previous.program, env: { PGPASSWORD: STORE_PASSWORD } });
+        const bed = await EncryptionFixture.start(log, { program: previous.program, env: { PGPASSWORD: STORE_PASSWORD } });
         const { cluster } = bed;
         const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
         const markers = new Markers(bed, 'shop');
@@ -117,7 +117,7 @@ describe.runIf(hasPreviousRelease())('with the git history of the previous relea
     });
 
   test('its `run` never starts a program with an empty restricted value', async () => {
-    const bed = await Bed.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
+    const bed = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
     const keyWith = async (reveal: boolean): Promise<string> =>
       String((await bed.ok('POST', '/api/v1/keys', { name: `reveal-${reveal}`, role: 'viewer', reveal })).json['secret']);
     const [plainKey, permittedKey] = [await keyWith(false), await keyWith(true)];

@@ -5,11 +5,11 @@ import { describe, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import { connectReader } from '../../server/state/database.ts';
-import { expectEqualContents } from '../cluster/agree.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RawAnswer } from '../cluster/http.ts';
 import { changeRegistry } from '../cluster/registry.ts';
 import { until } from '../cluster/until.ts';
-import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces } from './traces.ts';
@@ -17,7 +17,7 @@ import { envelopeTraces, findTraces } from './traces.ts';
 const PASSWORD = entryPath('shop', 'password');
 
 /** Writes the marker `leaked` as revisions 1 and 2, in a closed change request and in a refused write. */
-async function leak(bed: Bed, markers: Markers): Promise<{ readonly start: RawAnswer; readonly leaked: RawAnswer }> {
+async function leak(bed: EncryptionFixture, markers: Markers): Promise<{ readonly start: RawAnswer; readonly leaked: RawAnswer }> {
   const start = await markers.put('kept');
   await markers.put('password', 'leaked');
   await bed.ok('POST', `${await markers.propose('password', 'leaked')}/close`, {});
@@ -35,7 +35,7 @@ async function leak(bed: Bed, markers: Markers): Promise<{ readonly start: RawAn
 
 /** The requests that return the leaked value, on every node. */
 async function leakingReads(
-  bed: Bed,
+  bed: EncryptionFixture,
   markers: Markers,
   { start, leaked }: Awaited<ReturnType<typeof leak>>,
   token: string,
@@ -68,7 +68,7 @@ async function leakingReads(
 }
 
 /** The number of envelopes of the password, in all tables of all states of the first node. */
-function storedEnvelopes({ cluster }: Bed): number {
+function storedEnvelopes({ cluster }: EncryptionFixture): number {
   const dir = join(cluster.node('n1').spec.data, 'state');
   let count = 0;
   for (const file of readdirSync(dir).filter((name) => /^state-.*\.db$/.test(name))) {
@@ -83,7 +83,7 @@ function storedEnvelopes({ cluster }: Bed): number {
 for (const log of LOGS)
   describe.runIf(log.isInstalled)(`${log.title}${log === RAFT ? ', after moves and the removal of a group' : ''}`, () => {
     test('a purge leaves no plaintext', async () => {
-      const bed = await Bed.start(log);
+      const bed = await EncryptionFixture.start(log);
       const markers = new Markers(bed, 'shop');
       const versions = await leak(bed, markers);
       // `at` does not reach back before a move.
@@ -102,7 +102,7 @@ for (const log of LOGS)
     });
 
     test('a purge during a rotation leaves no envelope', async () => {
-      const bed = await Bed.start(log, { keys: [OLD_KEY] });
+      const bed = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
       const markers = new Markers(bed, 'shop');
       const versions = await leak(bed, markers);
       expect(storedEnvelopes(bed)).toBeGreaterThan(2);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { idOfKey } from '../../server/encryption/keyring.ts';
 import { confman } from '../cluster/cli.ts';
-import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces } from './traces.ts';
@@ -15,7 +15,7 @@ test.each([
   { behind: 'default', what: 'a rotation', options: { keys: [OLD_KEY] } },
   { behind: 'other', what: 'a rotation', options: { keys: [OLD_KEY] } },
 ])('a recovery completes $what that group $behind has missed', async ({ behind, options }) => {
-  const bed = await Bed.start(RAFT, { nodes: 1, ...options });
+  const bed = await EncryptionFixture.start(RAFT, { nodes: 1, ...options });
   const node = bed.cluster.node('n1');
   const { data } = node.spec;
   const named = (dir: string, prefix: string): string[] =>
@@ -53,7 +53,7 @@ test.each([
 });
 
 test('the status advises erasing a disk only while there is a quorum', async () => {
-  const bed = await Bed.start(RAFT);
+  const bed = await EncryptionFixture.start(RAFT);
   const { cluster } = bed;
   const markers = new Markers(bed, 'shop');
   for (const name of ['leaked', 'replacement']) await markers.put('password', name);

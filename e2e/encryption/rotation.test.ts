@@ -7,11 +7,11 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import { idOfKey } from '../../server/encryption/keyring.ts';
 import { connectWriter } from '../../server/state/database.ts';
 import { revisionHash } from '../../server/state/value-hash.ts';
-import { expectEqualContents } from '../cluster/agree.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
 import { confman } from '../cluster/cli.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
-import { Bed, LATEST, NEW_KEY, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, LATEST, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { expectNoDisruption } from './clients.ts';
 import { LOGS, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
@@ -20,7 +20,7 @@ import { envelopeTraces, findStored, findTraces } from './traces.ts';
 const READS = [entryPath('shop', 'a'), `${entryPath('shop', 'a')}/history`, '/namespaces/shop/config', '/configs?search=marker'];
 
 /** Expects the rotation to finish, and to leave nothing that needs the old key. */
-async function expectRotated(bed: Bed, markers: Markers, before: readonly unknown[]): Promise<void> {
+async function expectRotated(bed: EncryptionFixture, markers: Markers, before: readonly unknown[]): Promise<void> {
   expect((await bed.idle()).keys).toMatchObject([
     { id: idOfKey(NEW_KEY), state: 'active' },
     { id: idOfKey(OLD_KEY), state: 'unused' },
@@ -32,7 +32,7 @@ async function expectRotated(bed: Bed, markers: Markers, before: readonly unknow
   await expectEqualContents(bed.running);
 }
 
-async function expectReadsToFail({ cluster }: Bed, node: NodeProcess, status: number, code: string): Promise<void> {
+async function expectReadsToFail({ cluster }: EncryptionFixture, node: NodeProcess, status: number, code: string): Promise<void> {
   for (const path of READS) {
     const response = await cluster.api(node, path, { headers: LATEST });
     expect([path, response.status, response.code]).toEqual([path, status, code]);
@@ -57,7 +57,7 @@ for (const log of LOGS)
   describe.runIf(log.isInstalled)(log.title, () => {
     test.each([1, 3])('a rotation on %i node(s) disrupts no client, and all history is readable without the old key', async (nodes) => {
       // An election on a busy machine would fail a write.
-      const bed = await Bed.start(log, { nodes, keys: [OLD_KEY], flags: ['--election-timeout', '4s'] });
+      const bed = await EncryptionFixture.start(log, { nodes, keys: [OLD_KEY], flags: ['--election-timeout', '4s'] });
       const markers = await Markers.byEveryRoute(bed, 'shop');
       await bed.fill();
       const before = await markers.readAll();
@@ -68,7 +68,7 @@ for (const log of LOGS)
     });
 
     test('a node with a wrong or missing key replicates, responds with errors, and recovers', async () => {
-      const bed = await Bed.start(log, { nodes: 2, keys: [OLD_KEY] });
+      const bed = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
       const { cluster } = bed;
       const [n1, n2] = cluster.nodes as [NodeProcess, NodeProcess];
       const markers = new Markers(bed, 'shop');
@@ -107,7 +107,7 @@ for (const log of LOGS)
     });
 
     test('a leader that lacks a key hands over', async () => {
-      const bed = await Bed.start(log, { nodes: 2, keys: [OLD_KEY] });
+      const bed = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
       await bed.restartWithOnly([NEW_KEY]);
       const leader = await bed.cluster.leader();
       await bed.distribute(
@@ -118,7 +118,7 @@ for (const log of LOGS)
     });
 
     test('swapped envelopes give errors, and the node stays in service', async () => {
-      const bed = await Bed.start(log, { nodes: 1, keys: [OLD_KEY] });
+      const bed = await EncryptionFixture.start(log, { nodes: 1, keys: [OLD_KEY] });
       const node = bed.cluster.node('n1');
       const markers = new Markers(bed, 'shop');
       const versions = { a: (await markers.put('a')).version, b: (await markers.put('b')).version };
@@ -136,7 +136,7 @@ for (const log of LOGS)
     });
 
     test('a new member and a restored backup finish a rotation that was in progress', async () => {
-      const bed = await Bed.start(log, { joining: 1, keys: [OLD_KEY] });
+      const bed = await EncryptionFixture.start(log, { joining: 1, keys: [OLD_KEY] });
       const { cluster } = bed;
       const markers = await Markers.byEveryRoute(bed, 'shop');
       if (log === RAFT) await bed.move('shop', 'other');
@@ -149,7 +149,7 @@ for (const log of LOGS)
       await later.put('k');
       const file = join(cluster.folder, 'rotating.confman-backup');
       writeFileSync(file, await bed.backup());
-      const restored = await Bed.prepare(RAFT, { nodes: 1, adminKey: cluster.adminKey, keys: [OLD_KEY, NEW_KEY] });
+      const restored = await EncryptionFixture.prepare(RAFT, { nodes: 1, adminKey: cluster.adminKey, keys: [OLD_KEY, NEW_KEY] });
       const keyIds = [OLD_KEY, NEW_KEY].map(idOfKey).sort();
       expect((await confman(['verify-backup', file])).out).toContain(`needs encryption keys ${keyIds.join(' and ')}`);
       const refused = await confman(['restore-backup', file, '--data', join(cluster.folder, 'keyless')]);

@@ -4,9 +4,9 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
 import { WebhookReceiver } from '../../server/http/testing/webhook-receiver.ts';
-import { expectEqualContents } from '../cluster/agree.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
 import { until } from '../cluster/until.ts';
-import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { LOGS } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces, type Trace } from './traces.ts';
@@ -18,7 +18,7 @@ const trace = (of: string, text: string): Trace => ({ kind: 'value', of, bytes: 
 for (const log of LOGS)
   describe.runIf(log.isInstalled)(log.title, () => {
     test('a redaction leaves the text in no file and in no response', async () => {
-      const bed = await Bed.start(log);
+      const bed = await EncryptionFixture.start(log);
       const text = randomBytes(12).toString('hex');
       const traces = [trace('password', text)];
       await bed.ok('POST', REQUEST, { title: `Edited ${text}`, operations: [{ op: 'put', key: 'other', value: 'v' }] });
@@ -51,7 +51,7 @@ for (const log of LOGS)
     test('webhooks are encrypted by an activation, and deliver after a rotation without the old key', async () => {
       const receiver = await WebhookReceiver.start();
       onTestFinished(() => receiver.stop());
-      const bed = await Bed.start(log, { flags: ['--webhook-allow', '127.0.0.1'] });
+      const bed = await EncryptionFixture.start(log, { flags: ['--webhook-allow', '127.0.0.1'] });
       const markers = new Markers(bed, 'shop');
       await markers.put('before');
       const secrets = [String((await bed.ok('PUT', HOOK, { url: receiver.url, events: ['config.created'] })).json['secret'])];

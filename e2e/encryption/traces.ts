@@ -5,7 +5,7 @@ import { idOfKey } from '../../server/encryption/keyring.ts';
 import { connectReader } from '../../server/state/database.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
-import { type Bed, LATEST } from './bed.ts';
+import { type EncryptionFixture, LATEST } from './fixture.ts';
 
 export interface Trace {
   readonly kind: 'value' | 'trigram' | 'crc' | 'request-hash' | 'envelope';
@@ -30,7 +30,7 @@ function selectNumber(path: string, sql: string): number {
 }
 
 /** A search starts the indexing. This waits until the indexes of all running nodes have all revisions that exist now. */
-export async function buildIndexes({ cluster, running }: Bed): Promise<void> {
+export async function buildIndexes({ cluster, running }: EncryptionFixture): Promise<void> {
   const build = async (node: NodeProcess): Promise<boolean> => {
     const dir = join(node.spec.data, 'state');
     const goals = new Map<string, number>();
@@ -59,7 +59,7 @@ function matches(traces: readonly Trace[], place: string, content: Buffer): read
 }
 
 /** Searches the data directories and the output of all nodes, running or not, and the log store. @returns lines `KIND of NAME in PLACE` */
-export async function findStored({ cluster: { folder }, store }: Bed, traces: readonly Trace[]): Promise<readonly string[]> {
+export async function findStored({ cluster: { folder }, store }: EncryptionFixture, traces: readonly Trace[]): Promise<readonly string[]> {
   const inFiles = await until('no file is removed during the search', () =>
     readdirSync(folder, { recursive: true, withFileTypes: true })
       .flatMap((entry) => (entry.isFile() ? join(entry.parentPath, entry.name) : []))
@@ -70,7 +70,7 @@ export async function findStored({ cluster: { folder }, store }: Bed, traces: re
 }
 
 /** Searches what is stored now, and again with complete search indexes and a new backup. */
-export async function findTraces(bed: Bed, traces: readonly Trace[]): Promise<readonly string[]> {
+export async function findTraces(bed: EncryptionFixture, traces: readonly Trace[]): Promise<readonly string[]> {
   const first = await findStored(bed, traces);
   await buildIndexes(bed);
   return [...new Set([...first, ...(await findStored(bed, traces)), ...matches(traces, 'backup', await bed.backup())])];

@@ -9,17 +9,17 @@ import { confman } from '../cluster/cli.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { freePorts } from '../cluster/ports.ts';
 import { until } from '../cluster/until.ts';
-import { Bed, NEW_KEY, OLD_KEY } from './bed.ts';
+import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
 import { RAFT } from './logs.ts';
 
 const KEY_ID = idOfKey(OLD_KEY);
 
-async function cli({ cluster }: Bed, ...args: readonly string[]): ReturnType<typeof confman> {
+async function cli({ cluster }: EncryptionFixture, ...args: readonly string[]): ReturnType<typeof confman> {
   return confman([...args, '--endpoint', cluster.node('n1').url], { CONFMAN_KEY: cluster.adminKey, HOME: cluster.folder });
 }
 
 test('a key file without encryption is reported, and so are nodes without the key', async () => {
-  const bed = await Bed.prepare(RAFT, { nodes: 3 });
+  const bed = await EncryptionFixture.prepare(RAFT, { nodes: 3 });
   const { cluster } = bed;
   const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   bed.writeKeys(n3, [OLD_KEY]);
@@ -43,7 +43,7 @@ test('a key file without encryption is reported, and so are nodes without the ke
 });
 
 test('a download that outlasts a purge, a key that only memory has, and the key file of a new member are named', async () => {
-  const bed = await Bed.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
+  const bed = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
   const { cluster } = bed;
   const node = cluster.node('n1');
   // The backup has to be larger than the buffers of a connection.

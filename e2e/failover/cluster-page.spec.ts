@@ -1,6 +1,6 @@
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { expectNothingMoved, expectUsable, LOOKS } from '../support/looks.ts';
+import { expectNothingMoved, expectUsable, LOOKS } from '../support/appearance.ts';
 import { test } from '../support/processes.ts';
 
 test('shows on its first paint who leads and what every replica has', async ({ as, api, namespace }) => {

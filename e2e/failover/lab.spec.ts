@@ -2,7 +2,7 @@ import { paths } from '../../components/shell/paths.ts';
 import { LabPage } from '../pages/lab-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect } from '../support/fixtures.ts';
-import { expectUsableEverywhere, PHONE } from '../support/looks.ts';
+import { expectUsableEverywhere, PHONE } from '../support/appearance.ts';
 import { test } from '../support/processes.ts';
 
 test('shows what each mode does on a follower whose applying is held', async ({ as, api }) => {

@@ -6,7 +6,7 @@ import { EntryPage } from '../pages/entry-page.ts';
 import { ShardsPage } from '../pages/shards-page.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect, expectAccessible } from '../support/fixtures.ts';
-import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, LOOKS } from '../support/looks.ts';
+import { expectNoSidewaysScroll, expectUsable, expectUsableEverywhere, LOOKS } from '../support/appearance.ts';
 import { GONE, test } from '../support/processes.ts';
 
 test.use({ tolerated: GONE });

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { takeCluster } from '../cluster/kept-clusters.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../cluster/until.ts';

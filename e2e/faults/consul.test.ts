@@ -2,7 +2,7 @@
 import Consul from 'consul';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
-import { takeCluster } from '../cluster/kept-clusters.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../cluster/until.ts';

@@ -5,8 +5,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { damageLog, damageState } from '../cluster/damage.ts';
-import { expectFilled, fill } from '../cluster/filled.ts';
-import { takeCluster } from '../cluster/kept-clusters.ts';
+import { expectFilled, fill } from '../cluster/sample-entries.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 

@@ -4,9 +4,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { expectEqualContents } from '../cluster/agree.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
-import { giveBack } from '../cluster/kept-clusters.ts';
+import { releaseCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 
@@ -69,7 +69,7 @@ describe('a list of three nodes', () => {
     three = await RealCluster.prepare();
   });
   afterAll(async () => {
-    await giveBack(three);
+    await releaseCluster(three);
   });
 
   test('forms nothing from lists that differ, and says where they do', async () => {
@@ -114,7 +114,7 @@ test.each(['n1', 'n2'])('forms one cluster when %s is killed in the middle', asy
   victim.start();
   await expectOneCluster(cluster);
   expect(victim.logged('wiped-node')).toEqual([]);
-  await giveBack(cluster);
+  await releaseCluster(cluster);
   cluster = null;
 });
 

@@ -1,10 +1,10 @@
 /** kill -9 at any time, of any node and of all of them, under load. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expectAllWritten } from '../cluster/agree.ts';
+import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { Seeded } from '../cluster/seeded.ts';
+import { SeededRandom } from '../cluster/seeded-random.ts';
 import { until } from '../cluster/until.ts';
 
 const WRITERS = 8;
@@ -44,7 +44,7 @@ async function expectDegraded(dead: NodeProcess): Promise<void> {
 }
 
 test('loses and repeats nothing when single nodes are killed under load', async () => {
-  const seeded = new Seeded();
+  const seeded = new SeededRandom();
   const load = Load.begin(cluster, WRITERS);
   try {
     for (let round = 0; round < 2; round += 1) {
@@ -67,7 +67,7 @@ test('loses and repeats nothing when single nodes are killed under load', async 
 });
 
 test('loses and repeats nothing when all nodes are killed at once under load', async () => {
-  const seeded = new Seeded();
+  const seeded = new SeededRandom();
   const load = Load.begin(cluster, WRITERS, LARGE);
   try {
     for (let round = 0; round < 2; round += 1) {

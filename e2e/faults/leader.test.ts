@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { Entry } from '../../lib/contract/model.ts';
-import { expectEqualContents } from '../cluster/agree.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import { giveBack, takeCluster } from '../cluster/kept-clusters.ts';
+import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 
@@ -29,7 +29,7 @@ beforeEach(async () => {
   namespace = `leader-${tests}`;
 });
 afterAll(async () => {
-  await giveBack(cluster);
+  await releaseCluster(cluster);
 });
 
 /** Of the others, once they have agreed on one that is not `old`. */

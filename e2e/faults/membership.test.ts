@@ -1,10 +1,10 @@
 /** Nodes that come, go, and take the place of others while clients write. */
 import { cp } from 'node:fs/promises';
 import { afterEach, beforeEach, expect, onTestFailed, test } from 'vitest';
-import { expectAllWritten } from '../cluster/agree.ts';
+import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { takeCluster } from '../cluster/kept-clusters.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';

@@ -1,7 +1,7 @@
 /** Namespaces that change their group on real processes, while clients write to them and the node that drives the move dies. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RealCluster } from '../cluster/cluster.ts';
-import { takeCluster } from '../cluster/kept-clusters.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { movesEnd } from '../cluster/registry.ts';
 import { until } from '../cluster/until.ts';

@@ -1,10 +1,10 @@
 /** Links between nodes that are cut in one direction, or for one pair, or slow: through proxies before the peer ports. Then clocks that jump, and what a day more makes old. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../lib/contract/api-paths.ts';
-import { expectEqualContents } from '../cluster/agree.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { SHORT_LOG, takeCluster } from '../cluster/kept-clusters.ts';
+import { SHORT_LOG, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 

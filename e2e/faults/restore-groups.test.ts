@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { takeCluster } from '../cluster/kept-clusters.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import { Load } from '../cluster/load.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';

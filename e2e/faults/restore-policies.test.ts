@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { confman } from '../cluster/cli.ts';
 import { type ApiRequest, RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { takeCluster } from '../cluster/kept-clusters.ts';
+import { takeCluster } from '../cluster/cluster-pool.ts';
 import { changeRegistry, movesEnd } from '../cluster/registry.ts';
 import { until } from '../cluster/until.ts';
 

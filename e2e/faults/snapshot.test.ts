@@ -1,10 +1,10 @@
 /** A follower that is behind the start of the leader's log gets the state itself. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
-import { expectEqualContents } from '../cluster/agree.ts';
+import { expectEqualContents } from '../cluster/convergence.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { giveBack, SHORT_LOG, takeCluster } from '../cluster/kept-clusters.ts';
+import { releaseCluster, SHORT_LOG, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 
@@ -19,7 +19,7 @@ beforeAll(async () => {
   cluster = await takeCluster(SHORT_LOG);
 });
 afterAll(async () => {
-  await giveBack(cluster, SHORT_LOG);
+  await releaseCluster(cluster, SHORT_LOG);
 });
 
 async function writeMuch(node: NodeProcess, round: string): Promise<RawAnswer> {

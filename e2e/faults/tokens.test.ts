@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
-import { giveBack, takeCluster } from '../cluster/kept-clusters.ts';
+import { releaseCluster, takeCluster } from '../cluster/cluster-pool.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 
@@ -23,7 +23,7 @@ beforeAll(async () => {
   term = BigInt(put.version.split(':')[0] as string);
 });
 afterAll(async () => {
-  await giveBack(cluster);
+  await releaseCluster(cluster);
 });
 
 async function read(

@@ -2,7 +2,7 @@
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
-import { expectAllWritten } from '../cluster/agree.ts';
+import { expectAllWritten } from '../cluster/convergence.ts';
 import { hasPreviousRelease, nextLevelBuild, previousBuild } from '../cluster/builds.ts';
 import type { Build } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';

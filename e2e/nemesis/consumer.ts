@@ -2,7 +2,7 @@
 import { createParser } from 'eventsource-parser';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import type { Seeded } from '../cluster/seeded.ts';
+import type { SeededRandom } from '../cluster/seeded-random.ts';
 import { until } from '../cluster/until.ts';
 import { keyName } from './recorder.ts';
 import type { Recorder, Watched } from './recorder.ts';
@@ -16,7 +16,7 @@ export interface ConsumerOptions {
   readonly name: string;
   readonly cluster: RealCluster;
   readonly recorder: Recorder;
-  readonly seeded: Seeded;
+  readonly seeded: SeededRandom;
   readonly since: string;
   /** Index of the node with which the consumer starts. */
   readonly first: number;

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { formatLoss, runLoss } from './losses.ts';
+import { formatLoss, runLoss } from './lossy-failover.ts';
 import { FAULT_KINDS, KINDS_WITH_STORE } from './profile.ts';
 import type { FaultKind, StandbyChoice } from './profile.ts';
 import { formatRun } from './report.ts';

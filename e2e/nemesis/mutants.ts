@@ -3,7 +3,7 @@
  * real processes. The mistakes in the Raft core are in `server/sim/mutants.ts`, where a simulated disk can lose data.
  */
 import type { Mutant } from '../../server/sim/mutants.ts';
-import type { Finding } from './judge.ts';
+import type { Finding } from './checker.ts';
 import type { FaultKind } from './profile.ts';
 
 export interface ProcessMutant extends Pick<Mutant, 'name' | 'file' | 'find' | 'put'> {
@@ -27,7 +27,7 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   },
   {
     name: 'a read that does not wait for its version',
-    file: 'server/consistency/judge.ts',
+    file: 'server/consistency/token-check.ts',
     find: 'if (element.index > BigInt(appliedIndex)) return WAIT;',
     put: 'if (element.index > BigInt(appliedIndex)) return SERVE;',
     kinds: ['hold-apply', 'delay'],

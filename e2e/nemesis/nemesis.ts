@@ -1,10 +1,10 @@
 /** Causes random faults, which the seed determines, for some time. Then heals everything. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { StandbyStore } from '../../server/shared-log/testing/standby-store.ts';
+import type { StandbyStore } from '../../server/external-log/testing/standby-store.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { damageLog, damageState, hasLog, tearTail } from '../cluster/damage.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import { Seeded } from '../cluster/seeded.ts';
+import { SeededRandom } from '../cluster/seeded-random.ts';
 import { until } from '../cluster/until.ts';
 import { limitFiles } from './file-limit.ts';
 import { add, remove, voting } from './member-faults.ts';
@@ -41,7 +41,7 @@ export class Nemesis {
   #spent = false;
   readonly #options: NemesisOptions;
   readonly #store: StoreFaults | null;
-  readonly #seeded: Seeded;
+  readonly #seeded: SeededRandom;
   /** Nodes that are stopped or paused, or soon will be. Each node has only one such fault at a time. */
   readonly #busy = new Set<NodeProcess>();
   /** Faults that have not ended yet. */
@@ -55,7 +55,7 @@ export class Nemesis {
     const note = (kind: StoreFault, what: string): void => this.#note(kind, what);
     this.#store = options.store === null ? null : new StoreFaults({ store: options.store, note, wait: async (ms) => this.#wait(ms) });
     // This seed is different from the one that has drawn the profile, so that the numbers are not the same.
-    this.#seeded = new Seeded(options.profile.seed ^ 0x5bd1e995);
+    this.#seeded = new SeededRandom(options.profile.seed ^ 0x5bd1e995);
   }
 
   get #nodes(): readonly NodeProcess[] {

@@ -1,6 +1,6 @@
 /** Draws the settings of the nodes and the kinds of faults for a run from its seed. */
-import type { StandbyKind } from '../../server/shared-log/testing/postgres-pair.ts';
-import { Seeded } from '../cluster/seeded.ts';
+import type { StandbyKind } from '../../server/external-log/testing/postgres-pair.ts';
+import { SeededRandom } from '../cluster/seeded-random.ts';
 
 export const FAULT_KINDS = [
   'kill',
@@ -61,7 +61,7 @@ export interface ProfileOptions {
 
 export function drawProfile({ seed, seconds, without = [], only, standby = null }: ProfileOptions): Profile {
   const all = standby === null ? FAULT_KINDS : KINDS_WITH_STORE;
-  const seeded = new Seeded(seed);
+  const seeded = new SeededRandom(seed);
   // The kinds are drawn before some are left out, so that a seed keeps its other kinds.
   const drawn = all.filter(() => seeded.below(100) < 55);
   const hasQuickElections = seeded.below(2) === 0;

@@ -5,15 +5,15 @@ import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatRecordLines } from '../../server/history/formats/record-lines.ts';
-import { EtcdMembers } from '../../server/shared-log/testing/etcd-members.ts';
-import { PostgresPair } from '../../server/shared-log/testing/postgres-pair.ts';
-import type { StandbyStore } from '../../server/shared-log/testing/standby-store.ts';
+import { EtcdMembers } from '../../server/external-log/testing/etcd-members.ts';
+import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
+import type { StandbyStore } from '../../server/external-log/testing/standby-store.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
-import { gather, leftovers, unexpectedEnds } from './gather.ts';
-import { judge } from './judge.ts';
-import type { Evidence, Finding } from './judge.ts';
+import { collectEvidence, leftovers, unexpectedEnds } from './collect-evidence.ts';
+import { judge } from './checker.ts';
+import type { Evidence, Finding } from './checker.ts';
 import { Nemesis } from './nemesis.ts';
 import type { Fault } from './nemesis.ts';
 import { drawProfile } from './profile.ts';
@@ -112,7 +112,7 @@ class Run {
       if (read.status !== 200) throw new Error(`${node.id} does not get as far as ${token}: ${read.status} ${read.text}`);
     }
     const behind = await workload.endConsumers(token.slice(token.lastIndexOf('/') + 1));
-    this.evidence = await gather(cluster, this.recorder, whole, token);
+    this.evidence = await collectEvidence(cluster, this.recorder, whole, token);
     const watch = behind.map((text): Finding => ({ rule: 'watch', text }));
     return [...watch, ...judge(this.evidence), ...(await this.#otherwise(whole))];
   }

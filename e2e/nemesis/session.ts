@@ -5,7 +5,7 @@ import type { RecordedOperation, RecordedRead, RecordedWrite } from '../../serve
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { RawAnswer } from '../cluster/http.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import type { Seeded } from '../cluster/seeded.ts';
+import type { SeededRandom } from '../cluster/seeded-random.ts';
 import { keyName } from './recorder.ts';
 import type { Recorder } from './recorder.ts';
 
@@ -43,14 +43,14 @@ export interface SessionOptions {
   readonly name: string;
   readonly cluster: RealCluster;
   readonly recorder: Recorder;
-  readonly seeded: Seeded;
+  readonly seeded: SeededRandom;
   /** Returns whether the client should continue. It is called before every request and every repetition. */
   readonly going: () => boolean;
 }
 
 export class Session {
   readonly name: string;
-  readonly seeded: Seeded;
+  readonly seeded: SeededRandom;
   readonly #cluster: RealCluster;
   readonly #recorder: Recorder;
   readonly #going: () => boolean;

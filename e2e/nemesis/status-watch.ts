@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
-import type { Finding } from './judge.ts';
+import type { Finding } from './checker.ts';
 
 const SAMPLE_MS = 400;
 /** Consecutive samples that are longer together than an election, or than it takes to detect a stall. */
@@ -18,7 +18,7 @@ export interface StatusSample {
 }
 
 /** @param samples those of one node, in order */
-export function* judgeStatus(samples: readonly StatusSample[]): Iterable<Finding> {
+export function* checkStatus(samples: readonly StatusSample[]): Iterable<Finding> {
   let hidden = 0;
   for (const [at, { node, verdict, reasons, acknowledged }] of samples.entries()) {
     if (verdict !== null && verdict !== 'healthy' && reasons === 0)
@@ -37,7 +37,7 @@ export async function watchStatus(cluster: RealCluster, acknowledged: () => numb
       const seen = (await cluster.status(node).catch(() => null))?.cluster;
       samples.push({ node: node.id, verdict: seen?.verdict ?? null, reasons: seen?.reasons.length ?? 0, acknowledged: acknowledged() });
     }
-    return [...judgeStatus(samples)];
+    return [...checkStatus(samples)];
   };
   return (await Promise.all(cluster.nodes.map(watch))).flat();
 }

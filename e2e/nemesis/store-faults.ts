@@ -1,5 +1,5 @@
 /** Stops, pauses, or fails over the store that keeps the log. Only one of these faults is active at a time. */
-import type { StandbyStore } from '../../server/shared-log/testing/standby-store.ts';
+import type { StandbyStore } from '../../server/external-log/testing/standby-store.ts';
 import type { StoreFault } from './profile.ts';
 
 export interface StoreFaultsOptions {

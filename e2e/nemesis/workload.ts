@@ -1,7 +1,7 @@
 /** Clients of all kinds, which continue during all faults until they are told to end. */
 import type { RecordedRead } from '../../server/history/record.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
-import { Seeded } from '../cluster/seeded.ts';
+import { SeededRandom } from '../cluster/seeded-random.ts';
 import { Consumer } from './consumer.ts';
 import type { Recorder } from './recorder.ts';
 import { Session } from './session.ts';
@@ -80,7 +80,7 @@ export class Workload {
     this.#sessions = scripts.flatMap(([name, script, count], kind) =>
       Array.from({ length: count }, async (_, at) => {
         const options = { name: `${name}${at}`, cluster, recorder, going: () => this.#going };
-        const session = new Session({ ...options, seeded: new Seeded(seed * 1_000 + kind * 10 + at) });
+        const session = new Session({ ...options, seeded: new SeededRandom(seed * 1_000 + kind * 10 + at) });
         while (this.#going) {
           await script(session);
           await session.pause(session.seeded.below(PAUSE_MS_MAX));
@@ -88,7 +88,14 @@ export class Workload {
       }),
     );
     this.#consumers = Array.from({ length: CONSUMERS }, (_, at) => {
-      return Consumer.start({ name: `consumer${at}`, cluster, recorder, seeded: new Seeded(seed * 1_000 + 900 + at), since, first: at });
+      return Consumer.start({
+        name: `consumer${at}`,
+        cluster,
+        recorder,
+        seeded: new SeededRandom(seed * 1_000 + 900 + at),
+        since,
+        first: at,
+      });
     });
   }
 

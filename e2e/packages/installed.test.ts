@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureNode, OTHER_LINES } from '../../scripts/nodes.mjs';
 import { makePackages } from '../../scripts/package.mjs';
-import { startUp, Place } from './place.ts';
+import { startUp, InstallDirectory } from './install-directory.ts';
 import { Console } from './console.ts';
-import type { Up } from './place.ts';
+import type { Up } from './install-directory.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CONFMAN = 'project/node_modules/.bin/confman';
@@ -17,14 +17,14 @@ const QUIETLY = ['--ignore-scripts', '--no-audit', '--no-fund'];
 /** The lines of Node.js other than the running one. They are installed before the tests are listed, which leaves out those without one. */
 const others = await Promise.all(OTHER_LINES.map(async (line) => ({ line, node: await ensureNode(line) })));
 
-let place: Place;
+let place: InstallDirectory;
 let files: { product: string; client: string };
 let up: Up;
 const confman = (): string => join(place.dir, CONFMAN);
 const installed = (): string => join(place.dir, 'project/node_modules/@confman/confman');
 
 beforeAll(async () => {
-  place = new Place();
+  place = new InstallDirectory();
   files = await makePackages(place.put('files'));
   place.project('project');
   const ending = await place.run('npm', ['install', ...QUIETLY, files.product, files.client], { cwd: 'project' });
@@ -64,7 +64,7 @@ describe('the installed product', () => {
 describe('with other versions of Node.js (by micromamba, or CONFMAN_NODE_22 and its like)', () => {
   for (const { line, node } of others) {
     test.runIf(node !== null)(`the product runs on Node.js ${line}`, { concurrent: true }, async () => {
-      const other = new Place(node!);
+      const other = new InstallDirectory(node!);
       try {
         const one = await startUp(other, confman(), ['--nodes', '1']);
         const env = { CONFMAN_ENDPOINT: one.urls[0]!, CONFMAN_KEY: one.adminKey };

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, test } from 'vitest';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
-import { PostgresPair } from '../../server/shared-log/testing/postgres-pair.ts';
+import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { SHARED } from '../nemesis/workload.ts';
 import { runSeed } from '../nemesis/run.ts';

@@ -1,6 +1,6 @@
 /** The three logs, and the outages that each goes through. */
-import { EtcdMembers } from '../../server/shared-log/testing/etcd-members.ts';
-import { PostgresPair, STANDBY } from '../../server/shared-log/testing/postgres-pair.ts';
+import { EtcdMembers } from '../../server/external-log/testing/etcd-members.ts';
+import { PostgresPair, STANDBY } from '../../server/external-log/testing/postgres-pair.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';

@@ -8,7 +8,7 @@ import type { Role } from '../../lib/contract/model.ts';
 import { Api } from './api.ts';
 import type { ConsoleCluster } from './cluster.ts';
 import { Cluster } from './cluster.ts';
-import { KeptPages } from './kept-pages.ts';
+import { PagePool } from './page-pool.ts';
 import { uniqueName } from './names.ts';
 
 export interface SignedInOptions {
@@ -27,7 +27,7 @@ interface WorkerFixtures {
   readonly cluster: ConsoleCluster;
   readonly api: Api;
   /** Browsers that no test uses at the moment. */
-  readonly keptPages: KeptPages;
+  readonly keptPages: PagePool;
 }
 
 interface TestFixtures {
@@ -59,7 +59,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
 
   keptPages: [
     async ({ browser }, provide) => {
-      await provide(new KeptPages(browser, async (context) => (SLOW_MS > 0 ? slowDown(context) : undefined)));
+      await provide(new PagePool(browser, async (context) => (SLOW_MS > 0 ? slowDown(context) : undefined)));
     },
     { scope: 'worker' },
   ],
@@ -90,7 +90,7 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
       return page;
     });
     const origins = cluster.nodes.map((node) => node.url);
-    for (const { page, url, closed } of taken) await (closed ? page.context().close() : keptPages.giveBack(page, url, origins));
+    for (const { page, url, closed } of taken) await (closed ? page.context().close() : keptPages.releaseCluster(page, url, origins));
     expect(complaints, 'nothing is wrong on the console').toEqual([]);
   },
 

@@ -9,8 +9,8 @@ import type { ValueFault } from './fault.ts';
 import { typeOfFile } from './file-type.ts';
 import { jsonEntries } from './json-entries.ts';
 import { withoutComments } from './json.ts';
-import { withMarkedTypes } from './marks.ts';
-import type { Found } from './moving/found.ts';
+import { withMarkedTypes } from './annotations.ts';
+import type { Found } from './importers/types.ts';
 import { plainFault } from './plain-fault.ts';
 import { propertiesDocuments, readProperties, writeProperties } from './properties.ts';
 import type { Shape } from './shape.ts';
@@ -175,7 +175,7 @@ async function parseYaml(text: string, shape: Shape): Promise<Parsed> {
   if (entries === null) return NO_MAP;
   if (isFault(entries) && /^kind: *(?:ConfigMap|Secret)\b/m.test(text)) {
     // Manifests often have several documents, which other maps may not have.
-    const { readKubernetes } = await import('./moving/answers.ts');
+    const { readKubernetes } = await import('./importers/api-output.ts');
     const found = readFound(() => readKubernetes(text));
     if (found !== null) return entriesOf(found);
   }
@@ -188,7 +188,7 @@ async function parseYaml(text: string, shape: Shape): Promise<Parsed> {
 /** Parses the answer of another system, each setting with its path; null if the content is not one. */
 async function fromAnswer(content: unknown, text: string): Promise<Parsed | null> {
   if (typeof content !== 'object' || content === null) return null;
-  const { readAnswer } = await import('./moving/answers.ts');
+  const { readAnswer } = await import('./importers/api-output.ts');
   const answer = readAnswer(content, text);
   return answer === null ? null : entriesOf(answer.found);
 }

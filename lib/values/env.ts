@@ -2,8 +2,8 @@
 import type { OnNote, ParsedEntry } from './entry.ts';
 import { expandReferences } from './env-references.ts';
 import type { Expanded } from './env-references.ts';
-import { markedEntry, readComments, WARNING, writeComments } from './marks.ts';
-import type { Mark } from './marks.ts';
+import { markedEntry, readComments, WARNING, writeComments } from './annotations.ts';
+import type { Mark } from './annotations.ts';
 import { isSection, sectionFault } from './whole-file.ts';
 
 const NAME = /[^\S\n]*(?:export[^\S\n]+)?(\w[\w.\-/]*)[^\S\n]*=/y;

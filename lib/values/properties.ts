@@ -1,6 +1,6 @@
 /** Reads and writes `.properties` files as `java.util.Properties` does. */
 import type { OnNote, ParsedEntry } from './entry.ts';
-import { markedEntry, readComments, writeComments } from './marks.ts';
+import { markedEntry, readComments, writeComments } from './annotations.ts';
 import { documentsFault, isSection, sectionFault } from './whole-file.ts';
 
 const BLANK = /^[ \t\f]*/;

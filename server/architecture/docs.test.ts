@@ -100,7 +100,7 @@ describe('documents', () => {
   });
 
   test('tell of every metric of a shared log, and of no other', () => {
-    const exported = [...textOf('server/shared-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
+    const exported = [...textOf('server/external-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
     const told = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(5);
     expect(new Set(told)).toEqual(new Set(exported));

@@ -36,7 +36,7 @@ const REPLICA = [
   'server/log',
   'server/engine',
   'server/node',
-  'server/node/copies',
+  'server/node/snapshots',
   'server/node/threads',
 ] as const;
 
@@ -145,7 +145,7 @@ export const MODULES: readonly Module[] = [
     instead: NODE_ADVICE,
   },
   {
-    path: 'server/node/copies',
+    path: 'server/node/snapshots',
     holds: 'state databases in files, and work on whole states: checkpoints, snapshots, backups, comparisons',
     mayImport: [...NODE, 'server/node'],
     instead: NODE_ADVICE,
@@ -153,15 +153,15 @@ export const MODULES: readonly Module[] = [
   {
     path: 'server/node/threads',
     holds: 'the two sides of the engine port, and what goes between threads',
-    mayImport: [...NODE, 'server/engine', 'server/node', 'server/node/copies'],
+    mayImport: [...NODE, 'server/engine', 'server/node', 'server/node/snapshots'],
     instead: NODE_ADVICE,
   },
 
   // This module is the engine over a log in a store.
   {
-    path: 'server/shared-log',
+    path: 'server/external-log',
     holds: 'nodes whose log a store keeps that somebody else operates: reading, writing, taking over, putting back what was lost',
-    mayImport: [...NODE, 'server/engine', 'server/node', 'server/node/copies', 'server/node/threads', 'server/config'],
+    mayImport: [...NODE, 'server/engine', 'server/node', 'server/node/snapshots', 'server/node/threads', 'server/config'],
     instead: 'This engine does not vote: it knows neither the Raft core nor the engine that is built on it.',
   },
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { EnvHttpProxyAgent, fetch } from 'undici';
 import type { RequestInit } from 'undici';
-import { trustOf } from '../../lib/client/node/authorities.ts';
+import { trustOf } from '../../lib/client/node/certificate-authorities.ts';
 
 const RESPONSE_BYTES_MAX = 1024 * 1024;
 

@@ -6,8 +6,8 @@ import { readFileIfAny } from '../../lib/client/node/atomic-file.ts';
 import { tokenIn } from '../../lib/client/node/token-file.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { clientTable } from '../config/client-table.ts';
-import { readKeptSecret } from '../config/kept-secret.ts';
-import { everyName } from '../config/every-name.ts';
+import { readGeneratedSecret } from '../config/generated-secret.ts';
+import { allSettingNames } from '../config/setting-names.ts';
 import { resolveSettings } from '../config/sources.ts';
 import { isLoopback } from '../config/units.ts';
 import { CookieJar, savedLogin } from './saved-logins.ts';
@@ -49,7 +49,7 @@ const localEndpoint = 'http://127.0.0.1:6100';
 export async function resolveClientSettings(flags: Flags, io: Io): Promise<Resolved<typeof clientTable>> {
   const withFile = flags['config'] !== undefined || (io.env['CONFMAN_CONFIG'] ?? '') !== '';
   const parseYaml = withFile ? (await import('../config/settings-yaml.ts')).parseSettingsYaml : (): unknown => ({});
-  return resolveSettings(clientTable, { flags, env: io.env, parseYaml, otherNames: everyName });
+  return resolveSettings(clientTable, { flags, env: io.env, parseYaml, otherNames: allSettingNames });
 }
 
 /** Name of a long-running reader in the console's list of readers. */
@@ -165,5 +165,5 @@ function localEndpoints(cwd: string): readonly string[] {
 /** Returns the development key of the local cluster, which is only ever sent to this machine. */
 function localKey(endpoints: readonly string[], cwd: string): string | null {
   const local = endpoints.every((endpoint) => isLoopback(new URL(endpoint).hostname.replaceAll(/[[\]]/g, '')));
-  return local ? readKeptSecret(join(cwd, '.confman', 'admin-key')) : null;
+  return local ? readGeneratedSecret(join(cwd, '.confman', 'admin-key')) : null;
 }

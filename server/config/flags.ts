@@ -1,6 +1,6 @@
 /** Parses the command line of a node. It contains nothing but settings, so their table is the whole grammar. */
 import { closest } from './closest.ts';
-import { whoHas } from './every-name.ts';
+import { whoHas } from './setting-names.ts';
 import { namesOf, SettingsError } from './sources.ts';
 import type { SettingTable } from './setting.ts';
 

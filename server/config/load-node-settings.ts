@@ -1,7 +1,7 @@
 /** Loads the settings of a node, and checks each of them and then their combination. */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { everyName } from './every-name.ts';
+import { allSettingNames } from './setting-names.ts';
 import { parseFlags } from './flags.ts';
 import { nodeTable } from './node-table.ts';
 import { parseSettingsYaml } from './settings-yaml.ts';
@@ -51,7 +51,7 @@ export function loadNodeSettingsWithOrigins(sources: NodeSources): LoadedNodeSet
     env: sources.env,
     readText: sources.readText,
     parseYaml: parseSettingsYaml,
-    otherNames: everyName,
+    otherNames: allSettingNames,
   });
   const { values } = resolved;
   const readText = sources.readText ?? ((path: string) => readFileSync(path, 'utf8'));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseToken } from '../../lib/contract/token.ts';
 import type { TokenElement } from '../../lib/contract/token.ts';
-import type { TermAt } from './judge.ts';
+import type { TermAt } from './token-check.ts';
 import { afterEvent, beyondCommit, isCommitted } from './waiter.ts';
 import type { Waiter, WaiterEvent } from './waiter.ts';
 

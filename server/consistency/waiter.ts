@@ -9,8 +9,8 @@
  * order. Each group has one counter, from which waiters and questions draw them.
  */
 import type { TokenElement } from '../../lib/contract/token.ts';
-import { judgeApplied } from './judge.ts';
-import type { Refusal, TermAt } from './judge.ts';
+import { checkApplied } from './token-check.ts';
+import type { Refusal, TermAt } from './token-check.ts';
 
 export interface Waiter {
   readonly element: TokenElement;
@@ -41,7 +41,7 @@ export type WaiterOutcome =
 export function afterEvent(waiter: Waiter, event: WaiterEvent): WaiterOutcome {
   switch (event.type) {
     case 'applied': {
-      const judgement = judgeApplied(waiter.element, event.appliedIndex, event.termAt);
+      const judgement = checkApplied(waiter.element, event.appliedIndex, event.termAt);
       if (judgement.kind === 'wait') return { kind: 'waiting', waiter };
       return judgement.kind === 'refuse' ? judgement : { kind: 'served', proven: judgement.kind === 'serve' };
     }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import * as z from 'zod';
 import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
-import { Line } from '../../lib/client/testing/line.ts';
+import { Line } from '../../lib/client/testing/breakable-connection.ts';
 import { shardsBed } from './testing/shards-bed.ts';
 import type { NodeClient, NodeClientOptions, Notice, Snapshot } from '../../lib/client/node/index.ts';
 

@@ -6,7 +6,7 @@
  * that it is committed. Few requests may wait at a time, fewer from one address, and each wait ends when its client leaves.
  */
 import { isKeySecret } from '../auth/secret.ts';
-import { historyOf } from '../consistency/judge.ts';
+import { historyOf } from '../consistency/token-check.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
 import { sourceOf } from '../auth/sign-in-limit.ts';
 import type { Engine } from '../engine/types.ts';

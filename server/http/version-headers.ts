@@ -2,7 +2,7 @@
 import type { ConsistencyMode, LogPosition } from '../../lib/contract/model.ts';
 import { REGISTRY_GROUP, formatVersion } from '../../lib/contract/token.ts';
 import type { Engine, GroupView } from '../engine/types.ts';
-import { historyOf } from '../consistency/judge.ts';
+import { historyOf } from '../consistency/token-check.ts';
 import type { GroupFacts } from '../services/errors.ts';
 import type { ShardMap } from '../services/access/shard-map.ts';
 

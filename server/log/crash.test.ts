@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
 import type { HardState } from '../raft/types.ts';
-import { difference, GROUPS, lastOf, World } from './crash-world.ts';
+import { difference, GROUPS, lastOf, World } from './crash-model.ts';
 import type { CrashMode } from './memory-device.ts';
 import { segmentName } from './segment-header.ts';
 import { confState, entry } from './test-support.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { GROUPS, World } from './crash-world.ts';
+import { GROUPS, World } from './crash-model.ts';
 import { entry } from './test-support.ts';
 
 const [BUSY, QUIET] = GROUPS;

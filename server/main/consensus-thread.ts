@@ -5,14 +5,14 @@ import { workerData } from 'node:worker_threads';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { FileLogStore } from '../log/file-log-store.ts';
 import { LogCorruptionError, type LogStore } from '../log/types.ts';
-import { backupBarrier } from '../node/copies/backup-barrier.ts';
-import { backupMoment } from '../node/copies/backup-moment.ts';
-import { CHECKPOINT_LIMITS } from '../node/copies/checkpoints.ts';
+import { backupBarrier } from '../node/snapshots/backup-barrier.ts';
+import { backupConsistency } from '../node/snapshots/backup-consistency.ts';
+import { CHECKPOINT_LIMITS } from '../node/snapshots/checkpoints.ts';
 import { EngineHost } from '../node/threads/engine-host.ts';
 import { ConsensusNode } from '../replica/consensus-node.ts';
-import { LOG_TAIL_LIMITS } from '../replica/loop/log-cutter.ts';
+import { LOG_TAIL_LIMITS } from '../replica/loop/log-compactor.ts';
 import { UnreadableLog } from '../replica/loop/unreadable-log.ts';
-import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, takeOrders, tell, transportOf } from './engine-thread.ts';
+import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, onMainThreadMessage, tell, transportOf } from './engine-thread.ts';
 import { findPeers } from './find-peers.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
 import { startEncryption } from './start-encryption.ts';
@@ -38,7 +38,7 @@ function openLog(dir: string): LogStore {
 
 async function start(): Promise<void> {
   const files = openFiles(data);
-  const { directory, disk, storage, copyAhead, comparing } = files;
+  const { directory, disk, storage, backgroundCheckpoint, comparing } = files;
   const log = openLog(join(settings.data, 'log'));
   const node: ConsensusNode = new ConsensusNode({
     name: settings.id,
@@ -59,7 +59,7 @@ async function start(): Promise<void> {
       intervalMs: settings.checkpointIntervalMs,
       tailEntries: settings.logTailEntries,
     },
-    copyAhead,
+    backgroundCheckpoint,
     comparing,
     encryption: startEncryption(data, files, () => engine, {
       node: () => node.host && { groups: node.host, log: node.host.scrubbedLog },
@@ -106,7 +106,7 @@ async function start(): Promise<void> {
   });
   engine.opened('default', null);
   engine.publish('default');
-  takeOrders(
+  onMainThreadMessage(
     settings,
     engine,
     () => node.transport,
@@ -139,7 +139,7 @@ function replicasOf(node: ConsensusNode): Parameters<typeof backupsOf>[2] {
       }),
     moment: () => {
       const purges = JSON.stringify(node.host?.groups().map((group) => serving(group)?.machine.encryption().purged));
-      return backupMoment(node.host?.replica(DEFAULT_GROUP)?.machine.registry() ?? null, appliedIn, purges);
+      return backupConsistency(node.host?.replica(DEFAULT_GROUP)?.machine.registry() ?? null, appliedIn, purges);
     },
     barrier: backupBarrier(node, appliedIn, runtime),
     damaged: (group, detail) => node.damaged(group, detail),

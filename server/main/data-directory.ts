@@ -7,7 +7,7 @@ import { DataDirError } from '../disk/errors.ts';
 import { readIdentity, writeIdentity } from '../disk/identity-file.ts';
 import type { ClockStore } from '../node/clock-reserve.ts';
 import type { IdentityStore, NodeIdentity } from '../replica/loop/identity.ts';
-import type { Completeness } from '../shared-log/node-options.ts';
+import type { Completeness } from '../external-log/node-options.ts';
 import { isUnfinished } from './offline/staging.ts';
 
 const Member = z.object({

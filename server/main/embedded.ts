@@ -1,11 +1,11 @@
 /** Entry of the embedded node: one node inside a plain `next dev` or `next start`, when CONFMAN_DATA is set. */
 import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
-import { keptSecret } from '../config/kept-secret.ts';
+import { generatedSecret } from '../config/generated-secret.ts';
 import { loadNodeSettings } from '../config/load-node-settings.ts';
 import { createRelayHandler } from '../http/create-api.ts';
 import { nodeApi } from './api.ts';
-import { engineOver } from './engine-over.ts';
+import { createEngineClient } from './create-engine-client.ts';
 import { offeredKey, showFirstKey } from './first-key.ts';
 import { publishHandle } from './handle.ts';
 import { nodeLogger } from './logger.ts';
@@ -18,7 +18,7 @@ export async function startEmbedded(): Promise<void> {
   const settings = loadNodeSettings({ argv: [], env: process.env });
   const logger = nodeLogger(settings);
   const version = programVersion();
-  const secret = settings.clusterSecret ?? keptSecret(join(settings.data, 'cluster-secret'));
+  const secret = settings.clusterSecret ?? generatedSecret(join(settings.data, 'cluster-secret'));
   const adminKey = settings.adminKey ?? offeredKey(settings.data);
   const end = (message: string): never => {
     process.stderr.write(`confman: ${message}\n`);
@@ -36,7 +36,7 @@ export async function startEmbedded(): Promise<void> {
     onFatal: end,
   });
   await threads.started();
-  const engine = engineOver(await threads.ports());
+  const engine = createEngineClient(await threads.ports());
   if (settings.adminKey === null) showFirstKey(engine, settings.data, adminKey, (text) => process.stdout.write(text));
   const api = nodeApi(engine, settings, secret, version, logger, true);
   engine.serveRelays(createRelayHandler(api));

@@ -8,14 +8,14 @@ import { parentPort } from 'node:worker_threads';
 import { makeDirectory } from '../../lib/client/node/make-directory.ts';
 import type { NodeSettings } from '../config/node-settings.ts';
 import { formatHostPort } from '../config/units.ts';
-import { Backups, type BackupsOptions } from '../node/copies/backups.ts';
-import { WorkerCopyThread } from '../node/copies/copy-thread-client.ts';
-import { type CopyAhead, copyAheadOn } from '../node/copies/copy-ahead.ts';
-import { FileStateStorage } from '../node/copies/file-state-storage.ts';
-import { HashThreads, type StateHashes } from '../node/copies/hash-jobs.ts';
-import { SideThreads, startSideThread } from '../node/copies/side-threads.ts';
+import { Backups, type BackupsOptions } from '../node/snapshots/backups.ts';
+import { WorkerSnapshotThread } from '../node/snapshots/snapshot-thread-client.ts';
+import { type BackgroundCheckpoint, backgroundCheckpointOn } from '../node/snapshots/background-checkpoint.ts';
+import { FileStateStorage } from '../node/snapshots/file-state-storage.ts';
+import { HashThreads, type StateHashes } from '../node/snapshots/hash-jobs.ts';
+import { BackgroundThreads, startBackgroundThread } from '../node/snapshots/background-threads.ts';
 import type { Logger, Runtime } from '../node/runtime.ts';
-import { processNowMs } from '../node/threads/board.ts';
+import { processNowMs } from '../node/threads/shared-status.ts';
 import type { EngineHost } from '../node/threads/engine-host.ts';
 import { createPeerTransport } from '../peers/transport.ts';
 import type { PeerHandlers, PeerTransport } from '../peers/types.ts';
@@ -72,7 +72,7 @@ export interface NodeFiles {
   readonly directory: DataDirectory;
   readonly disk: DiskWatch;
   readonly storage: FileStateStorage;
-  readonly copyAhead: CopyAhead;
+  readonly backgroundCheckpoint: BackgroundCheckpoint;
   readonly comparing: { readonly hashes: StateHashes; readonly everyMs: number };
   /** Aborts when `close` is called. */
   readonly closing: AbortSignal;
@@ -80,13 +80,13 @@ export interface NodeFiles {
   close(): Promise<void>;
 }
 
-export function openFiles({ settings, copyScript }: Pick<ConsensusThreadData, 'settings' | 'copyScript'>): NodeFiles {
+export function openFiles({ settings, snapshotScript }: Pick<ConsensusThreadData, 'settings' | 'snapshotScript'>): NodeFiles {
   const directory = openDataDirectory(settings);
   const stateDir = join(settings.data, 'state');
   makeDirectory(stateDir, 0o700);
   const disk = new DiskWatch(settings.data, settings.diskReserveBytes, settings.stateBytesMax, logger);
-  const storage = new FileStateStorage(stateDir, new WorkerCopyThread(pathToFileURL(copyScript)));
-  const threads = new SideThreads(() => startSideThread(pathToFileURL(copyScript)));
+  const storage = new FileStateStorage(stateDir, new WorkerSnapshotThread(pathToFileURL(snapshotScript)));
+  const threads = new BackgroundThreads(() => startBackgroundThread(pathToFileURL(snapshotScript)));
   const hashing = new HashThreads(threads);
   const hashes = {
     prepare: (group: string) => hashing.prepare(storage.livePath(group)),
@@ -97,7 +97,7 @@ export function openFiles({ settings, copyScript }: Pick<ConsensusThreadData, 's
     directory,
     disk,
     storage,
-    copyAhead: copyAheadOn(threads, (group) => storage.livePath(group)),
+    backgroundCheckpoint: backgroundCheckpointOn(threads, (group) => storage.livePath(group)),
     comparing: { hashes, everyMs: settings.compareIntervalMs },
     closing: closing.signal,
     close: async () => {
@@ -138,7 +138,7 @@ export function retentionOf({ historyKeep, auditKeepMs: auditMs }: NodeSettings)
 }
 
 /** Carries out the orders of the main thread, and tells it that this thread has started. */
-export function takeOrders(
+export function onMainThreadMessage(
   settings: NodeSettings,
   engine: EngineHost,
   transport: () => PeerTransport,

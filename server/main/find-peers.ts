@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { FetchAnswer } from '../../lib/client/fetch.ts';
-import { systemAuthorities } from '../../lib/client/node/authorities.ts';
+import { systemAuthorities } from '../../lib/client/node/certificate-authorities.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { linkedSignal } from '../../lib/kernel/on-abort.ts';
 import { answerProof, isProof, joinKey, questionProof } from '../auth/join-proof.ts';

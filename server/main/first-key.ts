@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
-import { keptSecret } from '../config/kept-secret.ts';
+import { generatedSecret } from '../config/generated-secret.ts';
 import { FIRST_KEY_ID } from '../../lib/contract/names.ts';
 import { type Engine, ReplicaUnavailableError } from '../engine/types.ts';
 import type { ApiKeyRow } from '../state/types.ts';
@@ -16,7 +16,7 @@ const fileIn = (data: string): string => join(data, 'first-key');
 
 /** Returns the key that a node with this data directory offers. It is the same after a restart, as long as `showFirstKey` has not ended. */
 export function offeredKey(data: string): string {
-  return keptSecret(fileIn(data), 'confman_');
+  return generatedSecret(fileIn(data), 'confman_');
 }
 
 /** Waits until the replica has the cluster's first key, shows `key` if that is the one, and removes its file. */

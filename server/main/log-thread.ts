@@ -2,13 +2,13 @@
 import { randomBytes } from 'node:crypto';
 import { workerData } from 'node:worker_threads';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { CHECKPOINT_LIMITS } from '../node/copies/checkpoints.ts';
+import { CHECKPOINT_LIMITS } from '../node/snapshots/checkpoints.ts';
 import { EngineHost } from '../node/threads/engine-host.ts';
-import { LogNode } from '../shared-log/log-node.ts';
+import { LogNode } from '../external-log/log-node.ts';
 import { completenessOf } from './data-directory.ts';
-import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, takeOrders, tell, transportOf } from './engine-thread.ts';
+import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, onMainThreadMessage, tell, transportOf } from './engine-thread.ts';
 import { openStore } from './open-store.ts';
-import { packing } from './packing.ts';
+import { compression } from './compression.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
 import { startEncryption } from './start-encryption.ts';
 
@@ -17,7 +17,7 @@ const { settings, seedKeyHash, version } = data;
 
 async function start(): Promise<void> {
   const files = openFiles(data);
-  const { directory, disk, storage, copyAhead, comparing } = files;
+  const { directory, disk, storage, backgroundCheckpoint, comparing } = files;
   const store = await openStore(settings);
   const node: LogNode = new LogNode({
     name: settings.id,
@@ -31,7 +31,7 @@ async function start(): Promise<void> {
     seedKeyHash,
     retention: retentionOf(settings),
     checkpoints: { ...CHECKPOINT_LIMITS, intervalMs: settings.checkpointIntervalMs },
-    copyAhead,
+    backgroundCheckpoint,
     comparing,
     encryption: startEncryption(data, files, () => engine, {
       node: () => ({ groups: node.group, log: node.snapshots }),
@@ -41,7 +41,7 @@ async function start(): Promise<void> {
     store,
     storage,
     completeness: completenessOf(directory),
-    packing,
+    compression,
     clockStore: directory.clock,
     createTransport: (handlers) => transportOf(data, handlers),
     logger,
@@ -85,7 +85,7 @@ async function start(): Promise<void> {
   });
   engine.opened(DEFAULT_GROUP, null);
   engine.publish(DEFAULT_GROUP);
-  takeOrders(
+  onMainThreadMessage(
     settings,
     engine,
     () => node.transport,

@@ -1,16 +1,16 @@
 import type { NodeSettings } from '../config/node-settings.ts';
-import type { SharedLog } from '../shared-log/types.ts';
+import type { ExternalLog } from '../external-log/types.ts';
 
 /** Settings that tell where the log is. */
 export type StoreSettings = Pick<NodeSettings, 'log' | 'logPassword' | 'clusterName'>;
 
 /** Connects to the store that keeps the log. Its driver is loaded only here. */
-export async function openStore({ log: urls, logPassword: password, clusterName: name }: StoreSettings): Promise<SharedLog> {
+export async function openStore({ log: urls, logPassword: password, clusterName: name }: StoreSettings): Promise<ExternalLog> {
   const isEtcd = urls.every((url) => /^etcds?:/.test(url));
   if (isEtcd) {
-    const { EtcdLog } = await import('../shared-log/etcd/etcd-log.ts');
+    const { EtcdLog } = await import('../external-log/etcd/etcd-log.ts');
     return new EtcdLog({ urls, password, name, wallMs: () => Date.now() });
   }
-  const { PostgresLog } = await import('../shared-log/postgres/postgres-log.ts');
+  const { PostgresLog } = await import('../external-log/postgres/postgres-log.ts');
   return new PostgresLog({ urls, password, name, applicationName: 'confman', env: process.env });
 }

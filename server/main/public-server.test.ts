@@ -13,7 +13,7 @@ import type { NodeSettings } from '../config/node-settings.ts';
 import { ENTRY, apiFixture, ask } from '../http/testing/api-fixture.ts';
 import { TestAuthority } from '../peers/testing-certificates.ts';
 import { PublicServer, type PublicServerOptions } from './public-server.ts';
-import type { WebDoor } from './web-door.ts';
+import type { WebProxy } from './web-proxy.ts';
 
 const HOST = '127.0.0.1';
 const SLOW = 300;
@@ -29,7 +29,7 @@ afterEach(async () => {
 async function serve(
   tls: NodeSettings['tls'],
   more: Partial<NodeSettings> = {},
-  web: Pick<WebDoor, 'open' | 'handle'> | null = null,
+  web: Pick<WebProxy, 'open' | 'handle'> | null = null,
   { connectionsMax = 1_000, onRefused = () => undefined, api: realApi }: Partial<PublicServerOptions> = {},
 ): Promise<number> {
   const [port = 0] = await freePorts(1);

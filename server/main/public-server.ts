@@ -7,13 +7,13 @@ import type { NodeSettings } from '../config/node-settings.ts';
 import { answerClientError } from '../http/client-error.ts';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
 import { RequestBatches } from './request-batches.ts';
-import type { WebDoor } from './web-door.ts';
+import type { WebProxy } from './web-proxy.ts';
 
 export interface PublicServerOptions {
   readonly settings: NodeSettings;
   readonly api: FastifyInstance;
   /** Way to the web thread; null if the node serves only the API. */
-  readonly web: WebDoor | null;
+  readonly web: WebProxy | null;
   /** Most open connections. More are refused. */
   readonly connectionsMax: number;
   /** Called for each connection that is refused because there are too many. */

@@ -3,8 +3,8 @@ import { existsSync, readFileSync, watchFile, unwatchFile } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hashSecret } from '../auth/secret.ts';
-import { keptSecret } from '../config/kept-secret.ts';
-import { markedSecretAdvice } from '../config/marked-secret.ts';
+import { generatedSecret } from '../config/generated-secret.ts';
+import { secretBomAdvice } from '../config/secret-bom.ts';
 import type { NodeSettings } from '../config/node-settings.ts';
 import { LogLimiter } from '../peers/log-limiter.ts';
 import { offeredKey, showFirstKey } from './first-key.ts';
@@ -51,9 +51,9 @@ export interface NodeEvents {
 export async function runNode(settings: NodeSettings, keyring: Keyring, events: NodeEvents): Promise<RunningNode> {
   const logger = nodeLogger(settings);
   const version = programVersion();
-  const marked = markedSecretAdvice(settings.clusterSecret);
+  const marked = secretBomAdvice(settings.clusterSecret);
   if (marked !== null) logger.warn({ advice: marked }, 'cluster-secret-marked');
-  const secret = settings.clusterSecret ?? keptSecret(join(settings.data, 'cluster-secret'));
+  const secret = settings.clusterSecret ?? generatedSecret(join(settings.data, 'cluster-secret'));
   const drawnKey = settings.adminKey === null ? offeredKey(settings.data) : null;
   const seedKeyHash = hashSecret(settings.adminKey ?? drawnKey ?? '');
   const threads = new NodeThreads({
@@ -65,14 +65,17 @@ export async function runNode(settings: NodeSettings, keyring: Keyring, events: 
     onLog: ({ level, event, fields }) => logger[level](fields, event),
     ...events,
   });
-  const [{ createRelayHandler, engineOver, nodeApi, PublicServer, WebDoor }] = await Promise.all([import('./doors.ts'), threads.started()]);
-  const engine = engineOver(await threads.ports());
+  const [{ createRelayHandler, createEngineClient, nodeApi, PublicServer, WebProxy }] = await Promise.all([
+    import('./http-modules.ts'),
+    threads.started(),
+  ]);
+  const engine = createEngineClient(await threads.ports());
   if (drawnKey !== null) showFirstKey(engine, settings.data, drawnKey, (text) => process.stdout.write(text));
   const api = nodeApi(engine, settings, secret, version, logger, true);
   engine.serveRelays(createRelayHandler(api));
   await api.ready();
   const web = settings.web
-    ? new WebDoor({
+    ? new WebProxy({
         root: rootDirectory(),
         settings,
         secret,

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Keyring } from '../encryption/keyring.ts';
-import { Scrubber, type ScrubberOptions } from '../node/copies/scrubber.ts';
+import { Scrubber, type ScrubberOptions } from '../node/snapshots/scrubber.ts';
 import type { EncryptionReporter } from '../node/node-encryption.ts';
 import type { EngineHost } from '../node/threads/engine-host.ts';
 import { type NodeFiles, fatal, logger, runtime } from './engine-thread.ts';

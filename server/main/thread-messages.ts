@@ -9,7 +9,7 @@ export interface ConsensusThreadData {
   /** SHA-256, in hexadecimal, of the key that seeds a new cluster. */
   readonly seedKeyHash: string;
   readonly version: string;
-  readonly copyScript: string;
+  readonly snapshotScript: string;
   /** Shared memory of the node's keyring. */
   readonly keys: SharedArrayBuffer;
   /** Keys that were loaded before the node restarted within this process. */

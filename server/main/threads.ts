@@ -61,7 +61,7 @@ export class NodeThreads {
       secret,
       seedKeyHash,
       version,
-      copyScript: fileURLToPath(script('copy-thread')),
+      snapshotScript: fileURLToPath(script('copy-thread')),
     };
     this.#consensus = this.#start('consensus', settings.log.length > 0 ? 'log-thread' : 'consensus-thread', data);
     this.#consensus.on('message', (message: FromConsensus) => this.#receive(message));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import next from 'next';
 import { HTTP_SERVER_OPTIONS } from '../http/limits.ts';
-import { engineOver } from './engine-over.ts';
+import { createEngineClient } from './create-engine-client.ts';
 import { type PageApi, publishHandle, REMOTE_HEADER } from './handle.ts';
 import { lazyApi } from './lazy-api.ts';
 import { nodeLogger } from './logger.ts';
@@ -22,9 +22,9 @@ function fail(error: unknown): void {
 }
 
 async function run(): Promise<void> {
-  const engine = engineOver(ports);
+  const engine = createEngineClient(ports);
   const load = async (): Promise<PageApi> => {
-    const { createRelayHandler, nodeApi } = await import('./doors.ts');
+    const { createRelayHandler, nodeApi } = await import('./http-modules.ts');
     const api = nodeApi(engine, settings, sessionSecret, version, nodeLogger(settings), false);
     if (settings.apiDoor === 'next') engine.serveRelays(createRelayHandler(api));
     await api.ready();

@@ -1,5 +1,5 @@
 import { BEATS_LEVEL } from '../../lib/contract/command-levels.ts';
-import { BeatsIn } from './beats.ts';
+import { HeartbeatsIn } from './heartbeats.ts';
 import { BulkLink } from './bulk-link.ts';
 import { WireError } from './bytes.ts';
 import { readRaftBody } from './codec.ts';
@@ -131,7 +131,7 @@ export class Peer {
       connection.onFrame = (frame) => bulk.onFrame(frame);
       this.#bulk = bulk;
     } else {
-      const beats = new BeatsIn();
+      const beats = new HeartbeatsIn();
       connection.onFrame = (frame) => this.#onRaftFrame(connection.remote, beats, frame);
     }
     context.log('info', 'peer-connected', { peer: this.name, channel, dialledBy: connection.dialledBy, level: connection.remote.level });
@@ -161,7 +161,7 @@ export class Peer {
     };
   }
 
-  #onRaftFrame(remote: RemotePeer, beats: BeatsIn, frame: Frame): void {
+  #onRaftFrame(remote: RemotePeer, beats: HeartbeatsIn, frame: Frame): void {
     if (frame.kind === 'beats') {
       if (remote.level < BEATS_LEVEL) throw new WireError(`beats at level ${remote.level}`);
       return this.#options.onBeats(remote, beats.read(frame.body));

@@ -1,7 +1,7 @@
 import { BEATS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { assert } from '../../lib/kernel/assert.ts';
 import type { Message } from '../raft/types.ts';
-import { type BeatsFrame, BeatsOut, type QueuedMessages } from './beats.ts';
+import { type HeartbeatsFrame, HeartbeatsOut, type QueuedMessages } from './heartbeats.ts';
 import { ByteWriter } from './bytes.ts';
 import { planRaftFrames, type RaftFramePlan, writeRaftBody } from './codec.ts';
 import type { Connection } from './connection.ts';
@@ -19,7 +19,7 @@ export interface RaftDrop {
 export class RaftQueue {
   readonly #limits: PeerLimits;
   /** Set of heartbeats on the connection that was last written to. */
-  #beats: { readonly connection: Connection; readonly out: BeatsOut } | null = null;
+  #beats: { readonly connection: Connection; readonly out: HeartbeatsOut } | null = null;
   #groups = new Map<string, Message[]>();
 
   constructor(limits: PeerLimits) {
@@ -89,15 +89,15 @@ export class RaftQueue {
   }
 
   /** Plans frames for heartbeats, if the peer knows them. */
-  #planBeats(connection: Connection, groups: QueuedMessages): readonly BeatsFrame[] {
+  #planBeats(connection: Connection, groups: QueuedMessages): readonly HeartbeatsFrame[] {
     if (connection.remote.level < BEATS_LEVEL) return [];
-    if (this.#beats?.connection !== connection) this.#beats = { connection, out: new BeatsOut() };
+    if (this.#beats?.connection !== connection) this.#beats = { connection, out: new HeartbeatsOut() };
     return [...this.#beats.out.plan(groups, this.#limits.raftFrameBytesMax)];
   }
 }
 
 /** Messages that no frame of heartbeats stands for. */
-function besides(messages: readonly Message[], group: string, frames: readonly BeatsFrame[]): readonly Message[] {
+function besides(messages: readonly Message[], group: string, frames: readonly HeartbeatsFrame[]): readonly Message[] {
   if (frames.length === 0) return messages;
   const beats = frames.flatMap((frame) => frame.beats.get(group) ?? []);
   return beats.length === 0 ? messages : messages.filter((message) => !beats.includes(message));

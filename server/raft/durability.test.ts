@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { confOf } from './confchange.ts';
 import { text } from './testing/cluster.ts';
-import { entriesOf, entryOf, Lone, ofType } from './testing/lone.ts';
+import { entriesOf, entryOf, SingleNode, ofType } from './testing/single-node.ts';
 import type { Message } from './types.ts';
 
 /** Returns the messages that are sent at once, and those that are sent only when the disk has finished. */
-function beforeAndAfterDisk(lone: Lone): { before: readonly Message[]; after: readonly Message[] } {
+function beforeAndAfterDisk(lone: SingleNode): { before: readonly Message[]; after: readonly Message[] } {
   const before = lone.sent();
   while (lone.node.writesPending > 0) lone.node.persistOne();
   return { before, after: lone.sent() };
@@ -16,7 +16,7 @@ const vote = { type: 'vote', from: '2', to: '1', term: 1, lastIndex: 0, lastTerm
 
 describe('what must be on disk before what leaves (3.6)', () => {
   test('a granted vote waits for term and vote (E2)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step(vote);
     const { before, after } = beforeAndAfterDisk(lone);
     expect(before).toEqual([]);
@@ -25,7 +25,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('a candidate asks nobody, and does not count its own vote, before its own disk has answered (E2)', () => {
-    const lone = new Lone({ conf: confOf(['1', '2']) });
+    const lone = new SingleNode({ conf: confOf(['1', '2']) });
     lone.raw.campaign();
     lone.sent();
     lone.node.step({ type: 'pre-vote-resp', from: '2', to: '1', term: 1, granted: true });
@@ -37,18 +37,18 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('pre-votes and their answers wait for nothing (E4)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step(vote);
     lone.node.step({ type: 'pre-vote', from: '3', to: '1', term: 2, lastIndex: 0, lastTerm: 0 });
     expect(ofType(lone.sent(), 'pre-vote-resp')).toHaveLength(1);
-    const asking = new Lone();
+    const asking = new SingleNode();
     asking.node.step(vote);
     asking.raw.campaign();
     expect(asking.sent().map((message) => message.type)).toEqual(['pre-vote', 'pre-vote']);
   });
 
   test('an acknowledgement waits for the entries that it claims (D2)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step({ ...app, entries: entriesOf([1, 1]) });
     const { before, after } = beforeAndAfterDisk(lone);
     expect(before).toEqual([]);
@@ -57,7 +57,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('so does the acknowledgement of a duplicate and of an empty append (D2)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step({ ...app, entries: entriesOf([1, 1]) });
     lone.sent();
     lone.node.step({ ...app, entries: entriesOf([1]) });
@@ -68,7 +68,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('and so does a rejection, which a later leader may build on', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step({ ...app, prevIndex: 5, prevTerm: 1 });
     const { before, after } = beforeAndAfterDisk(lone);
     expect(before).toEqual([]);
@@ -76,7 +76,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('an acknowledgement waits for the writes that were under way when it was made, and for no later one', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step({ ...app, entries: entriesOf([1]) });
     lone.sent();
     lone.node.step({ ...app, prevIndex: 1, prevTerm: 1, entries: entriesOf([1], 2) });
@@ -88,7 +88,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('the acknowledgement of a snapshot waits until it is installed (R10)', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
     lone.node.step({ type: 'snap', from: '2', to: '1', term: 1, snapshot: { index: 9, term: 1, confState: confOf(['1', '2', '3']) } });
     const { before, after } = beforeAndAfterDisk(lone);
     expect(before).toEqual([]);
@@ -97,7 +97,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('the answer to a heartbeat waits for the term, and for nothing once that is durable', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     const heartbeat = { type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 3 } as const;
     lone.node.step(heartbeat);
     const { before, after } = beforeAndAfterDisk(lone);
@@ -109,7 +109,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('an established leader sends entries before its own disk has them, and counts itself after (D3)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.ack('2', 1);
     lone.ack('3', 1);
@@ -125,7 +125,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('a quorum of others commits without the leader, but it hands out only what it has on disk itself', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.raw.propose([text('a')]);
     lone.sent();
@@ -139,7 +139,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('every write of entries carries the commit index (M4, E11)', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 1, commit: 0 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 1, commit: 0 } });
     lone.node.step({ ...app, prevIndex: 1, prevTerm: 1, commit: 1, entries: entriesOf([1], 2) });
     const ready = lone.node.takeReady();
     expect(ready.hardState).toMatchObject({ commit: 1 });
@@ -149,7 +149,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('a commit index alone needs no sync, and holds nothing up (D14)', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
     lone.tell({ ...app, prevIndex: 1, prevTerm: 1 });
     lone.node.step({ ...app, prevIndex: 1, prevTerm: 1, commit: 1 });
     const ready = lone.node.takeReady();
@@ -158,7 +158,7 @@ describe('what must be on disk before what leaves (3.6)', () => {
   });
 
   test('a message of a term that is over by the time of its release keeps its own term', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step({ ...app, entries: entriesOf([1]) });
     lone.sent();
     lone.node.step({ ...vote, from: '3', term: 2, lastIndex: 1, lastTerm: 1, transfer: true });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { encodeConfChange } from './confchange-codec.ts';
 import { confOf } from './confchange.ts';
 import { Cluster } from './testing/cluster.ts';
-import { Lone, ofType } from './testing/lone.ts';
+import { SingleNode, ofType } from './testing/single-node.ts';
 import type { Message } from './types.ts';
 
 const vote = { type: 'vote', from: '2', to: '1', term: 2, lastIndex: 9, lastTerm: 1, transfer: false } as const;
@@ -10,7 +10,7 @@ const heartbeat = { type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, r
 
 describe('terms come first (E3)', () => {
   test('a leader that hears of a higher term follows at once', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.tell({ type: 'app-resp', from: '2', to: '1', term: 7, index: 0, rejected: false, hintIndex: 0, hintTerm: 0 });
     expect(lone.raw.status()).toMatchObject({ role: 'follower', term: 7, vote: null, leader: null });
@@ -24,7 +24,7 @@ describe('terms come first (E3)', () => {
     { type: 'timeout-now', from: '2', to: '1', term: 1 },
     { type: 'read-index', from: '2', to: '1', term: 1, session: 1, request: 1 },
   ])('a message of a lower term is ignored: $type', (message) => {
-    const lone = new Lone({ hardState: { term: 5 } });
+    const lone = new SingleNode({ hardState: { term: 5 } });
     const before = lone.raw.status();
     expect(lone.tell(message)).toEqual([]);
     expect(lone.raw.status()).toEqual(before);
@@ -35,20 +35,20 @@ describe('terms come first (E3)', () => {
     { type: 'app', from: '2', to: '1', term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] },
     { type: 'snap', from: '2', to: '1', term: 1, snapshot: { index: 5, term: 1, confState: confOf(['1', '2', '3']) } },
   ])('but a leader of a lower term learns of ours, or it could never be replaced: $type', (message) => {
-    const lone = new Lone({ hardState: { term: 5 } });
+    const lone = new SingleNode({ hardState: { term: 5 } });
     expect(lone.tell(message)).toMatchObject([{ type: 'app-resp', to: '2', term: 5, rejected: false, index: 0 }]);
     expect(lone.raw.status().leader).toBeNull();
   });
 
   test('and so does a pre-candidate of a lower term', () => {
-    const lone = new Lone({ hardState: { term: 5 } });
+    const lone = new SingleNode({ hardState: { term: 5 } });
     expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 3, lastIndex: 9, lastTerm: 2 })).toMatchObject([
       { type: 'pre-vote-resp', term: 5, granted: false },
     ]);
   });
 
   test('an acknowledgement of index 0 that was meant for an earlier term moves nothing', () => {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1 } });
     lone.lead();
     const before = lone.raw.status().progress?.get('2');
     lone.ack('2', 0);
@@ -58,7 +58,7 @@ describe('terms come first (E3)', () => {
 
 describe('pre-vote (E4, E5)', () => {
   test('a pre-candidate changes neither its term nor its vote, and writes nothing', () => {
-    const lone = new Lone({ hardState: { term: 4, vote: '3' } });
+    const lone = new SingleNode({ hardState: { term: 4, vote: '3' } });
     lone.raw.campaign();
     const ready = lone.node.takeReady();
     expect(ready).toMatchObject({
@@ -73,7 +73,7 @@ describe('pre-vote (E4, E5)', () => {
   });
 
   test('granting one changes nothing, and the answer carries the term of the request', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 4, vote: '3' } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 4, vote: '3' } });
     const before = lone.raw.status();
     expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
       { type: 'pre-vote-resp', term: 9, granted: true },
@@ -82,14 +82,14 @@ describe('pre-vote (E4, E5)', () => {
   });
 
   test('the answer to one that is rejected carries our own term', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 4 } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 4 } });
     expect(lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 9, lastIndex: 1, lastTerm: 1 })).toMatchObject([
       { type: 'pre-vote-resp', term: 4, granted: false },
     ]);
   });
 
   test('a quorum of grants starts the real election; grants for an earlier attempt do not count', () => {
-    const lone = new Lone({ hardState: { term: 4 } });
+    const lone = new SingleNode({ hardState: { term: 4 } });
     lone.raw.campaign();
     lone.sent();
     lone.node.step({ type: 'pre-vote-resp', from: '2', to: '1', term: 4, granted: true });
@@ -99,7 +99,7 @@ describe('pre-vote (E4, E5)', () => {
   });
 
   test('a quorum of rejections ends the attempt', () => {
-    const lone = new Lone({ hardState: { term: 4 } });
+    const lone = new SingleNode({ hardState: { term: 4 } });
     lone.raw.campaign();
     lone.sent();
     for (const from of ['2', '3']) lone.node.step({ type: 'pre-vote-resp', from, to: '1', term: 4, granted: false });
@@ -107,7 +107,7 @@ describe('pre-vote (E4, E5)', () => {
   });
 
   test('whoever hears from a leader does not answer (E5)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.tell(heartbeat);
     expect(lone.tell({ type: 'pre-vote', from: '3', to: '1', term: 2, lastIndex: 9, lastTerm: 1 })).toEqual([]);
   });
@@ -115,7 +115,7 @@ describe('pre-vote (E4, E5)', () => {
 
 describe('leader stickiness (E6)', () => {
   test('within the election timeout of hearing a leader, a vote request is ignored and raises no term', () => {
-    const lone = new Lone({ settings: { random: () => 0.9 } });
+    const lone = new SingleNode({ settings: { random: () => 0.9 } });
     lone.tell(heartbeat);
     lone.tick(9);
     expect(lone.tell(vote)).toEqual([]);
@@ -125,14 +125,14 @@ describe('leader stickiness (E6)', () => {
   });
 
   test('a leader in touch with its quorum ignores it too', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     expect(lone.tell({ ...vote, term: 9 })).toEqual([]);
     expect(lone.raw.status()).toMatchObject({ role: 'leader', term: 1 });
   });
 
   test('unless the leader has asked for the election', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.tell(heartbeat);
     expect(lone.tell({ ...vote, transfer: true })).toMatchObject([{ type: 'vote-resp', granted: true }]);
   });
@@ -140,7 +140,7 @@ describe('leader stickiness (E6)', () => {
 
 describe('check of the quorum (E7)', () => {
   test('a leader that hears nobody for an election timeout steps down, in its own term', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.ack('2', 1);
     lone.tick(10);
@@ -152,7 +152,7 @@ describe('check of the quorum (E7)', () => {
   });
 
   test('one that hears a quorum stays; learners do not count', () => {
-    const lone = new Lone({ conf: confOf(['1', '2', '3'], ['4']) });
+    const lone = new SingleNode({ conf: confOf(['1', '2', '3'], ['4']) });
     lone.lead();
     for (let round = 0; round < 5; round += 1) {
       lone.tell({ type: 'heartbeat-resp', from: '3', to: '1', term: 1, read: 0 });
@@ -171,7 +171,7 @@ describe('timeouts (E8)', () => {
     [0.5, 15],
     [0.999, 19],
   ])('with chance %s an election starts after %i ticks', (random, ticks) => {
-    const lone = new Lone({ settings: { random: () => random } });
+    const lone = new SingleNode({ settings: { random: () => random } });
     lone.tick(ticks - 1);
     expect(lone.raw.status().role).toBe('follower');
     lone.tick(1);
@@ -180,7 +180,7 @@ describe('timeouts (E8)', () => {
 
   test('the timeout is drawn anew for every attempt', () => {
     let draws = 0;
-    const lone = new Lone({ settings: { random: () => (draws += 1) && 0 } });
+    const lone = new SingleNode({ settings: { random: () => (draws += 1) && 0 } });
     const before = draws;
     lone.tick(10);
     const afterFirst = draws;
@@ -190,7 +190,7 @@ describe('timeouts (E8)', () => {
   });
 
   test('the leader is forgotten with an own election, and with a new term', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.tell(heartbeat);
     lone.raw.campaign();
     expect(lone.raw.status().leader).toBeNull();
@@ -200,7 +200,7 @@ describe('timeouts (E8)', () => {
   });
 
   test('who cannot be elected forgets a leader that is silent, too', () => {
-    const lone = new Lone({ conf: confOf(['2', '3'], ['1']) });
+    const lone = new SingleNode({ conf: confOf(['2', '3'], ['1']) });
     lone.tell(heartbeat);
     lone.tick(9);
     expect(lone.raw.status().leader).toBe('2');
@@ -211,7 +211,7 @@ describe('timeouts (E8)', () => {
 
 describe('transfer (E9)', () => {
   test('goes to a target that has everything at once, and stops proposals', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.ack('2', 1);
     lone.raw.transferLeader('2');
@@ -221,7 +221,7 @@ describe('transfer (E9)', () => {
   });
 
   test('waits for a target that is behind', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.raw.transferLeader('2');
     expect(ofType(lone.settle(), 'timeout-now')).toEqual([]);
@@ -229,7 +229,7 @@ describe('transfer (E9)', () => {
   });
 
   test('the target skips pre-vote, and says that the leader has asked', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
     lone.tell(heartbeat);
     const sent = lone.tell({ type: 'timeout-now', from: '2', to: '1', term: 1 });
     expect(ofType(sent, 'vote').map((message) => message.transfer)).toEqual([true, true]);
@@ -237,14 +237,14 @@ describe('transfer (E9)', () => {
   });
 
   test.each(['1', '4', '9'])('does not go to itself, a learner or a stranger: %s', (to) => {
-    const lone = new Lone({ conf: confOf(['1', '2', '3'], ['4']) });
+    const lone = new SingleNode({ conf: confOf(['1', '2', '3'], ['4']) });
     lone.lead();
     lone.raw.transferLeader(to);
     expect(lone.raw.status().pendingTransfer).toBeNull();
   });
 
   test('is given up when the target is removed', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.raw.transferLeader('2');
     lone.raw.applyConfChange({ transition: 'auto', changes: [{ type: 'remove', id: '2' }], context: new Uint8Array(0) });
@@ -258,14 +258,14 @@ describe('who may not stand for election', () => {
     ['a node that is not a member', confOf(['2', '3'])],
     ['a node that knows of nobody yet', confOf([])],
   ])('%s does not', (_, conf) => {
-    const lone = new Lone({ conf });
+    const lone = new SingleNode({ conf });
     lone.raw.campaign();
     expect(lone.tick(50)).toEqual([]);
     expect(lone.raw.status()).toMatchObject({ role: 'follower', term: 0 });
   });
 
   test('but a learner that is asked votes: it may have been promoted without knowing (E10)', () => {
-    const lone = new Lone({ conf: confOf(['2', '3'], ['1']) });
+    const lone = new SingleNode({ conf: confOf(['2', '3'], ['1']) });
     expect(lone.tell(vote)).toMatchObject([{ type: 'vote-resp', granted: true }]);
   });
 
@@ -300,13 +300,13 @@ describe('who may not stand for election', () => {
 
 describe('what votes tell of the commit index', () => {
   test('a voter with that entry takes it over, whatever it thinks of the vote', () => {
-    const lone = new Lone({ terms: [1, 1, 2], hardState: { term: 5 } });
+    const lone = new SingleNode({ terms: [1, 1, 2], hardState: { term: 5 } });
     lone.tell({ type: 'pre-vote', from: '2', to: '1', term: 2, lastIndex: 2, lastTerm: 1, commit: { index: 2, term: 1 } });
     expect(lone.raw.status().commit).toBe(2);
   });
 
   test('one with another entry there, or none, does not', () => {
-    const lone = new Lone({ terms: [1, 1, 2], hardState: { term: 5 } });
+    const lone = new SingleNode({ terms: [1, 1, 2], hardState: { term: 5 } });
     for (const commit of [
       { index: 3, term: 3 },
       { index: 4, term: 2 },
@@ -318,7 +318,7 @@ describe('what votes tell of the commit index', () => {
 
   test('a candidate that learns of a configuration change stops until it is applied (E11)', () => {
     const change = { transition: 'auto', changes: [{ type: 'remove', id: '3' }], context: new Uint8Array(0) } as const;
-    const lone = new Lone({ terms: [1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
     lone.tell({
       type: 'app',
       from: '2',
@@ -341,7 +341,7 @@ describe('what votes tell of the commit index', () => {
 });
 
 test('who has granted its vote gives the candidate time to win', () => {
-  const lone = new Lone({ hardState: { term: 1 } });
+  const lone = new SingleNode({ hardState: { term: 1 } });
   lone.tick(9);
   lone.tell({ ...vote, lastTerm: 0, term: 1 });
   lone.tick(9);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { confOf } from './confchange.ts';
-import { Lone, ofType } from './testing/lone.ts';
+import { SingleNode, ofType } from './testing/single-node.ts';
 import type { Message } from './types.ts';
 
 describe('a snapshot whose leader has lost its term meanwhile', () => {
@@ -8,7 +8,7 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
   const heartbeat: Message = { type: 'heartbeat', from: '3', to: '1', term: 4, commit: 0, read: 0 };
 
   test('is taken in all the same, its sender told to step down, and the leader of now told how far the log goes (R12)', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 3 } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 3 } });
     lone.tell(heartbeat);
     const sent = lone.tell(late);
     expect(ofType(sent, 'app-resp')).toMatchObject([
@@ -27,7 +27,7 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
   });
 
   test('drops no entry that the leader of now was told of: the log has the position', () => {
-    const lone = new Lone({ terms: [1, 1, 1, 1, 2, 2], hardState: { term: 4 } });
+    const lone = new SingleNode({ terms: [1, 1, 1, 1, 2, 2], hardState: { term: 4 } });
     lone.tell(heartbeat);
     lone.node.step(late);
     expect(lone.node.takeReady().snapshot).toBeUndefined();
@@ -35,7 +35,7 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
   });
 
   test('ends a candidacy of its receiver, whose vote stays given', () => {
-    const lone = new Lone({ hardState: { term: 3 } });
+    const lone = new SingleNode({ hardState: { term: 3 } });
     lone.raw.campaign();
     lone.settle();
     lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 4, granted: true });
@@ -46,11 +46,11 @@ describe('a snapshot whose leader has lost its term meanwhile', () => {
   });
 
   test('tells a leader nothing, and one that has committed as much nothing either', () => {
-    const leader = new Lone({ terms: [1, 1], hardState: { term: 3 } });
+    const leader = new SingleNode({ terms: [1, 1], hardState: { term: 3 } });
     leader.lead();
     expect(ofType(leader.tell(late), 'app-resp')).toMatchObject([{ to: '2', index: 0 }]);
     expect(leader.raw.status()).toMatchObject({ role: 'leader', lastIndex: 3, commit: 0 });
-    const further = new Lone({ terms: [1, 1, 1, 1, 2, 2], hardState: { term: 4, commit: 5 } });
+    const further = new SingleNode({ terms: [1, 1, 1, 1, 2, 2], hardState: { term: 4, commit: 5 } });
     further.settle();
     expect(ofType(further.tell(late), 'app-resp')).toMatchObject([{ to: '2', index: 0 }]);
   });

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { RaftLog } from './log.ts';
 import { confOf } from './confchange.ts';
 import { text } from './testing/cluster.ts';
-import { entriesOf, entryOf, storageOf } from './testing/lone.ts';
+import { entriesOf, entryOf, storageOf } from './testing/single-node.ts';
 import type { MemoryStorage } from './testing/memory-storage.ts';
 import type { Entry } from './types.ts';
 

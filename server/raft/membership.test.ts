@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { confOf } from './confchange.ts';
 import { Cluster, text } from './testing/cluster.ts';
 import { describeConf } from './testing/describe.ts';
-import { Lone } from './testing/lone.ts';
+import { SingleNode } from './testing/single-node.ts';
 import type { ConfChange, ConfChangeSingle, PeerId, ProposeResult } from './types.ts';
 
 function change(...changes: ConfChangeSingle[]): ConfChange {
@@ -22,7 +22,7 @@ function confAt(cluster: Cluster, id: PeerId): string {
 
 describe('proposing a change', () => {
   test('waits for a commit in the own term (M2)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     expect(reason(lone.raw.proposeConfChange(change(addVoter('4'))))).toBe('no-entry-of-own-term');
     lone.ack('2', 1);
@@ -43,7 +43,7 @@ describe('proposing a change', () => {
   });
 
   test('a new leader takes its whole tail for possibly pending, also when it has committed in its term (M1)', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 1 } });
     lone.node.applyHeld = true;
     lone.lead();
     lone.ack('2', 3);
@@ -135,7 +135,7 @@ describe('a change', () => {
   });
 
   test('that makes the quorum smaller commits and confirms what had waited for it', () => {
-    const lone = new Lone({ conf: confOf(['1', '2']) });
+    const lone = new SingleNode({ conf: confOf(['1', '2']) });
     lone.lead(['2']);
     lone.ack('2', 1);
     lone.raw.propose([text('a')]);
@@ -148,12 +148,12 @@ describe('a change', () => {
   });
 
   test('that the state machine rejects changes nothing', () => {
-    const lone = new Lone({ conf: confOf(['1']) });
+    const lone = new SingleNode({ conf: confOf(['1']) });
     expect(lone.raw.applyConfChange(null)).toEqual(confOf(['1']));
   });
 
   test('that is impossible when it is applied stops the group', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     expect(() => lone.raw.applyConfChange(change())).toThrow(/not-in-joint/);
   });
 });
@@ -188,7 +188,7 @@ describe('members', () => {
   });
 
   test('that were just added do not cost the leader its quorum', () => {
-    const lone = new Lone({ conf: confOf(['1']) });
+    const lone = new SingleNode({ conf: confOf(['1']) });
     lone.raw.campaign();
     lone.settle();
     lone.raw.applyConfChange(change(addVoter('2')));
@@ -228,8 +228,8 @@ describe('members', () => {
   });
 
   test('that are still to join are not removed ones', () => {
-    expect(new Lone({ conf: confOf([]) }).raw.status().removed).toBe(false);
-    expect(new Lone({ conf: confOf(['2']) }).raw.status().removed).toBe(true);
-    expect(new Lone({ conf: confOf(['2'], ['1']) }).raw.status().removed).toBe(false);
+    expect(new SingleNode({ conf: confOf([]) }).raw.status().removed).toBe(false);
+    expect(new SingleNode({ conf: confOf(['2']) }).raw.status().removed).toBe(true);
+    expect(new SingleNode({ conf: confOf(['2'], ['1']) }).raw.status().removed).toBe(false);
   });
 });

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { confOf } from './confchange.ts';
 import { Cluster, text } from './testing/cluster.ts';
-import { entriesOf, Lone, ofType } from './testing/lone.ts';
+import { entriesOf, SingleNode, ofType } from './testing/single-node.ts';
 import type { Message } from './types.ts';
 
 const heartbeat = { type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 } as const;
@@ -16,7 +16,7 @@ describe('section 5.1: terms', () => {
   test.each(['follower', 'candidate', 'leader'] as const)(
     'a %s whose term is smaller takes over the larger one and becomes a follower',
     (role) => {
-      const lone = new Lone();
+      const lone = new SingleNode();
       if (role === 'leader') lone.lead();
       if (role === 'candidate') {
         lone.raw.campaign();
@@ -30,7 +30,7 @@ describe('section 5.1: terms', () => {
   );
 
   test('a request with a stale term is rejected', () => {
-    const lone = new Lone({ hardState: { term: 5 } });
+    const lone = new SingleNode({ hardState: { term: 5 } });
     lone.tell({ ...app, entries: entriesOf([2]) });
     expect(lone.raw.status()).toMatchObject({ term: 5, lastIndex: 0, leader: null });
   });
@@ -38,11 +38,11 @@ describe('section 5.1: terms', () => {
 
 describe('section 5.2: leader election', () => {
   test('servers begin as followers', () => {
-    expect(new Lone().raw.status().role).toBe('follower');
+    expect(new SingleNode().raw.status().role).toBe('follower');
   });
 
   test('a follower stays one as long as it hears from a leader', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     for (let i = 0; i < 50; i += 1) {
       lone.tick(9);
       lone.tell(heartbeat);
@@ -51,13 +51,13 @@ describe('section 5.2: leader election', () => {
   });
 
   test('one that hears nothing for an election timeout begins an election: it raises its term and votes for itself', () => {
-    const lone = new Lone({ conf: confOf(['1']) });
+    const lone = new SingleNode({ conf: confOf(['1']) });
     lone.tick(10);
     expect(lone.raw.status()).toMatchObject({ role: 'leader', term: 1, vote: '1' });
   });
 
   test('a leader sends heartbeats to all of its followers at every interval', () => {
-    const lone = new Lone({ settings: { heartbeatTicks: 3 } });
+    const lone = new SingleNode({ settings: { heartbeatTicks: 3 } });
     lone.lead();
     expect(ofType(lone.tick(2), 'heartbeat')).toEqual([]);
     expect(ofType(lone.tick(1), 'heartbeat').map((message) => message.to)).toEqual(['2', '3']);
@@ -73,7 +73,7 @@ describe('section 5.2: leader election', () => {
     [5, [], ['2', '3', '4'], 'follower'],
     [5, ['2'], ['3', '4'], 'candidate'],
   ])('of %i servers, with the votes of %j and against those of %j, a candidate is a %s', (size, granted, rejected, role) => {
-    const lone = new Lone({ conf: confOf(['1', '2', '3', '4', '5'].slice(0, size)) });
+    const lone = new SingleNode({ conf: confOf(['1', '2', '3', '4', '5'].slice(0, size)) });
     lone.raw.campaign();
     lone.settle();
     for (const from of ['2', '3', '4', '5'].slice(0, size - 1)) {
@@ -87,7 +87,7 @@ describe('section 5.2: leader election', () => {
   });
 
   test('a vote that comes twice counts once', () => {
-    const lone = new Lone({ conf: confOf(['1', '2', '3', '4', '5']) });
+    const lone = new SingleNode({ conf: confOf(['1', '2', '3', '4', '5']) });
     lone.raw.campaign();
     lone.settle();
     for (const from of ['2', '3']) lone.tell({ type: 'pre-vote-resp', from, to: '1', term: 1, granted: true });
@@ -100,12 +100,12 @@ describe('section 5.2: leader election', () => {
     ['2', '2', true],
     ['3', '2', false],
   ])('each server votes for at most one candidate in a term, first come first served: voted %s, asked by %s', (voted, from, granted) => {
-    const lone = new Lone({ hardState: { term: 2, vote: voted } });
+    const lone = new SingleNode({ hardState: { term: 2, vote: voted } });
     expect(lone.tell({ ...vote, from })).toMatchObject([{ type: 'vote-resp', granted, term: 2 }]);
   });
 
   test('the vote survives a restart', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.tell(vote);
     lone.node.crash();
     lone.node.restart();
@@ -113,7 +113,7 @@ describe('section 5.2: leader election', () => {
   });
 
   test('a candidate that hears of a leader of its term returns to being a follower', () => {
-    const lone = new Lone({ hardState: { term: 1 } });
+    const lone = new SingleNode({ hardState: { term: 1 } });
     lone.raw.campaign();
     lone.settle();
     lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 2, granted: true });
@@ -122,7 +122,7 @@ describe('section 5.2: leader election', () => {
   });
 
   test('if many become candidates at once and votes are split, each times out and begins anew', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.raw.campaign();
     lone.settle();
     lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 1, granted: true });
@@ -134,7 +134,7 @@ describe('section 5.2: leader election', () => {
     const timeouts = new Set<number>();
     let dice = 0;
     for (let i = 0; i < 200; i += 1) {
-      const lone = new Lone({ settings: { random: () => (dice = (dice + 0.137) % 1) } });
+      const lone = new SingleNode({ settings: { random: () => (dice = (dice + 0.137) % 1) } });
       let ticks = 0;
       while (lone.raw.status().role === 'follower') {
         lone.raw.tick();
@@ -150,7 +150,7 @@ describe('section 5.2: leader election', () => {
 
 describe('section 5.3: log replication', () => {
   test('the leader appends the command to its log and asks the others to, in parallel', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.ack('2', 1);
     lone.ack('3', 1);
@@ -193,14 +193,14 @@ describe('section 5.3: log replication', () => {
   });
 
   test('committing an entry commits all preceding ones, those of previous leaders included', () => {
-    const lone = new Lone({ terms: [1, 2], hardState: { term: 2 } });
+    const lone = new SingleNode({ terms: [1, 2], hardState: { term: 2 } });
     lone.lead();
     lone.ack('2', 3);
     expect(lone.raw.status()).toMatchObject({ commit: 3, applied: 3 });
   });
 
   test('a follower refuses entries when it does not find the position before them', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
     expect(lone.tell({ ...app, prevIndex: 2, prevTerm: 1, entries: entriesOf([2], 3) })).toMatchObject([{ rejected: true }]);
     expect(lone.tell({ ...app, prevIndex: 1, prevTerm: 2, entries: entriesOf([2], 2) })).toMatchObject([{ rejected: true }]);
     expect(lone.raw.status().lastIndex).toBe(1);
@@ -215,8 +215,8 @@ describe('section 5.3: log replication', () => {
     ['e: missing and extra ones', [1, 1, 1, 4, 4, 4, 4]],
     ['f: a different history', [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]],
   ])('figure 7 %s: the leader makes the log of the follower like its own', (_, terms) => {
-    const leader = new Lone({ terms: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], hardState: { term: 7 } });
-    const follower = new Lone({ id: '2', terms, hardState: { term: 7 } });
+    const leader = new SingleNode({ terms: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], hardState: { term: 7 } });
+    const follower = new SingleNode({ id: '2', terms, hardState: { term: 7 } });
     const forFollower = (messages: readonly Message[]): readonly Message[] => messages.filter((message) => message.to === '2');
     let toFollower = forFollower(leader.lead(['3']));
     for (let round = 0; round < 20 && toFollower.length > 0; round += 1) {
@@ -228,7 +228,7 @@ describe('section 5.3: log replication', () => {
   });
 
   test('a leader never overwrites or deletes entries of its own log', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 1 } });
     lone.lead();
     const before = lone.node.storage.all();
     lone.tell({ type: 'app-resp', from: '2', to: '1', term: 2, index: 2, rejected: true, hintIndex: 0, hintTerm: 0 });
@@ -247,12 +247,12 @@ describe('section 5.4: safety', () => {
     [2, 2, false],
     [9, 1, false],
   ])('a voter whose log ends at 2/3 grants a candidate whose log ends with index %i of term %i: %s', (lastIndex, lastTerm, granted) => {
-    const lone = new Lone({ terms: [1, 1, 2], hardState: { term: 3 } });
+    const lone = new SingleNode({ terms: [1, 1, 2], hardState: { term: 3 } });
     expect(lone.tell({ ...vote, term: 4, lastIndex, lastTerm })).toMatchObject([{ type: 'vote-resp', granted }]);
   });
 
   test('figure 8: with an entry of an earlier term on a majority, the leader waits for one of its own term', () => {
-    const lone = new Lone({ conf: confOf(['1', '2', '3', '4', '5']), terms: [1, 2], hardState: { term: 3 } });
+    const lone = new SingleNode({ conf: confOf(['1', '2', '3', '4', '5']), terms: [1, 2], hardState: { term: 3 } });
     lone.lead(['2', '3']);
     lone.ack('2', 2);
     lone.ack('3', 2);
@@ -275,7 +275,7 @@ describe('section 8 and dissertation 6: clients', () => {
 
 describe('dissertation 3.8: persisted state', () => {
   test('a node that crashes in the middle of anything comes back with what its disk had finished', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step({ ...app, entries: entriesOf([2]) });
     lone.settle();
     lone.node.step({ ...app, prevIndex: 1, prevTerm: 2, entries: entriesOf([2, 2], 2) });

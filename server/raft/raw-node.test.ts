@@ -3,7 +3,7 @@ import { validateConfig } from './config.ts';
 import { RawNode } from './raw-node.ts';
 import { confOf } from './confchange.ts';
 import { testConfig, text } from './testing/cluster.ts';
-import { entriesOf, entryOf, Lone, storageOf } from './testing/lone.ts';
+import { entriesOf, entryOf, SingleNode, storageOf } from './testing/single-node.ts';
 import type { Message, RaftConfig } from './types.ts';
 
 const config: RaftConfig = { ...testConfig, id: '1', applied: 0 };
@@ -52,7 +52,7 @@ describe('a message that cannot be', () => {
     ['a message for somebody else', { ...app, to: '2', from: '3' }],
     ['a message from itself', { ...app, from: '1' }],
   ])('is refused: %s', (_, message) => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     expect(() => lone.node.step(message)).toThrow(/message/);
     expect(lone.raw.status().term).toBe(0);
   });
@@ -60,7 +60,7 @@ describe('a message that cannot be', () => {
 
 describe('RawNode', () => {
   test('starts with nothing to say', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 2, vote: '3' } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 2, vote: '3' } });
     expect(lone.raw.hasReady()).toBe(false);
     expect(lone.raw.status()).toMatchObject({
       role: 'follower',
@@ -90,7 +90,7 @@ describe('RawNode', () => {
   });
 
   test('tells role and leader when they change, and only then', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.node.step({ type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 });
     expect(lone.node.takeReady().softState).toEqual({ leader: '2', role: 'follower' });
     lone.node.step({ type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 });
@@ -108,14 +108,14 @@ describe('RawNode', () => {
   });
 
   test('numbers its readies, and confirms none that it has not given out', () => {
-    const lone = new Lone({ conf: confOf(['1']) });
+    const lone = new SingleNode({ conf: confOf(['1']) });
     lone.raw.campaign();
     expect(lone.node.takeReady().number).toBe(1);
     expect(() => lone.raw.onPersisted(2)).toThrow(/never given out/);
   });
 
   test('confirms several readies at once', () => {
-    const lone = new Lone({ conf: confOf(['1']) });
+    const lone = new SingleNode({ conf: confOf(['1']) });
     lone.raw.campaign();
     lone.settle();
     lone.raw.propose([text('a')]);
@@ -131,19 +131,19 @@ describe('RawNode', () => {
   });
 
   test('tells what it knows of the others only while it leads', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     expect(lone.raw.status().progress).toBeNull();
     lone.lead();
     expect([...(lone.raw.status().progress ?? [])].map(([id]) => id)).toEqual(['1', '2', '3']);
   });
 
   test('refuses proposals unless it leads', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     expect(lone.raw.propose([text('x')])).toEqual({ kind: 'refused', reason: 'not-leader' });
   });
 
   test('says where a proposal stands', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 4 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 4 } });
     lone.lead();
     expect(lone.raw.propose([text('a'), text('b')])).toEqual({ kind: 'accepted', term: 5, firstIndex: 3 });
     expect(lone.raw.propose([text('c')])).toEqual({ kind: 'accepted', term: 5, firstIndex: 5 });

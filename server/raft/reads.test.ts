@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { confOf } from './confchange.ts';
 import { Cluster, text } from './testing/cluster.ts';
-import { Lone, ofType } from './testing/lone.ts';
+import { SingleNode, ofType } from './testing/single-node.ts';
 
 /** A leader of term 1 whose empty entry is committed. */
-function leading(options: ConstructorParameters<typeof Lone>[0] = {}): Lone {
-  const lone = new Lone(options);
+function leading(options: ConstructorParameters<typeof SingleNode>[0] = {}): SingleNode {
+  const lone = new SingleNode(options);
   lone.lead();
   lone.ack('2', 1);
   return lone;
 }
 
-function answerRound(lone: Lone, from: string, read: number): void {
+function answerRound(lone: SingleNode, from: string, read: number): void {
   lone.tell({ type: 'heartbeat-resp', from, to: '1', term: 1, read });
 }
 
@@ -40,7 +40,7 @@ describe('a read at the leader', () => {
   });
 
   test('waits for a commit in the own term, and gets that index (C1)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.raw.readIndex(1);
     expect(ofType(lone.tick(1), 'heartbeat').map((message) => message.read)).toEqual([0, 0]);
@@ -61,7 +61,7 @@ describe('a read at the leader', () => {
   });
 
   test('is answered by itself when it is the only voter', () => {
-    const lone = new Lone({ conf: confOf(['1']) });
+    const lone = new SingleNode({ conf: confOf(['1']) });
     lone.raw.campaign();
     lone.settle();
     lone.raw.readIndex(9);
@@ -83,7 +83,7 @@ describe('a read at the leader', () => {
     lone.settle();
     lone.tell({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 1, read: 0 });
     expect(lone.node.readsLost).toEqual([1]);
-    const early = new Lone();
+    const early = new SingleNode();
     early.lead();
     early.raw.readIndex(2);
     early.tell({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 0, read: 0 });
@@ -117,7 +117,7 @@ describe('a read at the leader', () => {
 
 describe('the request of a follower replaces the round of heartbeats (C1)', () => {
   const three = confOf(['1', '2', '3']);
-  const granted = (lone: Lone, from: string, term = 1): readonly number[] =>
+  const granted = (lone: SingleNode, from: string, term = 1): readonly number[] =>
     ofType(lone.tell({ type: 'read-index', from, to: '1', term, session: 5, request: 1 }), 'read-index-resp')
       .filter(({ rejected }) => !rejected)
       .map(({ index }) => index);
@@ -136,7 +136,7 @@ describe('the request of a follower replaces the round of heartbeats (C1)', () =
   });
 
   test('not from another term, nor before a commit in this one', () => {
-    const early = new Lone({});
+    const early = new SingleNode({});
     early.lead();
     expect([granted(early, '2'), granted(leading(), '2', 2)]).toEqual([[], []]);
   });
@@ -145,8 +145,8 @@ describe('the request of a follower replaces the round of heartbeats (C1)', () =
 describe('a read at a follower', () => {
   const heartbeat = { type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 } as const;
 
-  function following(options: ConstructorParameters<typeof Lone>[0] = {}): Lone {
-    const lone = new Lone(options);
+  function following(options: ConstructorParameters<typeof SingleNode>[0] = {}): SingleNode {
+    const lone = new SingleNode(options);
     lone.tell(heartbeat);
     return lone;
   }
@@ -180,7 +180,7 @@ describe('a read at a follower', () => {
   });
 
   test('is lost at once without a leader, and beyond the bound (C3)', () => {
-    const lone = new Lone({ settings: { pendingReadsMax: 1 } });
+    const lone = new SingleNode({ settings: { pendingReadsMax: 1 } });
     lone.raw.readIndex(1);
     lone.settle();
     lone.tell(heartbeat);

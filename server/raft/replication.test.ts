@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { confOf } from './confchange.ts';
 import { Cluster, text } from './testing/cluster.ts';
-import { entriesOf, Lone, ofType } from './testing/lone.ts';
+import { entriesOf, SingleNode, ofType } from './testing/single-node.ts';
 import type { Message } from './types.ts';
 
 function reject(from: string, term: number, index: number, hintIndex: number, hintTerm: number): Message {
@@ -10,14 +10,14 @@ function reject(from: string, term: number, index: number, hintIndex: number, hi
 
 describe('a leader', () => {
   test('appends an empty entry when it is elected (R2)', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 1 } });
     const sent = ofType(lone.lead(), 'app');
     expect(sent).toHaveLength(2);
     expect(sent[0]).toMatchObject({ prevIndex: 2, prevTerm: 1, entries: [{ term: 2, index: 3, type: 'normal', data: new Uint8Array(0) }] });
   });
 
   test('does not commit entries of an earlier term by counting (R1)', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 1 } });
     lone.lead();
     lone.ack('2', 2);
     lone.ack('3', 2);
@@ -27,7 +27,7 @@ describe('a leader', () => {
   });
 
   test('names in a heartbeat no commit index beyond what the receiver has acknowledged (R3)', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.ack('2', 1);
     expect(ofType(lone.tick(1), 'heartbeat').map((message) => [message.to, message.commit])).toEqual([
@@ -37,7 +37,7 @@ describe('a leader', () => {
   });
 
   test('leaves heartbeats out only while they would bring nothing to anybody', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     const beats = (): number => {
       lone.raw.tick(false);
       return ofType(lone.settle(), 'heartbeat').length;
@@ -61,9 +61,9 @@ describe('a leader', () => {
 
   test('finds the match with at most one probe per term (R6)', () => {
     // The leader's log has the terms 1 1 1 4 4 4. The follower has two terms that the leader does not know.
-    const lone = new Lone({ terms: [1, 1, 1, 4, 4, 4], hardState: { term: 4 } });
+    const lone = new SingleNode({ terms: [1, 1, 1, 4, 4, 4], hardState: { term: 4 } });
     lone.lead();
-    const follower = new Lone({ id: '2', terms: [1, 1, 1, 2, 2, 3, 3], hardState: { term: 4 } });
+    const follower = new SingleNode({ id: '2', terms: [1, 1, 1, 2, 2, 3, 3], hardState: { term: 4 } });
     let probes = 0;
     let [probe] = ofType(lone.tick(1), 'app').filter((message) => message.to === '2');
     probe ??= { type: 'app', from: '1', to: '2', term: 5, prevIndex: 6, prevTerm: 4, commit: 0, entries: entriesOf([5], 7) };
@@ -77,7 +77,7 @@ describe('a leader', () => {
   });
 
   test('takes no rejection that is out of date (R8)', () => {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1 } });
     lone.lead();
     lone.ack('2', 4);
     lone.raw.propose([text('a')]);
@@ -88,7 +88,7 @@ describe('a leader', () => {
   });
 
   test('takes a reordered acknowledgement without going back (R8)', () => {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1 } });
     lone.lead();
     lone.ack('2', 4);
     lone.ack('2', 2);
@@ -96,26 +96,26 @@ describe('a leader', () => {
   });
 
   test('stops when somebody acknowledges what it never had', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     expect(() => lone.ack('2', 9)).toThrow(/beyond the log/);
   });
 
   test('stops when there is a second one in its term', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     expect(() => lone.tell({ type: 'heartbeat', from: '2', to: '1', term: 1, commit: 0, read: 0 })).toThrow(/two leaders in term 1/);
   });
 
   test('ignores whoever is not a member', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     expect(lone.ack('9', 1)).toEqual([]);
     expect(lone.tell({ type: 'heartbeat-resp', from: '9', to: '1', term: 1, read: 0 })).toEqual([]);
   });
 
   test('sends what several proposals of a turn have added in one message', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.ack('2', 1);
     for (const data of ['a', 'b', 'c']) lone.raw.propose([text(data)]);
@@ -124,21 +124,21 @@ describe('a leader', () => {
   });
 
   test('cuts messages to size, and keeps to the window in messages and in bytes (R7)', () => {
-    const bySize = new Lone({ settings: { sizePerMsgBytesMax: 4 } });
+    const bySize = new SingleNode({ settings: { sizePerMsgBytesMax: 4 } });
     bySize.lead();
     bySize.ack('2', 1);
     bySize.raw.propose([text('aa'), text('bb'), text('cc'), text('dddddd')]);
-    const sizes = (lone: Lone): readonly number[] =>
+    const sizes = (lone: SingleNode): readonly number[] =>
       ofType(lone.settle(), 'app')
         .filter((message) => message.to === '2')
         .map((message) => message.entries.length);
     expect(sizes(bySize)).toEqual([2, 1, 1]);
-    const byCount = new Lone({ settings: { sizePerMsgBytesMax: 1, inflightMessagesMax: 2 } });
+    const byCount = new SingleNode({ settings: { sizePerMsgBytesMax: 1, inflightMessagesMax: 2 } });
     byCount.lead();
     byCount.ack('2', 1);
     byCount.raw.propose([text('a'), text('b'), text('c')]);
     expect(sizes(byCount)).toEqual([1, 1]);
-    const byBytes = new Lone({ settings: { sizePerMsgBytesMax: 10, inflightBytesMax: 15 } });
+    const byBytes = new SingleNode({ settings: { sizePerMsgBytesMax: 10, inflightBytesMax: 15 } });
     byBytes.lead();
     byBytes.ack('2', 1);
     byBytes.raw.propose([text('aaaaaaaaaa'), text('bbbbbbbbbb'), text('c')]);
@@ -146,7 +146,7 @@ describe('a leader', () => {
   });
 
   test('falls back to probing when the transport reports a loss', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.lead();
     lone.ack('2', 1);
     lone.raw.propose([text('a')]);
@@ -157,7 +157,7 @@ describe('a leader', () => {
   });
 
   test('refuses proposals beyond the bound of the uncommitted tail, and takes them again (R9)', () => {
-    const lone = new Lone({ settings: { uncommittedBytesMax: 100 } });
+    const lone = new SingleNode({ settings: { uncommittedBytesMax: 100 } });
     lone.lead();
     lone.ack('2', 1);
     expect(lone.raw.propose([new Uint8Array(500)])).toMatchObject({ kind: 'accepted', firstIndex: 2 });
@@ -170,14 +170,14 @@ describe('a leader', () => {
   });
 
   test('counts empty proposals against the bound too (R9)', () => {
-    const lone = new Lone({ settings: { uncommittedBytesMax: 100 } });
+    const lone = new SingleNode({ settings: { uncommittedBytesMax: 100 } });
     lone.lead();
     const results = Array.from({ length: 50 }, () => lone.raw.propose([new Uint8Array(0)]).kind);
     expect(results).toContain('refused');
   });
 
   test('takes all data of a proposal or none of it', () => {
-    const lone = new Lone({ settings: { uncommittedBytesMax: 100 } });
+    const lone = new SingleNode({ settings: { uncommittedBytesMax: 100 } });
     lone.lead();
     const before = lone.raw.status().lastIndex;
     expect(lone.raw.propose([new Uint8Array(60), new Uint8Array(60)])).toMatchObject({ kind: 'refused' });
@@ -189,20 +189,20 @@ describe('a follower', () => {
   const app = { type: 'app', from: '2', to: '1', term: 2, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] } as const;
 
   test('commits no further than the message proves (R3)', () => {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1 } });
     lone.tell({ ...app, prevIndex: 2, prevTerm: 1, commit: 3 });
     expect(lone.raw.status().commit).toBe(2);
   });
 
   test('writes of an append only what is new (R4)', () => {
-    const lone = new Lone({ terms: [1, 1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1, 1], hardState: { term: 1 } });
     lone.node.step({ ...app, prevIndex: 0, prevTerm: 0, entries: entriesOf([1, 1, 2]) });
     expect(lone.raw.status().durableIndex).toBe(2);
     expect(lone.node.takeReady().entries.map((entry) => entry.index)).toEqual([3]);
   });
 
   test('takes an append below its commit index as done, whatever is compacted (R4)', () => {
-    const lone = new Lone({ terms: [1, 1, 1, 1], hardState: { term: 1, commit: 3 } });
+    const lone = new SingleNode({ terms: [1, 1, 1, 1], hardState: { term: 1, commit: 3 } });
     lone.settle();
     lone.node.checkpoint();
     lone.node.storage.compact(2);
@@ -213,7 +213,7 @@ describe('a follower', () => {
   });
 
   test('answers an append that does not fit with its best guess (R6)', () => {
-    const lone = new Lone({ terms: [1, 1, 3, 3], hardState: { term: 3 } });
+    const lone = new SingleNode({ terms: [1, 1, 3, 3], hardState: { term: 3 } });
     expect(lone.tell({ ...app, term: 5, prevIndex: 9, prevTerm: 4 })).toMatchObject([
       { rejected: true, index: 9, hintIndex: 4, hintTerm: 3 },
     ]);
@@ -223,18 +223,18 @@ describe('a follower', () => {
   });
 
   test('stops when told that entries are committed which it has lost (R5, D10)', () => {
-    const lone = new Lone({ terms: [1], hardState: { term: 1 } });
+    const lone = new SingleNode({ terms: [1], hardState: { term: 1 } });
     expect(() => lone.tell({ type: 'heartbeat', from: '2', to: '1', term: 2, commit: 5, read: 0 })).toThrow(/regression/);
   });
 
   test('stops when there are two leaders in a term', () => {
-    const lone = new Lone();
+    const lone = new SingleNode();
     lone.tell(app);
     expect(() => lone.tell({ ...app, from: '3' })).toThrow(/two leaders in term 2/);
   });
 
   test('follows the leader of its term as a candidate', () => {
-    const lone = new Lone({ hardState: { term: 1 } });
+    const lone = new SingleNode({ hardState: { term: 1 } });
     lone.raw.campaign();
     lone.settle();
     lone.tell({ type: 'pre-vote-resp', from: '2', to: '1', term: 2, granted: true });
@@ -255,7 +255,7 @@ describe('snapshots (R10, R12)', () => {
   });
 
   test('one at or below the commit index is ignored, and the commit index acknowledged', () => {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 3, commit: 2 } });
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 3, commit: 2 } });
     lone.settle();
     lone.node.step(snap(2, 1));
     const ready = lone.node.takeReady();
@@ -265,7 +265,7 @@ describe('snapshots (R10, R12)', () => {
   });
 
   test('one below what is compacted is ignored too', () => {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 3, commit: 3 } });
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 3, commit: 3 } });
     lone.settle();
     lone.node.checkpoint();
     lone.node.storage.compact(3);
@@ -274,7 +274,7 @@ describe('snapshots (R10, R12)', () => {
   });
 
   test('one whose position the log has only moves the commit index', () => {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 3 } });
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 3 } });
     lone.node.step(snap(2, 1));
     const ready = lone.node.takeReady();
     expect(ready.snapshot).toBeUndefined();
@@ -282,7 +282,7 @@ describe('snapshots (R10, R12)', () => {
   });
 
   test('any other replaces the whole log and the configuration', () => {
-    const lone = new Lone({ terms: [1, 1, 1, 1], hardState: { term: 3, commit: 1 } });
+    const lone = new SingleNode({ terms: [1, 1, 1, 1], hardState: { term: 3, commit: 1 } });
     lone.settle();
     const sent = lone.tell(snap(3, 2, confOf(['1', '2'])));
     expect(sent).toMatchObject([{ type: 'app-resp', index: 3 }]);
@@ -298,13 +298,13 @@ describe('snapshots (R10, R12)', () => {
   });
 
   test('one that does not know this member is not taken', () => {
-    const lone = new Lone({ hardState: { term: 3 } });
+    const lone = new SingleNode({ hardState: { term: 3 } });
     expect(lone.tell(snap(5, 2, confOf(['2', '3'])))).toMatchObject([{ type: 'app-resp', index: 0 }]);
     expect(lone.raw.status().lastIndex).toBe(0);
   });
 
   test('a node that is about to install one does not stand for election (E11)', () => {
-    const lone = new Lone({ hardState: { term: 3 } });
+    const lone = new SingleNode({ hardState: { term: 3 } });
     lone.node.step(snap(5, 2));
     lone.raw.campaign();
     expect(lone.raw.status().role).toBe('follower');
@@ -327,7 +327,7 @@ describe('snapshots (R10, R12)', () => {
   }
 
   test('any acknowledgement that the log can go on from ends the wait, also one below the snapshot that was announced (R12)', () => {
-    const lone = new Lone({ terms: [1, 1, 1, 1, 1], hardState: { term: 1, commit: 5 } });
+    const lone = new SingleNode({ terms: [1, 1, 1, 1, 1], hardState: { term: 1, commit: 5 } });
     lone.settle();
     lone.node.checkpoint();
     lone.node.storage.compact(3);
@@ -359,8 +359,8 @@ describe('snapshots (R10, R12)', () => {
   });
 
   /** Returns a leader whose log is cut at index 3, while member 2 has acknowledged only index 1 and is probed from there. */
-  function probingBelowTheCut(active: boolean): Lone {
-    const lone = new Lone({ terms: [1, 1, 1], hardState: { term: 1, commit: 3 } });
+  function probingBelowTheCut(active: boolean): SingleNode {
+    const lone = new SingleNode({ terms: [1, 1, 1], hardState: { term: 1, commit: 3 } });
     lone.settle();
     lone.lead(['3']);
     lone.ack('2', 1);

@@ -6,12 +6,12 @@ import type { ClockValue } from '../clock/hlc.ts';
 import type { HealthCheck, LabState, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { type Hello, type PeerHandlers, PeerReplyError, type PeerTransport, type RemotePeer } from '../peers/types.ts';
-import { Entrance } from './entrance.ts';
+import { Bootstrap } from './bootstrap.ts';
 import { initialClusterHash } from './cluster/formation.ts';
 import { helloOf } from './hello.ts';
 import type { ReplicaHost } from './loop/host.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { IdentityKeeper, type NodeIdentity } from './loop/identity.ts';
+import { IdentityManager, type NodeIdentity } from './loop/identity.ts';
 import { Lab } from '../node/lab.ts';
 import { Lateness } from '../node/lateness.ts';
 import { ProgramTooOldError, spokenLevels, tooOld } from '../node/levels.ts';
@@ -20,7 +20,7 @@ import { healthChecks, type NodeFacts, nodeReasons } from '../node/node-health.t
 import type { ConsensusNodeOptions } from './node-options.ts';
 import type { NodeServices } from '../node/node-services.ts';
 import { NodeClock } from '../node/node-clock.ts';
-import { judgePeer } from './cluster/peer-policy.ts';
+import { checkPeer } from './cluster/peer-policy.ts';
 import type { Proposal } from '../node/proposal-queue.ts';
 import type { ReadQuestion } from '../node/read-index-queue.ts';
 import { answerPeer } from './peer-requests.ts';
@@ -41,8 +41,8 @@ export class ConsensusNode implements NodeServices {
   readonly #startedMs: number;
   /** Settles when `start` has ended. */
   #starting: Promise<void> = Promise.resolve();
-  readonly #identity: IdentityKeeper;
-  #entrance: Entrance | null = null;
+  readonly #identity: IdentityManager;
+  #entrance: Bootstrap | null = null;
   #phase: NodePhase = 'forming';
   #phaseDetail = '';
   /** Groups and tasks of this node; null until it belongs to a cluster. */
@@ -51,7 +51,7 @@ export class ConsensusNode implements NodeServices {
   constructor(options: ConsensusNodeOptions) {
     this.#options = options;
     this.#clock = new NodeClock(options.clockStore, () => this.wallMs());
-    this.#identity = new IdentityKeeper(options.identities);
+    this.#identity = new IdentityManager(options.identities);
     this.#startedMs = options.runtime.nowMs();
     this.#transport = options.createTransport(this.#handlers());
   }
@@ -89,7 +89,7 @@ export class ConsensusNode implements NodeServices {
 
   async #enter(): Promise<void> {
     const { name, peerAddress: peer, url, clusterName, initialMembers, join, identities, logger, drawId, observer } = this.#options;
-    const entrance = new Entrance({
+    const entrance = new Bootstrap({
       self: { name, peer, url },
       clusterName,
       initialMembers,
@@ -181,7 +181,7 @@ export class ConsensusNode implements NodeServices {
       onHello: (remote) => {
         const own = this.#current();
         const appliedIndex = this.host?.replica(DEFAULT_GROUP)?.machine.applied().index ?? 0;
-        return judgePeer(own, { members: this.host?.members() ?? own.members, appliedIndex }, remote);
+        return checkPeer(own, { members: this.host?.members() ?? own.members, appliedIndex }, remote);
       },
       clock: () => this.#clock.observe(),
       onClock: (_from, clock) => void this.#clock.heard(clock),

@@ -1,19 +1,19 @@
 import type { PeerHandlers, PeerTransport } from '../peers/types.ts';
 import type { LogStore } from '../log/types.ts';
-import type { CheckpointLimits } from '../node/copies/checkpoints.ts';
-import type { CopyAhead } from '../node/copies/copy-ahead.ts';
+import type { CheckpointLimits } from '../node/snapshots/checkpoints.ts';
+import type { BackgroundCheckpoint } from '../node/snapshots/background-checkpoint.ts';
 import type { ClockStore } from '../node/clock-reserve.ts';
 import type { InitialMember } from './cluster/formation.ts';
-import type { GroupLister } from './loop/group-keeper.ts';
+import type { GroupLister } from './loop/group-manager.ts';
 import type { CoreLimits, ReplicaTiming } from './group/group-replica.ts';
-import type { StateHashes } from '../node/copies/hash-jobs.ts';
+import type { StateHashes } from '../node/snapshots/hash-jobs.ts';
 import type { HostObserver } from './loop/host.ts';
-import type { LogTailLimits } from './loop/log-cutter.ts';
+import type { LogTailLimits } from './loop/log-compactor.ts';
 import type { IdentityStore } from './loop/identity.ts';
 import type { FindPeers } from './cluster/joining.ts';
 import type { RelayServer } from '../node/relay.ts';
 import type { Logger, Runtime } from '../node/runtime.ts';
-import type { StateStorage } from '../node/copies/state-storage.ts';
+import type { StateStorage } from '../node/snapshots/state-storage.ts';
 import type { EncryptionReporter } from '../node/node-encryption.ts';
 
 /** Surroundings of a node: the real ones on the consensus thread, or simulated ones. */
@@ -55,7 +55,7 @@ export interface ConsensusNodeOptions {
   readonly lister?: GroupLister | undefined;
   readonly checkpoints?: (CheckpointLimits & LogTailLimits) | undefined;
   /** Copies most of a large checkpoint on another thread. Without it the consensus thread copies everything. */
-  readonly copyAhead?: CopyAhead | undefined;
+  readonly backgroundCheckpoint?: BackgroundCheckpoint | undefined;
   /** Settings for comparing the states of replicas. Without them this node compares nothing. */
   readonly comparing?: { readonly hashes: StateHashes; readonly everyMs: number } | undefined;
 }

@@ -1,6 +1,6 @@
 /** Answers the requests of other nodes. */
 import { PeerReplyError, type RemotePeer } from '../peers/types.ts';
-import { type Comparisons, METHOD_COMPARE } from '../node/copies/comparisons.ts';
+import { type Comparisons, METHOD_COMPARE } from '../node/snapshots/comparisons.ts';
 import { packEnvelope, unpackEnvelope } from '../node/envelope.ts';
 import { type FormState, METHOD_FORM_STATE } from './cluster/formation.ts';
 import { METHOD_PROPOSE, proposeForwarded } from '../node/forwarding.ts';

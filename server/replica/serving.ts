@@ -1,11 +1,11 @@
 /** A node that belongs to a cluster: its groups, and the tasks that concern all of them. */
 import type { PeerTransport } from '../peers/types.ts';
-import { Comparisons } from '../node/copies/comparisons.ts';
-import { GroupKeeper, LISTER } from './loop/group-keeper.ts';
+import { Comparisons } from '../node/snapshots/comparisons.ts';
+import { GroupManager, LISTER } from './loop/group-manager.ts';
 import { type HostObserver, ReplicaHost } from './loop/host.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { type IdentityKeeper } from './loop/identity.ts';
-import { noteReceived } from './loop/begin.ts';
+import { type IdentityManager } from './loop/identity.ts';
+import { noteReceived } from './loop/begin-group.ts';
 import type { Lab } from '../node/lab.ts';
 import { LeaderSpread } from './cluster/leader-spread.ts';
 import { replicaReport } from './cluster/replica-report.ts';
@@ -23,7 +23,7 @@ export interface ServingOptions extends ConsensusNodeOptions {
   readonly self: string;
   readonly transport: PeerTransport;
   readonly clock: NodeClock;
-  readonly identity: IdentityKeeper;
+  readonly identity: IdentityManager;
   readonly startedMs: number;
   readonly pause: (ms: number) => Promise<void>;
   readonly signal: AbortSignal;
@@ -36,7 +36,7 @@ export class Serving {
   readonly status: StatusCollector;
   readonly comparisons: Comparisons | null;
   readonly #options: ServingOptions;
-  readonly #keeper: GroupKeeper;
+  readonly #keeper: GroupManager;
   readonly #maintenance = new Map<string, Maintenance>();
   readonly #spread: LeaderSpread;
   readonly #handover: StorageHandover;
@@ -57,7 +57,7 @@ export class Serving {
       received: (group) => noteReceived(identity, group),
       firstMembers: members,
     });
-    this.#keeper = new GroupKeeper({
+    this.#keeper = new GroupManager({
       name: options.name,
       host: this.host,
       identity,

@@ -4,7 +4,7 @@
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { assert } from '../../lib/kernel/assert.ts';
-import { judgeApplied } from '../consistency/judge.ts';
+import { checkApplied } from '../consistency/token-check.ts';
 import type { ProposeOutcome } from '../engine/types.ts';
 import { encodeCommand } from '../state/codec.ts';
 import type { Command, Operation } from '../state/types.ts';
@@ -308,7 +308,7 @@ export class Client {
     const { applied, value, position } = machine.look(NAMESPACE, key);
     trace(() => `${this.#context.name} reads ${key} at ${node.name}, applied ${applied.term}:${applied.index}`);
     assert(applied.index >= atLeast, () => `${node.name} answers from ${applied.index}, asked for ${atLeast}`);
-    const verdict = judgeApplied(
+    const verdict = checkApplied(
       { history: null, group: this.#context.group, term: BigInt(token.term), index: BigInt(token.index) },
       applied.index,
       (index) => machine.termAt(index),

@@ -1,3 +1,3 @@
-import { holdSeeds } from './hold-seeds.ts';
+import { testSeeds } from './test-seeds.ts';
 
-holdSeeds(9001, 60, { groups: 2 });
+testSeeds(9001, 60, { groups: 2 });

@@ -2,8 +2,8 @@
 import { parseArgs } from 'node:util';
 import { FAULT_KINDS, type FaultKind, type ProfileOverrides } from './profile.ts';
 import { replay, runMany } from './runs.ts';
-import type { LogWorld } from './shared-log/log-simulation.ts';
-import { describeLogTally, replayLog, replayLogCommand, runLogSeeds } from './shared-log/runs.ts';
+import type { LogWorld } from './external-log/log-simulation.ts';
+import { describeLogTally, replayLog, replayLogCommand, runLogSeeds } from './external-log/runs.ts';
 
 const USAGE = `npm run sim -- --seed N [--lines 200]        one seed, with the last lines of its trace
 npm run sim -- --seeds N [--from 1]          many seeds; stops at the first alarm, replays and shortens it

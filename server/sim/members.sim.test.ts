@@ -1,4 +1,4 @@
-import { holdSeeds } from './hold-seeds.ts';
+import { testSeeds } from './test-seeds.ts';
 
 // Disks are lost and members come and go while everything else goes wrong too.
-holdSeeds(7001, 60, { members: true });
+testSeeds(7001, 60, { members: true });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { tallyOf } from './hold-seeds.ts';
+import { tallyOf } from './test-seeds.ts';
 
 // Among them is 11044, which found that counts of entries depended on how replicas had cut their log.
 const [FROM, COUNT] = [11_041, 6];

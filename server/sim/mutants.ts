@@ -122,7 +122,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'a log that is cut before the state behind it is durable',
     rule: 'R13',
-    file: 'server/node/copies/checkpoints.ts',
+    file: 'server/node/snapshots/checkpoints.ts',
     find: 'const durable = replica.machine.checkpoint();',
     put: 'const durable: number | null = replica.machine.applied().index;',
     alarm: /goes out of service: the log of group default starts after/,

@@ -1,6 +1,6 @@
 /** What a seed's world is like: how many nodes, how fast, and what goes wrong how often. Everything is drawn from the seed. */
-import type { CheckpointLimits } from '../node/copies/checkpoints.ts';
-import type { LogTailLimits } from '../replica/loop/log-cutter.ts';
+import type { CheckpointLimits } from '../node/snapshots/checkpoints.ts';
+import type { LogTailLimits } from '../replica/loop/log-compactor.ts';
 import { CORE_LIMITS, type CoreLimits, type ReplicaTiming } from '../replica/group/group-replica.ts';
 import { type MachineKind, REFERENCE, SQLITE } from './machines.ts';
 import type { NetworkConditions } from './network.ts';

@@ -1,3 +1,3 @@
-import { holdSeeds, SEEDS_PER_FILE } from './hold-seeds.ts';
+import { testSeeds, SEEDS_PER_FILE } from './test-seeds.ts';
 
-holdSeeds(1, SEEDS_PER_FILE);
+testSeeds(1, SEEDS_PER_FILE);

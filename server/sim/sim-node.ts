@@ -8,12 +8,12 @@ import type { Message, PeerId } from '../raft/types.ts';
 import { ConsensusNode } from '../replica/consensus-node.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { type NodeIdentity } from '../replica/loop/identity.ts';
-import type { CheckpointLimits } from '../node/copies/checkpoints.ts';
-import type { LogTailLimits } from '../replica/loop/log-cutter.ts';
-import type { GroupLister } from '../replica/loop/group-keeper.ts';
+import type { CheckpointLimits } from '../node/snapshots/checkpoints.ts';
+import type { LogTailLimits } from '../replica/loop/log-compactor.ts';
+import type { GroupLister } from '../replica/loop/group-manager.ts';
 import type { CoreLimits, ReplicaTiming } from '../replica/group/group-replica.ts';
 import type { Runtime } from '../node/runtime.ts';
-import type { StateStorage } from '../node/copies/state-storage.ts';
+import type { StateStorage } from '../node/snapshots/state-storage.ts';
 import { UnreadableLog } from '../replica/loop/unreadable-log.ts';
 import { DurableLogs, WatchedLogStore } from './durable-log.ts';
 import type { MachineKind, SimMachine } from './machines.ts';
@@ -199,7 +199,7 @@ export class SimNode {
       log: tampering.log?.(log, this) ?? log,
       storage,
       // What it copies is safe only when the machine says so; what can be wrong with it is when it ends.
-      copyAhead: () => new Promise((resolve) => void runtime.after(this.#random.between(0, COPY_AHEAD_MS_MAX), resolve)),
+      backgroundCheckpoint: () => new Promise((resolve) => void runtime.after(this.#random.between(0, COPY_AHEAD_MS_MAX), resolve)),
       clockStore: this.#clockDisk,
       identities: { load: () => this.#identity, save: (identity) => void (this.#identity = identity) },
       createTransport: (handlers) => {

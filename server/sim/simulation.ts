@@ -5,7 +5,7 @@
 import { assert, InvariantError, must } from '../../lib/kernel/assert.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import { type NodeIdentity } from '../replica/loop/identity.ts';
-import type { GroupLister, ListedGroup } from '../replica/loop/group-keeper.ts';
+import type { GroupLister, ListedGroup } from '../replica/loop/group-manager.ts';
 import type { StateMachine } from '../state/types.ts';
 import { Client, type Ledger } from './client.ts';
 import { GroupWorld } from './group-world.ts';

@@ -4,7 +4,7 @@
  */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import type { AsideNote, FirstRows, OpenedState, SnapshotCopy, StagedState, StateStorage } from '../node/copies/state-storage.ts';
+import type { AsideNote, FirstRows, OpenedState, OutgoingSnapshot, StagedState, StateStorage } from '../node/snapshots/state-storage.ts';
 import { StateCorruptionError } from '../state/errors.ts';
 import { confOfMembers, type MemberInfo } from '../state/member-info.ts';
 import type { Applied, ApplyInput, StateIdentity, StateMachine } from '../state/types.ts';
@@ -222,7 +222,7 @@ class SimStateStorage implements StateStorage {
     });
   }
 
-  async copy(group: string): Promise<SnapshotCopy> {
+  async copy(group: string): Promise<OutgoingSnapshot> {
     await this.#soon();
     const machine = this.#disk.group(group).live;
     if (machine === null) throw new Error(`group ${group} has no state to copy`);

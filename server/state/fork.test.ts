@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createGenesis } from './copy.ts';
+import { createGenesis } from './snapshot.ts';
 import { forkState } from './fork.ts';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';

@@ -10,10 +10,10 @@ import { withNamedErrors } from './errors.ts';
 import { DisposableIndex } from './find/disposable-index.ts';
 import type { IndexProgress } from './find/find-index.ts';
 import { readCluster } from './genesis.ts';
-import { KnownDeletions } from './read/ended-entries.ts';
+import { KnownDeletions } from './read/pending-deletions.ts';
 import { type Handlers, type SingleHandlers, prepareHandlers } from './read/handlers.ts';
-import { type Moment, prepareMoment } from './read/moment.ts';
-import { KeptRanges, movedAnswer } from './read/keeping.ts';
+import { type ReadPoint, prepareReadPoint } from './read/read-point.ts';
+import { OwnedRanges, movedAnswer } from './read/owned-ranges.ts';
 import { TermTable } from './read/terms.ts';
 import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from './types.ts';
 import { Keyring } from '../encryption/keyring.ts';
@@ -24,8 +24,8 @@ export class SqliteStateReader implements StateReader {
   readonly #find: DisposableIndex | null;
   readonly #identity: StateIdentity;
   readonly #terms: TermTable;
-  readonly #kept: KeptRanges;
-  readonly #moment: () => Moment;
+  readonly #kept: OwnedRanges;
+  readonly #moment: () => ReadPoint;
   readonly #handlers: Handlers;
   readonly #singles: SingleHandlers;
   readonly #begin: Statement;
@@ -59,8 +59,8 @@ export class SqliteStateReader implements StateReader {
     this.#find = options.find ?? null;
     this.#identity = readCluster(connection).identity;
     this.#terms = new TermTable(connection.db);
-    this.#kept = new KeptRanges(connection.db, this.#identity.group);
-    this.#moment = prepareMoment(connection, this.#kept, new KnownDeletions(connection));
+    this.#kept = new OwnedRanges(connection.db, this.#identity.group);
+    this.#moment = prepareReadPoint(connection, this.#kept, new KnownDeletions(connection));
     const { handlers, singles } = prepareHandlers({
       connection,
       group: this.#identity.group,

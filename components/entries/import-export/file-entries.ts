@@ -41,7 +41,7 @@ export async function fileEntries(files: readonly TextFile[]): Promise<readonly 
 
 /** Converts the settings in an archive to entries, whose keys are their whole paths. */
 async function archiveEntries(path: string, bytes: Uint8Array): Promise<readonly ParsedEntry[]> {
-  const { readArchive } = await import('../../../lib/values/moving/archives.ts');
+  const { readArchive } = await import('../../../lib/values/importers/archives.ts');
   try {
     const { settings, refused } = readArchive({ path, bytes });
     const entries: ParsedEntry[] = refused.map(({ at, text: fault }) => ({ key: at, value: '', type: 'text', fault }));

@@ -8,8 +8,8 @@ import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { condaForge, ensureTool, type Tool } from '../../../scripts/tools.mjs';
-import { endChild } from '../../../server/shared-log/testing/end-child.ts';
-import { EtcdServer, hasEtcd } from '../../../server/shared-log/testing/etcd-server.ts';
+import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
+import { EtcdServer, hasEtcd } from '../../../server/external-log/testing/etcd-server.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { until } from '../../cluster/until.ts';
 
@@ -125,7 +125,7 @@ export class ControlPlane {
   }
 
   async stop(): Promise<void> {
-    for (const child of this.#processes.toReversed()) await endChild(child, 'SIGTERM');
+    for (const child of this.#processes.toReversed()) await stopProcess(child, 'SIGTERM');
     await this.#etcd?.remove();
     rmSync(this.#dir, { recursive: true, force: true });
   }

@@ -5,15 +5,15 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureNode, ensureStrictNpm } from '../../../scripts/nodes.mjs';
 import { makePackages } from '../../../scripts/package.mjs';
 import { Console } from '../console.ts';
-import { Place, startUp } from '../place.ts';
+import { InstallDirectory, startUp } from '../install-directory.ts';
 
 /** npm 12 does not run on every supported version of Node.js. */
 const node = await ensureNode(24);
-const places: Place[] = [];
+const places: InstallDirectory[] = [];
 let product = '';
 
-function newPlace(...where: ConstructorParameters<typeof Place>): Place {
-  const place = new Place(...where);
+function newPlace(...where: ConstructorParameters<typeof InstallDirectory>): InstallDirectory {
+  const place = new InstallDirectory(...where);
   places.push(place);
   return place;
 }
@@ -25,14 +25,14 @@ afterAll(() => {
   for (const place of places) place.remove();
 });
 
-async function install(place: Place, ...args: string[]): Promise<string> {
+async function install(place: InstallDirectory, ...args: string[]): Promise<string> {
   const ending = await place.run('npm', ['install', '--global', '--prefix', place.put('prefix'), ...args]);
   expect(ending, ending.err).toMatchObject({ code: 0 });
   return join(place.dir, 'prefix', 'bin', 'confman');
 }
 
 /** Follows the first steps of the README on one node. */
-async function tryOut(place: Place, confman: string, env: Record<string, string> = {}): Promise<object> {
+async function tryOut(place: InstallDirectory, confman: string, env: Record<string, string> = {}): Promise<object> {
   const up = await startUp(place, confman, ['--nodes', '1', '--data', place.put('data')], env);
   const own = { ...env, CONFMAN_ENDPOINT: up.urls[0]!, CONFMAN_KEY: up.adminKey };
   const put = await place.run(confman, ['put', 'shop', 'greeting', 'hello'], { env: own });

@@ -36,7 +36,7 @@ const nameOf = ({ metadata }: { metadata: { name: string } }): string => metadat
 const isReady = ({ status }: Pod): boolean => status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 
 /** A namespace in which the set of one folder is applied. */
-class Place {
+class InstallDirectory {
   readonly #name: string;
   readonly #files: string;
 
@@ -135,7 +135,7 @@ function edit(file: string, from: string, to: string): void {
 }
 
 describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)', () => {
-  let place: Place;
+  let place: InstallDirectory;
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'confman-manifests-'));
@@ -145,7 +145,7 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
     plane = await ControlPlane.start();
     for (const number of [1, 2, 3]) addMachine(`machine-${number}`);
     for (const number of [1, 2, 3, 4, 5, 6, 7, 8]) addVolume(`volume-${number}`);
-    place = new Place('several', 'kubernetes');
+    place = new InstallDirectory('several', 'kubernetes');
   });
   afterAll(async () => {
     await plane.stop();
@@ -264,7 +264,7 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
   });
 
   test('on an external log, three pods are admitted without volumes', async () => {
-    const stateless = new Place('stateless', 'kubernetes-external-log');
+    const stateless = new InstallDirectory('stateless', 'kubernetes-external-log');
     stateless.apply();
     await until('all have a machine', () => stateless.pods().filter(({ spec }) => spec.nodeName !== undefined).length === 3);
     expect([stateless.list('statefulsets'), stateless.claims()]).toEqual([[], {}]);
@@ -272,7 +272,7 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
 
   test('on a single machine all pods run', async () => {
     for (const number of [2, 3, 4, 5]) plane.kubectl(['cordon', `machine-${number}`]);
-    const single = new Place('single', 'kubernetes-single-machine');
+    const single = new InstallDirectory('single', 'kubernetes-single-machine');
     single.apply();
     for (const name of ['confman-0', 'confman-1', 'confman-2']) expect((await single.placed(name)).spec.nodeName).toBe('machine-1');
   });

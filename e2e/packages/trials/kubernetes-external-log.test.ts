@@ -41,7 +41,7 @@ async function startPod(id: string, folder: string, log: string): Promise<NodePr
 test('pods wait for the log, replace each other, and stay in the Service while the database is down', async () => {
   await ensureStores();
   // This module looks for PostgreSQL when it is loaded.
-  const { PostgresServer } = await import('../../../server/shared-log/testing/postgres-server.ts');
+  const { PostgresServer } = await import('../../../server/external-log/testing/postgres-server.ts');
   const server = await PostgresServer.start();
   const folder = mkdtempSync(join(tmpdir(), 'confman-pods-'));
   onTestFinished(async () => {

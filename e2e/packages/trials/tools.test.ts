@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { condaForge, debian, ensureTool, type Tool } from '../../../scripts/tools.mjs';
-import { endChild } from '../../../server/shared-log/testing/end-child.ts';
+import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { freePorts } from '../../cluster/ports.ts';
@@ -78,7 +78,7 @@ beforeAll(async () => {
   cluster = await RealCluster.start({ env: { CONFMAN_TRUSTED_ISSUERS: put('issuers.json', '[]') } });
 });
 afterAll(async () => {
-  await Promise.all(children.map(async (child) => endChild(child, 'SIGKILL')));
+  await Promise.all(children.map(async (child) => stopProcess(child, 'SIGKILL')));
   await cluster.stop();
   rmSync(folder, { recursive: true });
 });

@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createNodeClient } from '../../../lib/client/node/create-node-client.ts';
 import { makePackages } from '../../../scripts/package.mjs';
-import { expectAllWritten } from '../../cluster/agree.ts';
+import { expectAllWritten } from '../../cluster/convergence.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { Load } from '../../cluster/load.ts';
 import { until } from '../../cluster/until.ts';
-import { Place } from '../place.ts';
+import { InstallDirectory } from '../install-directory.ts';
 
 /** The newest commit that has changed the program, and not only its tests. */
 const changed = execFileSync(
@@ -22,7 +22,7 @@ const changed = execFileSync(
 ).trim();
 const FROM = process.env['CONFMAN_UPGRADE_FROM'] ?? `${changed}~1`;
 
-let place: Place;
+let place: InstallDirectory;
 let cluster: RealCluster;
 let newer = '';
 
@@ -37,7 +37,7 @@ async function install(node: string, what: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  place = new Place();
+  place = new InstallDirectory();
   newer = (await makePackages(place.put('files'))).product;
   // Installing takes minutes on a busy machine. All revisions that are written in this time must be kept, because they are checked
   // afterwards.

@@ -2,7 +2,7 @@
 import { Agent as HttpAgent, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
 import { toFetchAnswer } from './answer.ts';
-import { trustOf } from './authorities.ts';
+import { trustOf } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
 import type { IncomingMessage } from 'node:http';
 import type { Fetch } from '../fetch.ts';

@@ -1,7 +1,7 @@
 /** `Fetch` with undici agents. For services that make requests all the time. */
 import { Agent } from 'undici';
 import { toFetchAnswer } from './answer.ts';
-import { trustOf } from './authorities.ts';
+import { trustOf } from './certificate-authorities.ts';
 import { untilAborted } from './until-aborted.ts';
 import type { Fetch } from '../fetch.ts';
 import type { NodeFetch, NodeFetchOptions } from './http-fetch.ts';

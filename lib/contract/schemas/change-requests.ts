@@ -12,7 +12,7 @@ import {
   Time,
   Value,
   Version,
-  judged,
+  validated,
   pageOf,
   PurgedFlag,
   Restricted,
@@ -22,7 +22,7 @@ import { RolloutId, RolloutPlan } from './rollouts.ts';
 import { ROLLOUT_STATES } from '../rollouts.ts';
 
 function filledText(maxLength: number, description: string): z.ZodString {
-  return judged((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, maxLength)), {
+  return validated((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, maxLength)), {
     description,
     minLength: 1,
     maxLength,
@@ -33,7 +33,7 @@ const Title = filledText(TITLE_CHARS_MAX, 'One line; becomes the message of the 
   /^[^\r\n]*$/,
   'a title is one line',
 );
-const LongText = judged((text) => textFault(text, COMMENT_CHARS_MAX), { description: 'Plain text', maxLength: COMMENT_CHARS_MAX });
+const LongText = validated((text) => textFault(text, COMMENT_CHARS_MAX), { description: 'Plain text', maxLength: COMMENT_CHARS_MAX });
 const Reason = filledText(MESSAGE_CHARS_MAX, 'Recorded in the request');
 const Iteration = z.int().min(1).meta({ description: 'The iteration that the caller has seen. Every edit starts a new one' });
 

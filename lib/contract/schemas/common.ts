@@ -17,7 +17,7 @@ export const IDEMPOTENCY_KEY_CHARS_MAX = 128;
 export const REQUEST_ID_CHARS_MAX = 128;
 
 /** Returns the schema of a string that is checked by a function like those of `names.ts`, whose result becomes the message. */
-export function judged(
+export function validated(
   judge: (text: string) => string | null,
   meta: {
     readonly description: string;
@@ -36,67 +36,70 @@ export function judged(
     .meta({ ...meta });
 }
 
-export const NamespaceName = judged(namespaceFault, {
+export const NamespaceName = validated(namespaceFault, {
   description: 'A path of 1 to 8 segments; each is a letter or digit, then at most 62 of A-Z a-z 0-9 . _ -',
   pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}(/[A-Za-z0-9][A-Za-z0-9._-]{0,62}){0,7}$',
   examples: ['teams/payments/prod'],
 });
 
-export const KeyName = judged(keyFault, {
+export const KeyName = validated(keyFault, {
   description: 'Printable Unicode in NFC; no control characters, no leading or trailing space or "/", no "//", no segment "." or ".."',
   minLength: 1,
   maxLength: 256,
   examples: ['db/url'],
 });
 
-export const NodeId = judged(nodeIdFault, {
+export const NodeId = validated(nodeIdFault, {
   description: 'Name of a node',
   pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$',
   examples: ['n1'],
 });
 
-export const HostPort = judged(hostPortFault, {
+export const HostPort = validated(hostPortFault, {
   description: 'host:port',
   maxLength: 300,
   examples: ['node4.example.com:8444', '[::1]:6101'],
 });
 
-export const BaseUrl = judged(baseUrlFault, {
+export const BaseUrl = validated(baseUrlFault, {
   description: 'http or https with a host and optionally a port, without a path',
   maxLength: 500,
   examples: ['https://node4.example.com:8443'],
 });
 
-export const Message = judged((text) => textFault(text, MESSAGE_CHARS_MAX), {
+export const Message = validated((text) => textFault(text, MESSAGE_CHARS_MAX), {
   description: 'Why the change is made; kept with the revision and in the audit',
   maxLength: MESSAGE_CHARS_MAX,
 });
 
-export const EntryDescription = judged((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
+export const EntryDescription = validated((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
   description: 'What the key is for; empty removes the description. Changing only this writes no revision and wakes no watcher',
   maxLength: DESCRIPTION_CHARS_MAX,
 });
 
-export const Description = judged((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
+export const Description = validated((text) => textFault(text, DESCRIPTION_CHARS_MAX), {
   description: 'What the namespace is for',
   maxLength: DESCRIPTION_CHARS_MAX,
 });
 
-export const Owner = judged((text) => labelFault(text, OWNER_CHARS_MAX), {
+export const Owner = validated((text) => labelFault(text, OWNER_CHARS_MAX), {
   description: 'Who is responsible for the namespace',
   maxLength: OWNER_CHARS_MAX,
 });
 
-export const KeyLabel = judged((text) => (text.length === 0 ? 'it may not be empty' : labelFault(text, KEY_NAME_CHARS_MAX)), {
+export const KeyLabel = validated((text) => (text.length === 0 ? 'it may not be empty' : labelFault(text, KEY_NAME_CHARS_MAX)), {
   description: 'Name of an API key, unique among the keys in force',
   minLength: 1,
   maxLength: KEY_NAME_CHARS_MAX,
 });
 
 /** Any text that can be stored as UTF-8. A text with half a surrogate pair cannot. */
-export const Value = judged((text) => (/\p{Cs}/u.test(text) ? 'a value must be well-formed Unicode: it has half a surrogate pair' : null), {
-  description: 'The value, always a string',
-});
+export const Value = validated(
+  (text) => (/\p{Cs}/u.test(text) ? 'a value must be well-formed Unicode: it has half a surrogate pair' : null),
+  {
+    description: 'The value, always a string',
+  },
+);
 
 export const EntryType = z.enum(ENTRY_TYPES).meta({ id: 'EntryType', description: 'Type of the value; the value must be valid for it' });
 export const Role = z.enum(ROLES).meta({ id: 'Role', description: 'viewer reads, editor also writes entries, admin does everything' });

@@ -1,6 +1,6 @@
 /** Schemas of access rules, and of the people who sign in. */
 import * as z from 'zod';
-import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, judged, pageOf, Reveal } from './common.ts';
+import { Message, Role, SCOPE_PREFIXES_MAX, Time, Version, validated, pageOf, Reveal } from './common.ts';
 import { scopeFault } from '../scope.ts';
 import { ruleNameFault } from '../users.ts';
 
@@ -8,7 +8,7 @@ const CONDITIONS_MAX = 16;
 const CLAIM_CHARS_MAX = 200;
 const CLAIM_VALUE_CHARS_MAX = 1000;
 
-export const ScopePattern = judged(scopeFault, {
+export const ScopePattern = validated(scopeFault, {
   description: 'A namespace and all below it. A segment `*` matches any one segment',
   examples: ['shop', '*/prod'],
 });
@@ -72,7 +72,7 @@ export const AccessRule = z
   .meta({ id: 'AccessRule' });
 export type AccessRule = z.infer<typeof AccessRule>;
 
-export const RuleName = judged(ruleNameFault, {
+export const RuleName = validated(ruleNameFault, {
   description: 'Name of an access rule',
   pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$',
   examples: ['platform-team'],

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { textFault } from '../names.ts';
 import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS, ROLLOUT_ACTIONS, ROLLOUT_CAUSES, ROLLOUT_STATES, planMs } from '../rollouts.ts';
-import { type EntryType, KeyName, MESSAGE_CHARS_MAX, NamespaceName, NextCursor, Time, Version, judged } from './common.ts';
+import { type EntryType, KeyName, MESSAGE_CHARS_MAX, NamespaceName, NextCursor, Time, Version, validated } from './common.ts';
 
 const isWithinHours = (text: string, hours: number): boolean => planMs(text) >= 1000 && planMs(text) <= hours * 3_600_000;
 const STAGES = 'stages are up to 10 rising whole percentages that end in 100, such as 1, 10, 50, 100';
@@ -45,7 +45,7 @@ export const RolloutControl = z
   .strictObject({
     id: RolloutId,
     action: z.enum(ROLLOUT_ACTIONS),
-    emergency: judged((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, MESSAGE_CHARS_MAX)), {
+    emergency: validated((text) => (text.trim() === '' ? 'it may not be empty' : textFault(text, MESSAGE_CHARS_MAX)), {
       description: 'Reason for ending the timed bake of a required plan; for administrators',
       minLength: 1,
       maxLength: MESSAGE_CHARS_MAX,

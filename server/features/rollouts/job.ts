@@ -2,7 +2,7 @@
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
-import { historyOf } from '../../consistency/judge.ts';
+import { historyOf } from '../../consistency/token-check.ts';
 import { CLUSTER_GROUP } from '../../services/access/place.ts';
 import { driverCall, publishBody, stepBody, submit } from '../../services/change-requests/submit.ts';
 import type { Services } from '../../services/context.ts';

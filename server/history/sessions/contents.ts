@@ -11,7 +11,7 @@ import {
   type RecordedWrite,
   versionPosition,
 } from '../record.ts';
-import { logOf } from './heard.ts';
+import { logOf } from './observations.ts';
 import type { SessionViolation } from './violation.ts';
 
 interface Write {

@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../group-by.ts';
 import { elementFor, elementsOf, groupOf, type RecordedOperation } from '../record.ts';
-import { logOf, show, withWhatWasHeard } from './heard.ts';
+import { logOf, show, withObservations } from './observations.ts';
 import type { SessionViolation } from './violation.ts';
 
 /**
@@ -47,7 +47,7 @@ function clusterOf(history: string): string {
  */
 export function* checkSessionOrder(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
   for (const operations of groupBy(history, ({ session }) => session).values()) {
-    for (const [record, heard] of withWhatWasHeard(operations)) {
+    for (const [record, heard] of withObservations(operations)) {
       if (record.op !== 'read' || record.mode === 'eventual' || record.answer === null) continue;
       for (const applied of elementsOf(record.answer.token)) {
         const known = heard.get(logOf(applied));
@@ -60,7 +60,7 @@ export function* checkSessionOrder(history: readonly RecordedOperation[]): Itera
 
 /** Checks recency: a linearizable read includes everything that any client had been told before the call, and a write comes after it. */
 export function* checkRecency(history: readonly RecordedOperation[]): Iterable<SessionViolation> {
-  for (const [record, heard] of withWhatWasHeard(history)) {
+  for (const [record, heard] of withObservations(history)) {
     const isWrite = record.op !== 'read' && record.answer?.outcome === 'written';
     const isRead = record.op === 'read' && record.mode === 'linearizable';
     if (record.answer === null || !(isWrite || isRead)) continue;

@@ -1,7 +1,7 @@
 import type { TokenElement } from '../../../lib/contract/token.ts';
 import { groupBy } from '../group-by.ts';
 import { elementFor, elementsOf, groupOf, type RecordedOperation } from '../record.ts';
-import { logOf, show } from './heard.ts';
+import { logOf, show } from './observations.ts';
 import type { SessionViolation } from './violation.ts';
 
 interface Told {

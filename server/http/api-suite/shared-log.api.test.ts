@@ -3,9 +3,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RealCluster } from '../../../e2e/cluster/cluster.ts';
 import type { NodeProcess } from '../../../e2e/cluster/node-process.ts';
 import { createLog } from '../../main/offline/create-log.ts';
-import { STORE_PASSWORD } from '../../shared-log/testing/credentials.ts';
-import { EtcdServer, hasEtcd } from '../../shared-log/testing/etcd-server.ts';
-import { hasPostgres, PostgresServer } from '../../shared-log/testing/postgres-server.ts';
+import { STORE_PASSWORD } from '../../external-log/testing/credentials.ts';
+import { EtcdServer, hasEtcd } from '../../external-log/testing/etcd-server.ts';
+import { hasPostgres, PostgresServer } from '../../external-log/testing/postgres-server.ts';
 import { runApiSuite } from './run-api-suite.ts';
 
 interface Store {

@@ -5,7 +5,7 @@ import { systemEnvironment } from '../../../lib/client/environment.ts';
 import type { SubscribeOptions, View } from '../../../lib/client/view/view.ts';
 import { REPORT_MS } from '../../../lib/contract/rollouts.ts';
 import { type RolloutBed, rolloutBed } from '../testing/rollout-bed.ts';
-import { Line } from '../../../lib/client/testing/line.ts';
+import { Line } from '../../../lib/client/testing/breakable-connection.ts';
 import { EXPIRE_NOTHING } from '../../state/testing/harness.ts';
 
 const prepared = rolloutBed();

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { FIRST_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { must } from '../../../lib/kernel/assert.ts';
-import { encodeRecord } from '../../shared-log/record.ts';
-import { putSnapshot } from '../../shared-log/snapshots.ts';
-import { LOG_BEGINNING, type LogIdentity, type SharedLog } from '../../shared-log/types.ts';
+import { encodeRecord } from '../../external-log/record.ts';
+import { putSnapshot } from '../../external-log/snapshots.ts';
+import { LOG_BEGINNING, type LogIdentity, type ExternalLog } from '../../external-log/types.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { openStore, type StoreSettings } from '../open-store.ts';
-import { packing } from '../packing.ts';
+import { compression } from '../compression.ts';
 import { raisedTerm } from './new-lineage.ts';
 import { Recovery } from './recovery.ts';
 
-export { SCHEMA } from '../../shared-log/postgres/schema.ts';
+export { SCHEMA } from '../../external-log/postgres/schema.ts';
 
 /** Creates the log of a new cluster in the store, unless it already has a log with this name. */
 export async function createLog(settings: StoreSettings, drawId: () => string): Promise<'created' | 'exists'> {
@@ -81,9 +81,9 @@ function identityIn(path: string): LogIdentity {
 }
 
 /** Uploads the state, and appends an entry whose term is higher than any that the old cluster can have used. */
-async function fill(store: SharedLog, path: string, fork: LogPosition, term: number, draw: string): Promise<void> {
+async function fill(store: ExternalLog, path: string, fork: LogPosition, term: number, draw: string): Promise<void> {
   must(await store.identity(), 'the log was created');
-  const card = await putSnapshot(store, packing, { position: fork, chunks: createReadStream(path), maker: 'offline', draw });
+  const card = await putSnapshot(store, compression, { position: fork, chunks: createReadStream(path), maker: 'offline', draw });
   must(card, 'the log begins with this state');
   const answer = await store.append(fork, encodeRecord(fork, raisedTerm(term), '', [new Uint8Array(0)]));
   if (answer.kind !== 'appended') throw new Error(`the log could not be created: ${answer.kind}`);

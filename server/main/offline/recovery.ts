@@ -13,8 +13,8 @@ import { decodeConfChange } from '../../raft/confchange-codec.ts';
 import type { Entry } from '../../raft/types.ts';
 import { decodeConfContext, membersAfter } from '../../replica/group/conf-context.ts';
 import type { NodeIdentity } from '../../replica/loop/identity.ts';
-import { readStatePointer, statePath, writeStatePointer } from '../../node/copies/state-pointer.ts';
-import { copyTo, keyUseOf, type StateCopy, verifyCopy } from '../../state/copy.ts';
+import { readStatePointer, statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
+import { copyTo, keyUseOf, type SnapshotSummary, verifySnapshot } from '../../state/snapshot.ts';
 import { StateFormatError } from '../../state/errors.ts';
 import { forkState } from '../../state/fork.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
@@ -67,7 +67,7 @@ function notOfMember(dir: string): RecoveryRefusedError {
 
 interface OpenedGroup {
   readonly findings: GroupFindings;
-  readonly copy: StateCopy;
+  readonly copy: SnapshotSummary;
   readonly path: string;
   readonly log: GroupLog | null;
 }
@@ -231,7 +231,7 @@ function openGroup(group: string, dir: string, { log, problem }: OpenedLog): Ope
   const pointer = readStatePointer(dir, group);
   if (pointer === null) throw new RecoveryRefusedError(`the pointer to the state of group ${group} is gone`);
   const path = statePath(dir, group, pointer.generation);
-  const copy = verifyCopy(path);
+  const copy = verifySnapshot(path);
   const { applied } = copy;
   const stored = log?.group(group) ?? null;
   const logProblem = problem ?? (stored === null ? 'there is no log' : contradiction(stored, applied));

@@ -8,10 +8,10 @@ import { loadNodeSettings } from '../../config/load-node-settings.ts';
 import { idOfKey } from '../../encryption/keyring.ts';
 import { EncryptionBed, NEW_KEY, OLD_KEY } from '../../http/testing/encryption-bed.ts';
 import { entry } from '../../http/testing/shards-bed.ts';
-import { Backups } from '../../node/copies/backups.ts';
-import type { BackupCopy } from '../../node/copies/file-state-storage.ts';
-import { statePath, writeStatePointer } from '../../node/copies/state-pointer.ts';
-import { verifyAndHash } from '../../state/copy.ts';
+import { Backups } from '../../node/snapshots/backups.ts';
+import type { BackupSnapshot } from '../../node/snapshots/file-state-storage.ts';
+import { statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
+import { verifyAndHash } from '../../state/snapshot.ts';
 import { connectWriter } from '../../state/database.ts';
 import { SqliteStateReader } from '../../state/sqlite-state-reader.ts';
 import { drawMember, stateDirOf, writeNewIdentity } from './new-lineage.ts';
@@ -26,7 +26,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-function copyOf({ bed }: EncryptionBed, group: string): BackupCopy {
+function copyOf({ bed }: EncryptionBed, group: string): BackupSnapshot {
   const [path, bytes] = [join(dir, group), bed.apis.cluster.engine('n1').serialize(group)];
   writeFileSync(path, bytes);
   return { ...verifyAndHash(path), path, sha256: createHash('sha256').update(bytes).digest('hex') };

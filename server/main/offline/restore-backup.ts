@@ -8,7 +8,7 @@ import type { NodeSettings } from '../../config/node-settings.ts';
 import { freeBytes } from '../../disk/durable.ts';
 import { readKeyFile } from '../../encryption/key-file.ts';
 import { idOfKey } from '../../encryption/keyring.ts';
-import { statePath, writeStatePointer } from '../../node/copies/state-pointer.ts';
+import { statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
 import { StateFormatError } from '../../state/errors.ts';
 import { type Fork, forkState } from '../../state/fork.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { backupBytes, encodeHead, encodeTail } from '../../backup/format.ts';
 import type { Backup, BackupOutcome } from '../../engine/types.ts';
-import type { BackupBegun } from '../copies/backups.ts';
+import type { BackupBegun } from '../snapshots/backups.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 

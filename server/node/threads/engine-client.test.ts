@@ -1,6 +1,6 @@
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Board } from './board.ts';
+import { SharedStatus } from './shared-status.ts';
 import { EngineClient } from './engine-client.ts';
 import type { GroupOpened, HostMessage } from './protocol.ts';
 import type { ScanClient } from './scan.ts';
@@ -13,7 +13,7 @@ let channel: MessageChannel;
 afterEach(() => channel.port1.close());
 
 test('a new state that is on the board before its path has arrived is none to read yet', async () => {
-  const board = new Board();
+  const board = new SharedStatus();
   channel = new MessageChannel();
   const client = new EngineClient({
     port: channel.port2,
@@ -29,7 +29,7 @@ test('a new state that is on the board before its path has arrived is none to re
   expect(() => client.read('default', { type: 'registry' })).toThrow('no readable state: joining');
 });
 
-async function serving(board: Board, opening: (path: string) => void = () => undefined): Promise<EngineClient> {
+async function serving(board: SharedStatus, opening: (path: string) => void = () => undefined): Promise<EngineClient> {
   channel = new MessageChannel();
   const client = new EngineClient({
     port: channel.port2,
@@ -49,7 +49,7 @@ async function serving(board: Board, opening: (path: string) => void = () => und
 }
 
 test('a replaced state file is not read once the board names its successor', async () => {
-  const board = new Board();
+  const board = new SharedStatus();
   const client = await serving(board);
   expect(client.read('default', { type: 'guard' })).toBe('state/state-default-1.db');
   board.write(0, { ...board.read(0), generation: 3 });
@@ -62,7 +62,7 @@ test.each([
   ['scan', 'stale'],
   ['scan', 'damaged'],
 ] as const)('a %s uses the successor of a file that looks %s because it is removed while being opened', async (method, looks) => {
-  const board = new Board();
+  const board = new SharedStatus();
   // A scan opens the file on this thread first.
   let opensBefore = method === 'scan' ? 1 : 0;
   const client = await serving(board, () => {
@@ -74,7 +74,7 @@ test.each([
 });
 
 test('a command above the level of its group is refused as not ready', async () => {
-  const client = await serving(new Board());
+  const client = await serving(new SharedStatus());
   const command = { actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body: { type: 'finish-purge', id: 1 } } as const;
   const options = { timeoutMs: 1, forward: 'always', frees: false, after: null } as const;
   expect(await client.propose('default', command, options)).toEqual({ kind: 'refused', code: 'not-ready' });

@@ -24,7 +24,7 @@ import { encodeCommand } from '../../state/codec.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, ReadAnswer, StateIdentity, StateReader } from '../../state/types.ts';
 import { startBackup } from './backup-stream.ts';
-import { Board, processNowMs } from './board.ts';
+import { SharedStatus, processNowMs } from './shared-status.ts';
 import type { ClientMessage, EngineClientInit, HostMessage, NodePlace, Operation, Operations } from './protocol.ts';
 import { type OpenGroup, OpenGroups } from './open-groups.ts';
 import { PortBatch } from './port-batch.ts';
@@ -51,7 +51,7 @@ export class EngineClient implements Engine {
   readonly keyring: Engine['keyring'];
   readonly lab: Engine['lab'];
   readonly #init: EngineClientInit;
-  readonly #board: Board;
+  readonly #board: SharedStatus;
   readonly #out: PortBatch<ClientMessage>;
   readonly #port: MessagePort;
   readonly #scans: ScanClient;
@@ -67,7 +67,7 @@ export class EngineClient implements Engine {
     this.#init = options.init;
     this.nodeId = options.init.nodeId;
     this.hasOneGroup = options.init.hasOneGroup;
-    this.#board = new Board(options.init.board);
+    this.#board = new SharedStatus(options.init.board);
     this.#port = options.port;
     this.#out = new PortBatch(options.port, true);
     const { client, waitersMax } = options.init;

@@ -2,14 +2,14 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
-import type { Backups } from '../copies/backups.ts';
+import type { Backups } from '../snapshots/backups.ts';
 import { metricsLines, statusSamples } from '../metrics-lines.ts';
 import type { Logger, Runtime } from '../runtime.ts';
-import { Board, GROUPS_MAX } from './board.ts';
+import { SharedStatus, GROUPS_MAX } from './shared-status.ts';
 import type { NodeServices } from '../node-services.ts';
 import { PortBatch } from './port-batch.ts';
 import type { ClientMessage, EngineClientInit, GroupOpened, HostMessage, NodePlace, Operations } from './protocol.ts';
-import type { OpenedState } from '../copies/state-storage.ts';
+import type { OpenedState } from '../snapshots/state-storage.ts';
 
 /** Services of the engine that the host needs. The engine may still be forming a cluster. */
 export interface EngineHostOptions {
@@ -37,7 +37,7 @@ const RELAY_MS_MAX = 60_000;
 
 export class EngineHost {
   readonly #options: EngineHostOptions;
-  readonly #board = new Board();
+  readonly #board = new SharedStatus();
   /** Clients by their place on the board; null if the thread has ended and its place is free. */
   readonly #clients: (Client | null)[] = [];
   readonly #slots = new Map<string, number>();

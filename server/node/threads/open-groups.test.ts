@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { Board, type BoardRow } from './board.ts';
+import { SharedStatus, type SharedStatusRow } from './shared-status.ts';
 import { OpenGroups } from './open-groups.ts';
 import type { GroupOpened } from './protocol.ts';
 
-const ROW: BoardRow = {
+const ROW: SharedStatusRow = {
   term: 1,
   commitIndex: 0,
   appliedIndex: 0,
@@ -18,7 +18,7 @@ const ROW: BoardRow = {
 const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation: 0, identity: null };
 
 function groups() {
-  const board = new Board();
+  const board = new SharedStatus();
   const open = new OpenGroups({ board, client: 0, waitersMax: 10, openReader: () => expect.unreachable('nothing is read here') });
   /** Applies an index as the consensus thread does. */
   const apply = (index: number): void => {

@@ -4,11 +4,11 @@
  */
 import type { WaitOptions, WaitOutcome } from '../../engine/types.ts';
 import type { StateReader } from '../../state/types.ts';
-import type { Board } from './board.ts';
+import type { SharedStatus } from './shared-status.ts';
 import type { GroupOpened } from './protocol.ts';
 import { type Waiter, Waiters } from './waiters.ts';
 import { dirname } from 'node:path';
-import { statePath } from '../copies/state-pointer.ts';
+import { statePath } from '../snapshots/state-pointer.ts';
 
 type AppliedListener = (appliedIndex: number) => void;
 
@@ -20,7 +20,7 @@ export interface OpenGroup {
 }
 
 export interface OpenGroupsOptions {
-  readonly board: Board;
+  readonly board: SharedStatus;
   /** Place of this thread on the board. */
   readonly client: number;
   readonly waitersMax: number;

@@ -17,7 +17,7 @@ import type {
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { StateIdentity } from '../../state/types.ts';
-import type { BackupBegun } from '../copies/backups.ts';
+import type { BackupBegun } from '../snapshots/backups.ts';
 import type { ChangeAuthor } from '../node-services.ts';
 
 /** Questions and answers by operation. */

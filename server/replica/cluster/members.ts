@@ -8,8 +8,8 @@ import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
 import type { NodeIdentity } from '../loop/identity.ts';
 import type { JoinQuestion, JoinReply } from './joining.ts';
 import { METHOD_JOIN } from './joining.ts';
-import type { GroupList } from '../loop/group-keeper.ts';
-import { MemberFollower } from './member-follow.ts';
+import type { GroupList } from '../loop/group-manager.ts';
+import { MemberSync } from './member-sync.ts';
 import { type GroupChange, type GroupChangeOutcome, MemberChanges, type MemberChangesOptions } from './member-changes.ts';
 
 export const METHOD_CHANGE_MEMBERS = 'change-members';
@@ -38,12 +38,12 @@ const CLAIM_MS = 4000;
 export class Members {
   readonly #options: MembersOptions;
   readonly #changes: MemberChanges;
-  readonly #follower: MemberFollower;
+  readonly #follower: MemberSync;
 
   constructor(options: MembersOptions) {
     this.#options = options;
     this.#changes = new MemberChanges(options);
-    this.#follower = new MemberFollower({ ...options, changes: this.#changes, staleMs: options.electionTicks * options.tickMs });
+    this.#follower = new MemberSync({ ...options, changes: this.#changes, staleMs: options.electionTicks * options.tickMs });
   }
 
   /** Called at every tick of the node. Promotes learners that have caught up, and lets groups follow the main one. */

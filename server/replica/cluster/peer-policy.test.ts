@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Hello } from '../../peers/types.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { NodeIdentity } from '../loop/identity.ts';
-import { judgePeer } from './peer-policy.ts';
+import { checkPeer } from './peer-policy.ts';
 
 function member(name: string, claim?: string | null): MemberInfo {
   return { id: `${name}@aa`, name, incarnation: 'aa', peer: '127.0.0.1:1', url: 'http://127.0.0.1:2', claim };
@@ -72,17 +72,17 @@ describe('a formed node', () => {
     ['hears again whoever has come under its name', { name: 'n4', ...stranger, claim: 'c4' }, 'accept'],
     ['refuses another disk under the name of one that has come', { name: 'n4', ...stranger, claim: 'c' }, 'wiped-node'],
   ] as const)('%s', (_name, change, verdict) => {
-    expect(judgePeer(formed, { members, appliedIndex: 10 }, hello(change))).toBe(verdict);
+    expect(checkPeer(formed, { members, appliedIndex: 10 }, hello(change))).toBe(verdict);
   });
 });
 
 test('hears everybody out while it has nothing', () => {
   for (const change of [{}, { formed: false }, { clusterId: 'c2' }])
-    expect(judgePeer(empty, { members: [], appliedIndex: 0 }, hello(change))).toBe('accept');
+    expect(checkPeer(empty, { members: [], appliedIndex: 0 }, hello(change))).toBe('accept');
 });
 
 test('refuses the draft of another cluster while it holds one', () => {
   const draft = { ...formed, stage: 'draft' as const };
-  expect(judgePeer(draft, { members, appliedIndex: 0 }, hello({ formed: false, clusterId: 'c2' }))).toBe('wrong-cluster');
-  expect(judgePeer(draft, { members, appliedIndex: 0 }, hello({ formed: true, clusterId: 'c1' }))).toBe('accept');
+  expect(checkPeer(draft, { members, appliedIndex: 0 }, hello({ formed: false, clusterId: 'c2' }))).toBe('wrong-cluster');
+  expect(checkPeer(draft, { members, appliedIndex: 0 }, hello({ formed: true, clusterId: 'c1' }))).toBe('accept');
 });

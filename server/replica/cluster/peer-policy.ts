@@ -16,7 +16,7 @@ export interface KnownMembers {
  *
  * A joining node is accepted unless a member of its name has joined already. The leader decides whether to let it in.
  */
-export function judgePeer(own: NodeIdentity, { members, appliedIndex }: KnownMembers, remote: Hello): 'accept' | PeerRefusal {
+export function checkPeer(own: NodeIdentity, { members, appliedIndex }: KnownMembers, remote: Hello): 'accept' | PeerRefusal {
   if (own.stage !== 'formed') return judgeWhileForming(own, remote);
   const known = members.find(({ name }) => name === remote.name);
   if (!remote.formed && remote.clusterId === null) {

@@ -12,8 +12,8 @@ import { GENESIS } from '../loop/genesis.ts';
 import { GroupReplica } from './group-replica.ts';
 import type { Proposal } from '../../node/proposal-queue.ts';
 import type { Runtime } from '../../node/runtime.ts';
-import type { StateStorage } from '../../node/copies/state-storage.ts';
-import { stillRuntime } from '../testing/still-runtime.ts';
+import type { StateStorage } from '../../node/snapshots/state-storage.ts';
+import { frozenRuntime } from '../testing/frozen-runtime.ts';
 import { ClockReserve } from '../../node/clock-reserve.ts';
 import { Stamper } from '../../node/stamper.ts';
 
@@ -101,7 +101,7 @@ function replicaOf(
   const replica = new GroupReplica({
     group: 'default',
     self: SELF,
-    runtime: parts.runtime ?? stillRuntime,
+    runtime: parts.runtime ?? frozenRuntime,
     log: log.group('default'),
     state: { machine, generation: 1, installedAt: null },
     storage,
@@ -215,7 +215,7 @@ test('a follower leaves entries that come in a row for later, but not those that
   let nowMs = 0;
   let isAwaited = false;
   const { replica, machine } = replicaOf([SELF, 'n2@0'], log, writes, {
-    runtime: { ...stillRuntime, nowMs: () => nowMs },
+    runtime: { ...frozenRuntime, nowMs: () => nowMs },
     awaited: () => isAwaited,
   });
   /** One append of the leader, which brings an empty entry and commits it. */

@@ -32,7 +32,7 @@ import { ReplicaRaftStorage } from './raft-storage.ts';
 import { RepeatedAcks } from './repeated-acks.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
 import type { Stamper } from '../../node/stamper.ts';
-import type { OpenedState, StagedState, StateStorage } from '../../node/copies/state-storage.ts';
+import type { OpenedState, StagedState, StateStorage } from '../../node/snapshots/state-storage.ts';
 
 /** Number of ticks after which a ReadIndex message counts as lost. */
 const READ_PATIENCE_TICKS = 5;

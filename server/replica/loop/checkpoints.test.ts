@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { MemoryDisk } from '../../log/memory-device.ts';
 import { MemoryLogStore } from '../../log/memory-log-store.ts';
 import type { Entry, ProgressStatus } from '../../raft/types.ts';
-import { CHECKPOINT_LIMITS, Checkpointer, type CheckpointerOptions, type CheckpointSubject } from '../../node/copies/checkpoints.ts';
-import { type CutSubject, LOG_TAIL_LIMITS, LogCutter } from './log-cutter.ts';
+import { CHECKPOINT_LIMITS, Checkpointer, type CheckpointerOptions, type CheckpointSubject } from '../../node/snapshots/checkpoints.ts';
+import { type CompactedReplica, LOG_TAIL_LIMITS, LogCompactor } from './log-compactor.ts';
 import { GENESIS } from './genesis.ts';
 import { appendDurably } from './open-group.ts';
 import type { Logger } from '../../node/runtime.ts';
@@ -41,14 +41,14 @@ const IN_STEP: ProgressStatus = {
 
 type Mutable<T> = { -readonly [key in keyof T]: T[key] };
 
-type Replica = CheckpointSubject & CutSubject;
+type Replica = CheckpointSubject & CompactedReplica;
 
 /** Connects a checkpointer and a log cutter as the host does. */
 function checkpointer(
   log: MemoryLogStore,
   { limits: own = limits, ...options }: Partial<Omit<CheckpointerOptions, 'limits'>> & { readonly limits?: typeof limits } = {},
 ): { readonly run: (replica: Replica, nowMs: number) => void; readonly completed: number } {
-  const cutter = new LogCutter(log, own, CONTACT_MS);
+  const cutter = new LogCompactor(log, own, CONTACT_MS);
   let looked: Replica | null = null;
   const point = new Checkpointer({
     limits: own,
@@ -103,7 +103,7 @@ test('the write-ahead log is synced in pieces while it grows, one at a time, and
   const point = new Checkpointer({
     limits: { ...CHECKPOINT_LIMITS, walBytes: 8 * 1024 * 1024, aheadBytes: 1e9 },
     logger: () => undefined,
-    syncAhead: (path) =>
+    syncWal: (path) =>
       new Promise((resolve, reject) => {
         synced.push([path, bytes]);
         ends.push((error) => (error === undefined ? resolve() : reject(error)));
@@ -215,12 +215,12 @@ describe('a large checkpoint', () => {
     const log = await logTo(12);
     const events: string[] = [];
     const copies: ((error?: Error) => void)[] = [];
-    const copyAhead = (): Promise<void> =>
+    const backgroundCheckpoint = (): Promise<void> =>
       new Promise((resolve, reject) => {
         events.push('copy');
         copies.push((error) => (error === undefined ? resolve() : reject(error)));
       });
-    const point = checkpointer(log, { limits: { ...limits, walBytes: 50, aheadBytes: 50, restBytes: 10 }, copyAhead, logger });
+    const point = checkpointer(log, { limits: { ...limits, walBytes: 50, aheadBytes: 50, restBytes: 10 }, backgroundCheckpoint, logger });
     const replica = replicaAt(2, 10);
     const checkpoint = (): number => {
       events.push('checkpoint');

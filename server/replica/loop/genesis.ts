@@ -1,7 +1,7 @@
 import { confOfMembers, type MemberInfo } from '../../state/member-info.ts';
 import type { GroupWrite } from '../../log/types.ts';
 import type { NodeIdentity } from './identity.ts';
-import type { StateStorage } from '../../node/copies/state-storage.ts';
+import type { StateStorage } from '../../node/snapshots/state-storage.ts';
 
 /**
  * Position at which the log of a new group begins, as if a snapshot had been installed there. A member that joins later has not even that,

@@ -17,8 +17,8 @@ import type { StateMachine } from '../../state/types.ts';
 import type { ApplyLoop } from '../group/apply-loop.ts';
 import type { HybridClock } from '../../clock/hlc.ts';
 import type { PeerTransport } from '../../peers/types.ts';
-import { CHECKPOINT_LIMITS, Checkpointer, type CheckpointLimits } from '../../node/copies/checkpoints.ts';
-import type { CopyAhead } from '../../node/copies/copy-ahead.ts';
+import { CHECKPOINT_LIMITS, Checkpointer, type CheckpointLimits } from '../../node/snapshots/checkpoints.ts';
+import type { BackgroundCheckpoint } from '../../node/snapshots/background-checkpoint.ts';
 import type { ClockReserve } from '../../node/clock-reserve.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
 import type { NodeGroups } from '../../node/node-groups.ts';
@@ -26,17 +26,17 @@ import { nameOfPeer } from '../../node/peer-name.ts';
 import { DiskQueue } from './disk-queue.ts';
 import { Forwarder } from '../../node/forwarding.ts';
 import { type CoreLimits, type GroupCallbacks, GroupReplica, type ReplicaTiming } from '../group/group-replica.ts';
-import { LOG_TAIL_LIMITS, LogCutter, type LogTailLimits } from './log-cutter.ts';
+import { LOG_TAIL_LIMITS, LogCompactor, type LogTailLimits } from './log-compactor.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { Journal } from './journal.ts';
 import { endOfLog, openGroup } from './open-group.ts';
 import type { Proposal } from '../../node/proposal-queue.ts';
 import { SnapshotSender } from './snapshots.ts';
 import { Stamper } from '../../node/stamper.ts';
-import type { OpenedState, StagedState, StateStorage } from '../../node/copies/state-storage.ts';
+import type { OpenedState, StagedState, StateStorage } from '../../node/snapshots/state-storage.ts';
 import type { ReplicaView } from '../../node/node-services.ts';
 import { viewOf } from '../group/replica-view.ts';
-import type { ScrubbedLog } from '../../node/copies/scrubber.ts';
+import type { ScrubbedLog } from '../../node/snapshots/scrubber.ts';
 
 /** Number of election timeouts without contact after which no log is kept for a follower. */
 const CONTACT_TIMEOUTS = 3;
@@ -79,7 +79,7 @@ export interface HostOptions {
   readonly initialMembers?: readonly Pick<MemberInfo, 'name' | 'peer'>[] | undefined;
   readonly checkpoints?: (CheckpointLimits & LogTailLimits) | undefined;
   /** Copies most of a large checkpoint on another thread. */
-  readonly copyAhead?: CopyAhead | undefined;
+  readonly backgroundCheckpoint?: BackgroundCheckpoint | undefined;
   /** Called when a group's state and log are both on this disk, before any acknowledgement of that. */
   readonly received: (group: string) => void;
   /** Members to use while no replica of this node is in service. */
@@ -96,7 +96,7 @@ export class ReplicaHost implements NodeGroups {
   readonly #forwarder: Forwarder;
   readonly #snapshots: SnapshotSender;
   readonly #checkpointer: Checkpointer;
-  readonly #cutter: LogCutter;
+  readonly #cutter: LogCompactor;
   /** Number of the write, by group, that moves the start of the log to an installed snapshot. */
   readonly #installing = new Map<string, number>();
   /** Groups with input since the last turn, in the order of its arrival. */
@@ -140,7 +140,7 @@ export class ReplicaHost implements NodeGroups {
       this.wake(group);
     };
     const limits = options.checkpoints ?? { ...CHECKPOINT_LIMITS, ...LOG_TAIL_LIMITS };
-    this.#cutter = new LogCutter(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickMs);
+    this.#cutter = new LogCompactor(options.log, limits, CONTACT_TIMEOUTS * electionTicks * tickMs);
     const completed = (group: string, index: number, nowMs: number): void => {
       const replica = this.#replicas.get(group);
       if (replica !== undefined) this.#cutter.cut(replica, index, nowMs);

@@ -49,7 +49,7 @@ export function hasBegun({ began, begun = [] }: NodeIdentity, group: string): bo
 }
 
 /** The identity that all parts of a node share. Each change starts from the present one. */
-export class IdentityKeeper {
+export class IdentityManager {
   readonly #store: IdentityStore;
   #current: NodeIdentity;
 

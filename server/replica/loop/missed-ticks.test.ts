@@ -7,8 +7,8 @@ import type { Message, PeerId } from '../../raft/types.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { GENESIS } from './genesis.ts';
 import { GroupReplica } from '../group/group-replica.ts';
-import { stillRuntime } from '../testing/still-runtime.ts';
-import type { StateStorage } from '../../node/copies/state-storage.ts';
+import { frozenRuntime } from '../testing/frozen-runtime.ts';
+import type { StateStorage } from '../../node/snapshots/state-storage.ts';
 import { ClockReserve } from '../../node/clock-reserve.ts';
 import { Stamper } from '../../node/stamper.ts';
 
@@ -33,7 +33,7 @@ test('a leader that was stopped steps down for the time it missed, and stands fo
   const replica = new GroupReplica({
     group: 'default',
     self: VOTERS[0],
-    runtime: stillRuntime,
+    runtime: frozenRuntime,
     log: log.group('default'),
     state: { machine, generation: 1, installedAt: null },
     storage: {} as StateStorage,

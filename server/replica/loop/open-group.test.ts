@@ -7,7 +7,7 @@ import type { Entry } from '../../raft/types.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { GENESIS } from './genesis.ts';
 import { appendDurably, type GroupOpening, openGroup } from './open-group.ts';
-import type { StateStorage } from '../../node/copies/state-storage.ts';
+import type { StateStorage } from '../../node/snapshots/state-storage.ts';
 
 const confState = { voters: ['n1@0'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 

@@ -5,7 +5,7 @@ import { LogCorruptionError } from '../../log/types.ts';
 import { emptyConfState } from '../../raft/confchange.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Append } from './genesis.ts';
-import type { OpenedState, StateStorage } from '../../node/copies/state-storage.ts';
+import type { OpenedState, StateStorage } from '../../node/snapshots/state-storage.ts';
 
 export type GroupOpening =
   | { readonly kind: 'ok'; readonly state: OpenedState }

@@ -5,7 +5,7 @@ import type { Message, RaftStorage, SnapMessage, SnapshotMetadata } from '../../
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
 import type { ReplicaHost } from './host.ts';
 import { receiveSnapshot, SnapshotSender, type SnapshotStreamHeader } from './snapshots.ts';
-import type { StateStorage } from '../../node/copies/state-storage.ts';
+import type { StateStorage } from '../../node/snapshots/state-storage.ts';
 
 const confState = { voters: ['n1@0', 'n2@0', 'n3@0'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
 const announced: SnapMessage = { type: 'snap', from: 'n1@0', to: 'n2@0', term: 5, snapshot: { term: 5, index: 40, confState } };

@@ -8,7 +8,7 @@ import { type IncomingStream, PeerReplyError, type PeerTransport } from '../../p
 import { nameOfPeer } from '../../node/peer-name.ts';
 import { packEnvelope, unpackEnvelope } from '../../node/envelope.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
-import type { StateStorage } from '../../node/copies/state-storage.ts';
+import type { StateStorage } from '../../node/snapshots/state-storage.ts';
 import type { ReplicaHost } from './host.ts';
 
 export interface SnapshotStreamHeader {

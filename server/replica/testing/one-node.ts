@@ -4,10 +4,10 @@ import { MemoryLogStore } from '../../log/memory-log-store.ts';
 import { PeerError, type PeerTransport } from '../../peers/types.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { ConsensusNode } from '../consensus-node.ts';
-import type { GroupLister } from '../loop/group-keeper.ts';
+import type { GroupLister } from '../loop/group-manager.ts';
 import type { NodeIdentity } from '../loop/identity.ts';
 import { UnreadableLog } from '../loop/unreadable-log.ts';
-import type { StateStorage } from '../../node/copies/state-storage.ts';
+import type { StateStorage } from '../../node/snapshots/state-storage.ts';
 
 /** Identity of an empty data directory. */
 export const empty: NodeIdentity = {

@@ -3,7 +3,7 @@
  * ms, and its answer counts only for reads that were waiting before it was sent.
  */
 import type { TokenElement } from '../../../lib/contract/token.ts';
-import type { Refusal } from '../../consistency/judge.ts';
+import type { Refusal } from '../../consistency/token-check.ts';
 import { afterEvent, isCommitted } from '../../consistency/waiter.ts';
 import type { Waiter } from '../../consistency/waiter.ts';
 import type { Engine } from '../../engine/types.ts';

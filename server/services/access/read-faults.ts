@@ -2,7 +2,7 @@
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { formatElement, formatVersion } from '../../../lib/contract/token.ts';
 import type { TokenElement } from '../../../lib/contract/token.ts';
-import type { Refusal } from '../../consistency/judge.ts';
+import type { Refusal } from '../../consistency/token-check.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { LeaderForward, LeaderRedirect, ServiceError } from '../errors.ts';

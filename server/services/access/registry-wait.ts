@@ -1,6 +1,6 @@
 /** Waits until this node's registry is as new as the cluster's. A group that is unknown after that does not exist. */
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token, type TokenElement } from '../../../lib/contract/token.ts';
-import { judgeHistory } from '../../consistency/judge.ts';
+import { checkHistory } from '../../consistency/token-check.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { ClientGone, type ServiceError } from '../errors.ts';
@@ -66,7 +66,7 @@ function refuseForeign(engine: Engine, token: Token): void {
   if (ancestry === null) throw notReady(DEFAULT_GROUP, engine.view(DEFAULT_GROUP));
   for (const element of token) {
     // Only the history is judged here: the index counts in another group's log.
-    const foreign = judgeHistory({ ...element, index: 0n }, ancestry);
+    const foreign = checkHistory({ ...element, index: 0n }, ancestry);
     if (foreign !== null) throw refusalError(element, foreign);
   }
 }

@@ -5,8 +5,8 @@
 import { MAX_WAIT_MS_DEFAULT } from '../../../lib/contract/headers.ts';
 import type { ConsistencyMode, LogPosition } from '../../../lib/contract/model.ts';
 import type { Token, TokenElement } from '../../../lib/contract/token.ts';
-import { judgeApplied, judgeHistory } from '../../consistency/judge.ts';
-import type { Refusal } from '../../consistency/judge.ts';
+import { checkApplied, checkHistory } from '../../consistency/token-check.ts';
+import type { Refusal } from '../../consistency/token-check.ts';
 import { selectMode } from '../../consistency/mode.ts';
 import { checkWait } from '../../consistency/request.ts';
 import { afterEvent } from '../../consistency/waiter.ts';
@@ -160,10 +160,10 @@ export class ReplicaReads {
     if (element.history !== null) {
       const identity = this.#engine.identity(group);
       if (identity === null) throw notReady(group, this.#engine.view(group));
-      const foreign = judgeHistory(element, identity);
+      const foreign = checkHistory(element, identity);
       if (foreign !== null) throw refusalError(element, foreign);
     }
-    const judgement = judgeApplied(element, appliedIndex, (index) => this.#proofs.termAt(group, index));
+    const judgement = checkApplied(element, appliedIndex, (index) => this.#proofs.termAt(group, index));
     if (judgement.kind === 'refuse') throw refusalError(element, judgement);
     return judgement.kind;
   }

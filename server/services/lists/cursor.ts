@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { REGISTRY_GROUP, TokenError, formatElement, formatFullVersion, mergeTokens, parseToken } from '../../../lib/contract/token.ts';
 import type { Token } from '../../../lib/contract/token.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { historyOf } from '../../consistency/judge.ts';
+import { historyOf } from '../../consistency/token-check.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { ServiceError } from '../errors.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../lib/contract/rollouts.ts';
 import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
 import type { RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
-import { historyOf } from '../../consistency/judge.ts';
+import { historyOf } from '../../consistency/token-check.ts';
 import type { StepBody } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';

@@ -1,6 +1,6 @@
 /** The `rollout` events of one instance's stream. The selection is read before each round of changes, and sent after it. */
 import type { RolloutEvent } from '../../../lib/contract/schemas/rollouts.ts';
-import { historyOf } from '../../consistency/judge.ts';
+import { historyOf } from '../../consistency/token-check.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';

@@ -11,7 +11,7 @@ import type { Query, ReadAnswer, Scope } from '../../state/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
-import { historyOf } from '../../consistency/judge.ts';
+import { historyOf } from '../../consistency/token-check.ts';
 import { MovedChanges } from './moved-changes.ts';
 import type { StartPosition } from './moved-changes.ts';
 import type { Alarm, StreamEvent } from './stream-event.ts';

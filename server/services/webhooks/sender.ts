@@ -1,6 +1,6 @@
 /** Delivers the events of one webhook, one request at a time. A cursor passes an event only after its delivery, so any recorded one is safe to resume from. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { historyOf } from '../../consistency/judge.ts';
+import { historyOf } from '../../consistency/token-check.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';
 import type { Services } from '../context.ts';

@@ -4,7 +4,7 @@ import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, Webhoo
 import { covers } from '../../../lib/contract/scope.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { DEFAULT_TOPICS, topicOf } from '../../../lib/contract/webhooks.ts';
-import { historyOf } from '../../consistency/judge.ts';
+import { historyOf } from '../../consistency/token-check.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import { linearizable } from '../access/linearizable.ts';
 import { CLUSTER_GROUP } from '../access/place.ts';

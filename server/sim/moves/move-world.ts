@@ -18,7 +18,7 @@ import type { SimNode } from '../sim-node.ts';
 import { Gateway } from './gateway.ts';
 import { KEYS, MoverClient, NAMESPACES } from './mover-client.ts';
 import { REQUEST_NAMESPACE, RequestClients } from './request-clients.ts';
-import { Truth } from './truth.ts';
+import { Oracle } from './oracle.ts';
 import { ROLLOUT_NAMESPACE, RolloutClients } from './rollout-clients.ts';
 
 const PREFIXES = ['x', 'x/1', 'y'];
@@ -43,7 +43,7 @@ export interface MoveWorldContext {
 }
 
 export class MoveWorld {
-  readonly truth = new Truth();
+  readonly truth = new Oracle();
   readonly counts = new Ledger().counts;
   readonly #context: MoveWorldContext;
   readonly #requests: RequestClients;

@@ -13,7 +13,7 @@ import type { Ledger } from '../client.ts';
 import type { Random } from '../random.ts';
 import type { Scheduler } from '../scheduler.ts';
 import type { Gateway } from './gateway.ts';
-import type { KeyWrite, Truth } from './truth.ts';
+import type { KeyWrite, Oracle } from './oracle.ts';
 
 /** Two below one prefix, one prefix of its own, and what only partitions place. */
 export const NAMESPACES = ['x', 'x/1', 'y', 'p1', 'p2', 'p3'] as const;
@@ -45,7 +45,7 @@ export interface MoverContext {
   readonly random: Random;
   /** A node that runs, as it is now; null: none was met. */
   readonly gateway: () => Gateway | null;
-  readonly truth: Truth;
+  readonly truth: Oracle;
   readonly counts: Ledger['counts'];
   readonly active: () => boolean;
   readonly failed: (error: unknown) => void;

@@ -6,7 +6,7 @@ import { and, asc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { prepareRequestStore } from '../change-requests/store.ts';
 import type { Connection } from '../database.ts';
-import { DirectChange, DirectSelect, columnsOf } from '../direct.ts';
+import { DirectChange, DirectSelect, columnsOf } from '../direct-statements.ts';
 import { apiKeys, audit, cluster, entries, idempotency, lineages, meta, namespaces, revisions, terms } from '../schema.ts';
 import { markFormat } from '../ddl.ts';
 import { lazily } from '../lazily.ts';

@@ -4,7 +4,7 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { inScope } from '../access.ts';
 import { onKey, p } from '../apply/placeholders.ts';
 import type { HistoryReader } from '../read/history.ts';
-import type { Moment } from '../read/moment.ts';
+import type { ReadPoint } from '../read/read-point.ts';
 import type { ValueReader } from '../read/revision-rows.ts';
 import { entries } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
@@ -19,7 +19,7 @@ import { isPurged } from '../stored-value.ts';
 const BASE_BYTES_MAX = 8 * 1024 * 1024;
 const PAGE_ROWS = 256;
 
-type Readers = { readonly [N in keyof RequestQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+type Readers = { readonly [N in keyof RequestQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
 
 function preparePages(db: BetterSQLite3Database) {
   const { createdMs, namespace, number, endedMs, automatic } = changeRequests;
@@ -50,12 +50,12 @@ export function prepareRequestReads(
   const pages = preparePages(db);
   const entry = db.select().from(entries).where(onKey).prepare();
 
-  function liveEntry(namespace: string, key: string, { deletions }: Moment): typeof entries.$inferSelect | null {
+  function liveEntry(namespace: string, key: string, { deletions }: ReadPoint): typeof entries.$inferSelect | null {
     const row = entry.get({ namespace, key });
     return row === undefined || row.deleted === 1 || deletions.endOf(namespace, row.lastChange) !== null ? null : row;
   }
 
-  function rowOf(head: RequestHead, moment: Moment): RequestRow {
+  function rowOf(head: RequestHead, moment: ReadPoint): RequestRow {
     const changes = head.state === 'draft' || head.state === 'open' ? store.changes(head) : [];
     const changed = changes.filter(({ key, revision }) => (liveEntry(head.namespace, key, moment)?.revision ?? 0) !== revision);
     const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
@@ -64,7 +64,7 @@ export function prepareRequestReads(
     return { ...head, keys, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }) };
   }
 
-  function changesOf(head: RequestHead, withBases: boolean, moment: Moment): readonly RequestChangeRow[] {
+  function changesOf(head: RequestHead, withBases: boolean, moment: ReadPoint): readonly RequestChangeRow[] {
     let baseBytes = 0;
     return store.changes(head).map((change) => {
       const { op, key, revision, type, description } = change;

@@ -2,7 +2,7 @@
 import { gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { onKey, p } from '../apply/placeholders.ts';
-import type { Moment } from '../read/moment.ts';
+import type { ReadPoint } from '../read/read-point.ts';
 import { archivedEvents, entries, idempotency } from '../schema.ts';
 import type { AnswerOf, CommandResult, Query } from '../types.ts';
 import { preparePurgeStore } from './schema.ts';
@@ -11,7 +11,7 @@ import type { PurgeQueries, PurgeTarget } from './types.ts';
 /** Most rows that one page examines. */
 const SCAN_ROWS = 2000;
 
-type Readers = { readonly [N in Exclude<keyof PurgeQueries, 'textRows'>]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+type Readers = { readonly [N in Exclude<keyof PurgeQueries, 'textRows'>]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
 
 /** Whether the body of a request may have had a purged value. A refusal does not say what was sent. */
 function mayHaveCarried(result: CommandResult, { key, revisions }: PurgeTarget, requests: ReadonlySet<number>): boolean {

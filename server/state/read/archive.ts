@@ -10,7 +10,7 @@ import type { AnswerOf, Query } from '../types.ts';
 import { type AuditFields, type AuditRecord, prepareAudit } from './audit.ts';
 import { type EventRevision, prepareEventsAfter, readChanges } from './changes.ts';
 import type { HistoryReader } from './history.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { type StoredReader, proven } from './revision-rows.ts';
 import type { Keyring } from '../../encryption/keyring.ts';
 import { isPurged, plaintextBytesIn, storedIn, valueFields } from '../stored-value.ts';
@@ -24,7 +24,7 @@ const EVENT_BYTES = 400;
 
 export interface ArchiveReads {
   readonly archive: (query: Query<'archive'>) => AnswerOf<'archive'>;
-  readonly archiveRows: (query: Query<'archiveRows'>, moment: Moment) => AnswerOf<'archiveRows'>;
+  readonly archiveRows: (query: Query<'archiveRows'>, moment: ReadPoint) => AnswerOf<'archiveRows'>;
   /** Reads audit events of a retired group. */
   readonly audit: (query: Query<'audit'>, of: string) => AnswerOf<'audit'>;
   readonly changes: (query: Query<'changes'>, of: string) => AnswerOf<'changes'>;

@@ -18,7 +18,7 @@ import { AUDIT_ORDINALS, audit } from '../schema.ts';
 import { timeText } from '../time-text.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { ABOVE_ALL_TEXT } from './bounds.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { hasWildcard } from '../../../lib/contract/scope.ts';
 
 const p = sql.placeholder;
@@ -166,7 +166,7 @@ export function prepareAudit(
   db: BetterSQLite3Database,
   source: AuditSource = OWN,
   find: DisposableIndex | null = null,
-): (query: Query<'audit'>, group: string, moment: Pick<Moment, 'auditFloorIndex'>) => AnswerOf<'audit'> {
+): (query: Query<'audit'>, group: string, moment: Pick<ReadPoint, 'auditFloorIndex'>) => AnswerOf<'audit'> {
   const statements = prepareStatements(db, source);
 
   return (query, of, moment) => {

@@ -15,7 +15,7 @@ import type { AnswerOf, Query } from '../types.ts';
 import type { WatchChange, WatchCommand } from '../watch-types.ts';
 import { type AuditRecord, auditPlace } from './audit.ts';
 import type { HistoryReader } from './history.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { type RevisionHeader, type ValueReader, answerBytes } from './revision-rows.ts';
 import type { TermTable } from './terms.ts';
 import { isPurged } from '../stored-value.ts';
@@ -54,7 +54,7 @@ export function prepareChanges(
   history: HistoryReader,
   valueOf: ValueReader,
   terms: TermTable,
-): (query: Query<'changes'>, moment: Moment) => AnswerOf<'changes'> {
+): (query: Query<'changes'>, moment: ReadPoint) => AnswerOf<'changes'> {
   const eventsAfter = prepareEventsAfter(db);
   const revisionOf = ({ namespace, key, newRevision }: AuditRecord): EventRevision | null => {
     const header = namespace === null || key === null || newRevision === null ? null : history.header(namespace, key, newRevision);

@@ -9,11 +9,11 @@ import type { AnswerOf, Query } from '../types.ts';
 import { auditPlace } from './audit.ts';
 import type { HistoryReader } from './history.ts';
 import { type EntryScan, listEntries } from './list.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import type { ValueReader } from './revision-rows.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 
-type Readers = { readonly [N in keyof CompareQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+type Readers = { readonly [N in keyof CompareQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
 
 export function prepareCompare(db: BetterSQLite3Database, scan: EntryScan, history: HistoryReader, valueOf: ValueReader): Readers {
   const lastBefore = db

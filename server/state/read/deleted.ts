@@ -9,8 +9,8 @@ import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { entries, revisions } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { type EntryScan, effectiveAsOf, entryIndex, inRange, keyRange, liveFields, revisionIdAsOf } from './list.ts';
-import type { EndedEntries } from './ended-entries.ts';
-import type { Moment } from './moment.ts';
+import type { PendingDeletions } from './pending-deletions.ts';
+import type { ReadPoint } from './read-point.ts';
 import { type RevisionHeader, revisionFields, revisionRow } from './revision-rows.ts';
 
 const p = sql.placeholder;
@@ -60,8 +60,8 @@ function inOrder(written: readonly RevisionHeader[], ended: readonly RevisionHea
 export function prepareDeleted(
   db: BetterSQLite3Database,
   scan: EntryScan,
-  ended: EndedEntries,
-): (query: Query<'deleted'>, moment: Moment) => AnswerOf<'deleted'> {
+  ended: PendingDeletions,
+): (query: Query<'deleted'>, moment: ReadPoint) => AnswerOf<'deleted'> {
   const statements = prepareStatements(db);
   return (query, moment) => {
     const { namespace, rowsMax } = query;

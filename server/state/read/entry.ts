@@ -6,7 +6,7 @@ import { and, eq, sql } from 'drizzle-orm';
 import { must } from '../../../lib/kernel/assert.ts';
 import type { Connection } from '../database.ts';
 import { descriptionOf } from '../descriptions/schema.ts';
-import { DirectSelect, namesOf } from '../direct.ts';
+import { DirectSelect, namesOf } from '../direct-statements.ts';
 import { StateCorruptionError } from '../errors.ts';
 import { entries, meta, revisions } from '../schema.ts';
 import type { Query, QueryName, ReadAnswer } from '../types.ts';

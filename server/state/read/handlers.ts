@@ -6,7 +6,7 @@ import { prepareRequestReads } from '../change-requests/read.ts';
 import { contentHash } from '../content-hash.ts';
 import type { Connection } from '../database.ts';
 import type { DisposableIndex } from '../find/disposable-index.ts';
-import { preparePlaces } from '../find/places.ts';
+import { prepareCandidates } from '../find/candidate-entries.ts';
 import { lazily } from '../lazily.ts';
 import type { AnswerOf, Query, QueryName } from '../types.ts';
 import { prepareArchive } from './archive.ts';
@@ -14,14 +14,14 @@ import { prepareAudit } from './audit.ts';
 import { prepareChanges } from './changes.ts';
 import { prepareCompare } from './compare.ts';
 import { prepareDeleted } from './deleted.ts';
-import { prepareEndedEntries } from './ended-entries.ts';
+import { preparePendingDeletions } from './pending-deletions.ts';
 import { type SingleAnswer, prepareEntry, prepareEntryType } from './entry.ts';
 import { prepareHistory } from './history.ts';
 import { prepareIdempotency } from './idempotency.ts';
-import type { KeptRanges } from './keeping.ts';
+import type { OwnedRanges } from './owned-ranges.ts';
 import { prepareKeys } from './keys.ts';
 import { listEntries, prepareEntryScan } from './list.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { prepareNamespaces } from './namespaces.ts';
 import { preparePaths } from './paths.ts';
 import { preparePeople } from './people.ts';
@@ -41,7 +41,7 @@ import { readTextRows } from '../redaction/read.ts';
 import { preparePurgeReads } from '../purge/read.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The moment was read first. */
-export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+export type Handlers = { readonly [N in QueryName]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
 /** Handlers of queries that are a single statement, and hence a transaction of their own. */
 export type SingleHandlers = { readonly [N in QueryName]?: (query: Query<N>) => SingleAnswer<N> };
 
@@ -49,7 +49,7 @@ export interface ReadContext {
   readonly connection: Connection;
   readonly group: string;
   readonly terms: TermTable;
-  readonly kept: KeptRanges;
+  readonly kept: OwnedRanges;
   readonly find: DisposableIndex | null;
   readonly keyring: Keyring;
 }
@@ -62,7 +62,7 @@ function prepareTools(connection: Connection, keyring: Keyring) {
     },
     encryption: () => prepareEncryptionReads(connection, keyring),
     purges: () => preparePurgeReads(connection.db),
-    ended: () => prepareEndedEntries(connection),
+    ended: () => preparePendingDeletions(connection),
     scan: () => prepareEntryScan(connection),
     nextNamespace: () => prepareNextNamespace(connection),
     keys: () => prepareKeys(connection.db),
@@ -108,7 +108,7 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     search: (): Handlers['search'] => {
       const { scan, valueOf, nextNamespace } = tools;
       const hasEnvelopes = (): boolean => tools.encryption.encryption({ type: 'encryption' }).hasEnvelopes;
-      const search: SearchTools = { hasEnvelopes, scan, valueOf, nextNamespace, places: preparePlaces(connection, find) };
+      const search: SearchTools = { hasEnvelopes, scan, valueOf, nextNamespace, places: prepareCandidates(connection, find) };
       return (query, moment) => searchEntries(search, query, moment);
     },
     audit: (): Handlers['audit'] => {

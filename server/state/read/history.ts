@@ -3,8 +3,8 @@ import { and, desc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { entries, revisions } from '../schema.ts';
 import type { AnswerOf, Query, RevisionRow } from '../types.ts';
-import type { EndedEntries } from './ended-entries.ts';
-import type { Moment } from './moment.ts';
+import type { PendingDeletions } from './pending-deletions.ts';
+import type { ReadPoint } from './read-point.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, revisionFields, revisionRow } from './revision-rows.ts';
 import { isPurged } from '../stored-value.ts';
 
@@ -17,13 +17,13 @@ export const HISTORY_BYTES_MAX = 16 * 1024 * 1024;
 const NO_REVISION = Number.MAX_SAFE_INTEGER;
 
 export interface HistoryReader {
-  readonly revision: (query: Query<'revision'>, moment: Moment) => AnswerOf<'revision'>;
-  readonly history: (query: Query<'history'>, moment: Moment) => AnswerOf<'history'>;
+  readonly revision: (query: Query<'revision'>, moment: ReadPoint) => AnswerOf<'revision'>;
+  readonly history: (query: Query<'history'>, moment: ReadPoint) => AnswerOf<'history'>;
   /** Reads a kept revision without its value. */
   readonly header: (namespace: string, key: string, revision: number) => RevisionHeader | null;
 }
 
-export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, ended: EndedEntries): HistoryReader {
+export function prepareHistory(db: BetterSQLite3Database, valueOf: ValueReader, ended: PendingDeletions): HistoryReader {
   const ofKey = and(eq(revisions.namespace, p('namespace')), eq(revisions.key, p('key')));
   const one = db
     .select(revisionFields)

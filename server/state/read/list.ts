@@ -9,11 +9,11 @@
 import { type SQL, and, asc, eq, sql } from 'drizzle-orm';
 import { prefixEnd } from '../access.ts';
 import type { Connection } from '../database.ts';
-import { DirectSelect, namesOf } from '../direct.ts';
+import { DirectSelect, namesOf } from '../direct-statements.ts';
 import { entries, namespaces, revisions } from '../schema.ts';
 import type { AnswerOf, EntryRow, Query } from '../types.ts';
 import { ABOVE_ALL_TEXT } from './bounds.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { pageAmong, prepareWrittenSince } from './written-since.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow, revisionFields } from './revision-rows.ts';
 import { isPurged } from '../stored-value.ts';
@@ -117,9 +117,9 @@ function prepareStatements({ sqlite, db }: Connection) {
 /** Functions that lists and search share. They read entries of a range without values, now or as of an index. */
 export interface EntryScan {
   /** At most `rows` entries of the range, in the order of their keys. */
-  page(namespace: string, range: KeyRange, asOf: number | null, rows: number, moment: Moment): readonly RevisionHeader[];
+  page(namespace: string, range: KeyRange, asOf: number | null, rows: number, moment: ReadPoint): readonly RevisionHeader[];
   /** Whether a revision has expired that the range would need as of `asOf`. */
-  isGone(namespace: string, range: KeyRange, asOf: number | null, moment: Moment): boolean;
+  isGone(namespace: string, range: KeyRange, asOf: number | null, moment: ReadPoint): boolean;
   exists(namespace: string): boolean;
 }
 
@@ -155,11 +155,11 @@ export function prepareEntryScan(connection: Connection): EntryScan {
 }
 
 /** `asOf` if it makes a difference; null if the present state gives the same answer. */
-export function effectiveAsOf(asOf: number | null, moment: Moment): number | null {
+export function effectiveAsOf(asOf: number | null, moment: ReadPoint): number | null {
   return asOf === null || asOf >= moment.applied.index ? null : asOf;
 }
 
-export function listEntries(scan: EntryScan, valueOf: ValueReader, query: Query<'entries'>, moment: Moment): AnswerOf<'entries'> {
+export function listEntries(scan: EntryScan, valueOf: ValueReader, query: Query<'entries'>, moment: ReadPoint): AnswerOf<'entries'> {
   const { namespace, values, rowsMax, bytesMax } = query;
   const asOf = effectiveAsOf(query.asOf, moment);
   const range = keyRange(query.prefix, query.after);

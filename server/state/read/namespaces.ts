@@ -2,11 +2,11 @@
 import { and, asc, eq, sql } from 'drizzle-orm';
 import { inScope, namespaceRanges } from '../access.ts';
 import type { Connection } from '../database.ts';
-import { DirectSelect, columnsOf } from '../direct.ts';
+import { DirectSelect, columnsOf } from '../direct-statements.ts';
 import { namespaces } from '../schema.ts';
 import type { AnswerOf, NamespaceRow, Query } from '../types.ts';
 import { ABOVE_ALL_TEXT } from './bounds.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { enclosingScope } from '../../../lib/contract/scope.ts';
 
 const p = sql.placeholder;
@@ -27,7 +27,7 @@ function rowOf(row: typeof namespaces.$inferSelect): NamespaceRow {
 
 export interface NamespaceReader {
   readonly namespace: (query: Query<'namespace'>) => AnswerOf<'namespace'>;
-  readonly namespaces: (query: Query<'namespaces'>, moment: Moment) => AnswerOf<'namespaces'>;
+  readonly namespaces: (query: Query<'namespaces'>, moment: ReadPoint) => AnswerOf<'namespaces'>;
 }
 
 export function prepareNamespaces({ sqlite, db }: Connection): NamespaceReader {

@@ -7,12 +7,12 @@ import { and, asc, eq, sql } from 'drizzle-orm';
 import { ROOT_NAMESPACE, namespacesAbove, rangeWithin } from '../../../lib/contract/paths.ts';
 import { inScope } from '../access.ts';
 import type { Connection } from '../database.ts';
-import { DirectSelect, namesOf } from '../direct.ts';
+import { DirectSelect, namesOf } from '../direct-statements.ts';
 import { entries, namespaces, revisions } from '../schema.ts';
 import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../types.ts';
 import { changesOf } from './change-numbers.ts';
 import { type KeyRange, inRange, keyRange, liveFields } from './list.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
 import type { NextNamespace } from './search.ts';
 
@@ -63,11 +63,11 @@ export function preparePaths(
   connection: Connection,
   valueOf: ValueReader,
   nextNamespace: NextNamespace,
-): (query: Query<'paths'>, moment: Moment) => AnswerOf<'paths'> {
+): (query: Query<'paths'>, moment: ReadPoint) => AnswerOf<'paths'> {
   const statements = prepareStatements(connection);
 
   /** Greatest number of a change in the range; 0 if there never was one. */
-  const lastIn = (namespace: string, range: KeyRange, isWhole: boolean, { changeFloor, deletions }: Moment): number => {
+  const lastIn = (namespace: string, range: KeyRange, isWhole: boolean, { changeFloor, deletions }: ReadPoint): number => {
     const known = isWhole ? statements.ofNamespace.get({ namespace })?.last : null;
     if (known !== null && known !== undefined) return Math.max(known, changeFloor);
     const { rows, last } = statements.last.get({ namespace, ...range }) ?? { rows: 0, last: null };
@@ -75,17 +75,17 @@ export function preparePaths(
   };
 
   /** Live entries of the range, without those whose namespace was deleted, written or not. */
-  const liveIn = (namespace: string, range: KeyRange, rows: number, { deletions }: Moment): readonly LivePath[] =>
+  const liveIn = (namespace: string, range: KeyRange, rows: number, { deletions }: ReadPoint): readonly LivePath[] =>
     statements.live.all({ namespace, ...range, rows, floor: deletions.floorOf(namespace, null) });
 
   /** Namespaces that have or had entries, and that the prefix can match. */
-  const touched = (prefix: string, { ownership }: Moment): readonly string[] => {
+  const touched = (prefix: string, { ownership }: ReadPoint): readonly string[] => {
     const names = new Set(namespacesAbove(prefix));
     for (let name = nextNamespace(prefix); name?.startsWith(prefix) === true; name = nextNamespace(`${name}\0`)) names.add(name);
     return [...names.add(ROOT_NAMESPACE)].filter((name) => ownership.keeps(name));
   };
 
-  const rowsIn = (namespace: string, keyPrefix: string, values: boolean, moment: Moment, budget: Budget): readonly PathRow[] => {
+  const rowsIn = (namespace: string, keyPrefix: string, values: boolean, moment: ReadPoint, budget: Budget): readonly PathRow[] => {
     const rows: PathRow[] = [];
     for (let after: string | null = null; !budget.isOver;) {
       const page = liveIn(namespace, keyRange(keyPrefix, after), PAGE_ROWS, moment);
@@ -100,7 +100,7 @@ export function preparePaths(
     return rows;
   };
 
-  const rowOf = (header: LivePath, values: boolean, { changeFloor }: Moment): PathRow => ({
+  const rowOf = (header: LivePath, values: boolean, { changeFloor }: ReadPoint): PathRow => ({
     ...entryRow(header, values ? valueOf(header) : undefined),
     changes: changesOf(header, changeFloor) ?? { created: 0, last: 0 },
   });
@@ -109,7 +109,7 @@ export function preparePaths(
    * Finds the first of several entries that exists. The missing ones before it count for the index too: if one of them comes back, the
    * answer changes.
    */
-  const firstOf = (names: Extract<PathAsk, { names: unknown }>['names'], moment: Moment, budget: Budget): PathAnswer => {
+  const firstOf = (names: Extract<PathAsk, { names: unknown }>['names'], moment: ReadPoint, budget: Budget): PathAnswer => {
     const indexes: { namespace: string; index: number }[] = [];
     for (const { namespace, key } of names) {
       if (!moment.ownership.keeps(namespace)) continue;
@@ -124,7 +124,7 @@ export function preparePaths(
     return { rows: [], indexes };
   };
 
-  const allOf = (prefix: string, values: boolean, scope: Query<'paths'>['scope'], moment: Moment, budget: Budget): PathAnswer => {
+  const allOf = (prefix: string, values: boolean, scope: Query<'paths'>['scope'], moment: ReadPoint, budget: Budget): PathAnswer => {
     const rows: PathRow[] = [];
     const indexes: { namespace: string; index: number }[] = [];
     for (const namespace of touched(prefix, moment)) {

@@ -5,7 +5,7 @@ import { connectMemory } from '../database.ts';
 import { SqliteStateReader } from '../sqlite-state-reader.ts';
 import { prepareStatements } from '../apply/statements.ts';
 import { prepareHandlers } from './handlers.ts';
-import { KeptRanges } from './keeping.ts';
+import { OwnedRanges } from './owned-ranges.ts';
 import { TermTable } from './terms.ts';
 import { Keyring } from '../../encryption/keyring.ts';
 
@@ -65,7 +65,7 @@ test('no statement of reader or writer scans a table or sorts rows, but those th
     connection,
     group,
     terms: new TermTable(connection.db),
-    kept: new KeptRanges(connection.db, group),
+    kept: new OwnedRanges(connection.db, group),
     find: null,
     keyring: new Keyring(),
   };

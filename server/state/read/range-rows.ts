@@ -15,7 +15,7 @@ import { AUDIT_ORDINALS, audit, entries, idempotency, namespaces, revisions } fr
 import { type NamespaceTable, prepareNamespaceTables } from '../tables/namespace-rows.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { changesOf } from './change-numbers.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { type StoredReader, revisionFields } from './revision-rows.ts';
 import { isPurged, valueFields } from '../stored-value.ts';
 
@@ -75,7 +75,7 @@ type Statements = ReturnType<typeof prepareStatements>;
 
 interface Giver {
   readonly group: string;
-  /** Number that every entry's last change has at least, as in `Moment`. */
+  /** Number that every entry's last change has at least, as in `ReadPoint`. */
   readonly changeFloor: number;
 }
 
@@ -242,7 +242,7 @@ class Page {
 }
 
 /** Cursor at which a copy starts. Events show everything that happens after this state. */
-function start({ applied }: Moment): MoveCursor {
+function start({ applied }: ReadPoint): MoveCursor {
   return { names: '', events: (applied.index + 1) * AUDIT_ORDINALS - 1, revisions: 0, records: 0 };
 }
 
@@ -250,7 +250,7 @@ export function prepareRangeRows(
   connection: Connection,
   group: string,
   valueOf: StoredReader,
-): (query: Query<'rangeRows'>, moment: Moment) => AnswerOf<'rangeRows'> {
+): (query: Query<'rangeRows'>, moment: ReadPoint) => AnswerOf<'rangeRows'> {
   const statements = prepareStatements(connection.db);
   const tables = prepareNamespaceTables(connection);
   return (query, moment) => {

@@ -5,12 +5,12 @@ import { covers } from '../../shards/range.ts';
 import { partitionOf } from '../partition.ts';
 import { entries, namespaces, revisions } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { plaintextBytesIn } from '../stored-value.ts';
 
 const p = sql.placeholder;
 
-export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rangeSize'>, moment: Moment) => AnswerOf<'rangeSize'> {
+export function prepareRangeSize(db: BetterSQLite3Database): (query: Query<'rangeSize'>, moment: ReadPoint) => AnswerOf<'rangeSize'> {
   const nextName = db
     .select({ namespace: entries.namespace })
     .from(entries)

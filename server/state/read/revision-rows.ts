@@ -3,7 +3,7 @@ import { eq, sql } from 'drizzle-orm';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import type { Connection } from '../database.ts';
 import { descriptionOf } from '../descriptions/schema.ts';
-import { DirectSelect } from '../direct.ts';
+import { DirectSelect } from '../direct-statements.ts';
 import { StateCorruptionError } from '../errors.ts';
 import { revisions } from '../schema.ts';
 import type { EntryRow, RevisionRow } from '../types.ts';

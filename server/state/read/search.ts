@@ -8,12 +8,12 @@
 import { asc, sql } from 'drizzle-orm';
 import { type NameRange, inScope, namespaceRanges } from '../access.ts';
 import type { Connection } from '../database.ts';
-import { DirectSelect } from '../direct.ts';
-import type { Place, PlaceFinder } from '../find/places.ts';
+import { DirectSelect } from '../direct-statements.ts';
+import type { Place, CandidateFinder } from '../find/candidate-entries.ts';
 import { entries } from '../schema.ts';
 import type { AnswerOf, EntryRow, Query } from '../types.ts';
 import { type EntryScan, effectiveAsOf, keyRange, upTo } from './list.ts';
-import type { Moment } from './moment.ts';
+import type { ReadPoint } from './read-point.ts';
 import { type RevisionHeader, type ValueReader, answerBytes, entryRow } from './revision-rows.ts';
 import { enclosingScope } from '../../../lib/contract/scope.ts';
 import { isRestricted } from '../../../lib/contract/restricted.ts';
@@ -47,7 +47,7 @@ export interface SearchTools {
   readonly valueOf: ValueReader;
   readonly nextNamespace: NextNamespace;
   /** Finds entries that may contain a text; returns null if the index cannot help. */
-  readonly places: PlaceFinder;
+  readonly places: CandidateFinder;
   /** Whether values may be encrypted. The index has only the keys of those. */
   readonly hasEnvelopes: () => boolean;
 }
@@ -64,11 +64,11 @@ class Search {
   #answerBytes = 0;
   readonly #tools: SearchTools;
   readonly #query: Query<'search'>;
-  readonly #moment: Moment;
+  readonly #moment: ReadPoint;
   readonly #asOf: number | null;
   readonly #needle: string;
 
-  constructor(tools: SearchTools, query: Query<'search'>, moment: Moment) {
+  constructor(tools: SearchTools, query: Query<'search'>, moment: ReadPoint) {
     this.#tools = tools;
     this.#query = query;
     this.#moment = moment;
@@ -186,7 +186,7 @@ class Search {
   }
 }
 
-export function searchEntries(tools: SearchTools, query: Query<'search'>, moment: Moment): AnswerOf<'search'> {
+export function searchEntries(tools: SearchTools, query: Query<'search'>, moment: ReadPoint): AnswerOf<'search'> {
   const search = new Search(tools, query, moment);
   const { after } = query;
   const ranges = namespaceRanges(query.namespacePrefix ?? '', enclosingScope(query.scope));

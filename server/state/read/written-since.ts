@@ -4,7 +4,7 @@
  */
 import { and, asc, gt, isNotNull, sql } from 'drizzle-orm';
 import type { Connection } from '../database.ts';
-import { DirectSelect } from '../direct.ts';
+import { DirectSelect } from '../direct-statements.ts';
 import type { DeletionRow } from '../deletions.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
 

@@ -1,6 +1,6 @@
 /** Searches the texts that users wrote. No table has an index for that, so each is read in pages. */
 import type { Database } from 'better-sqlite3';
-import type { Moment } from '../read/moment.ts';
+import type { ReadPoint } from '../read/read-point.ts';
 import type { AnswerOf, CommandResult, Query } from '../types.ts';
 import { checksumOf, spansOf, TEXT_COLUMNS } from './texts.ts';
 import { TEXT_TABLES, type TextTable } from './types.ts';
@@ -35,7 +35,7 @@ function selectionOf(table: TextTable): string {
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 
 /** Returns whether the request of an idempotency record may have had a text that its result does not repeat. */
-function carriers(sqlite: Database, text: string, { ownership }: Moment): (record: Found) => boolean {
+function carriers(sqlite: Database, text: string, { ownership }: ReadPoint): (record: Found) => boolean {
   const documents = sqlite.prepare('SELECT position_index FROM documents WHERE instr(message, ?) > 0').pluck().all(text);
   const ofRequest = 'WHERE namespace = @namespace AND number = @number';
   const inRequest = sqlite.prepare(`
@@ -51,7 +51,7 @@ function carriers(sqlite: Database, text: string, { ownership }: Moment): (recor
   };
 }
 
-export function readTextRows(sqlite: Database, { text, from }: Query<'textRows'>, moment: Moment): AnswerOf<'textRows'> {
+export function readTextRows(sqlite: Database, { text, from }: Query<'textRows'>, moment: ReadPoint): AnswerOf<'textRows'> {
   const { table, after } = from ?? { table: TEXT_TABLES[0], after: 0 };
   const end = sqlite
     .prepare<[number], number>(`SELECT rowid FROM ${table} WHERE rowid > ? ORDER BY rowid LIMIT 1 OFFSET ${SCAN_ROWS - 1}`)

@@ -2,13 +2,13 @@
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import { prepareRequestStore } from '../change-requests/store.ts';
-import type { Moment } from '../read/moment.ts';
+import type { ReadPoint } from '../read/read-point.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { prepareRolloutStore } from './store.ts';
 import type { RolloutQueries } from './types.ts';
 import type { Keyring } from '../../encryption/keyring.ts';
 
-type Readers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, moment: Moment) => AnswerOf<N> };
+type Readers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
 
 export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring): Readers {
   const requests = prepareRequestStore(db);

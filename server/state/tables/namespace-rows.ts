@@ -10,7 +10,7 @@ import type { Connection } from '../database.ts';
 import { lazily } from '../lazily.ts';
 import type { TableDeclaration } from './declaration.ts';
 import { TABLES } from './table.ts';
-import type { SqlValue } from '../direct.ts';
+import type { SqlValue } from '../direct-statements.ts';
 
 const p = sql.placeholder;
 

@@ -6,7 +6,7 @@ import { archiveRecordOf } from '../move-rows.ts';
 import { EVENT_FIELDS } from '../read/archive.ts';
 import { auditPlace } from '../read/audit.ts';
 import { prepareEventsAfter } from '../read/changes.ts';
-import type { Moment } from '../read/moment.ts';
+import type { ReadPoint } from '../read/read-point.ts';
 import { archivedEvents, archives, AUDIT_ORDINALS, lineages } from '../schema.ts';
 import type { AnswerOf, Query } from '../types.ts';
 import { webhookProgress } from './schema.ts';
@@ -45,7 +45,7 @@ export function prepareWebhooksToEncrypt(sqlite: Database): (query: Query<'webho
   };
 }
 
-export function prepareEventPages(db: BetterSQLite3Database): (query: Query<'eventsAfter'>, moment: Moment) => AnswerOf<'eventsAfter'> {
+export function prepareEventPages(db: BetterSQLite3Database): (query: Query<'eventsAfter'>, moment: ReadPoint) => AnswerOf<'eventsAfter'> {
   const own = prepareEventsAfter(db);
   const ancestry = db.select().from(lineages).orderBy(asc(lineages.seq)).prepare();
   const archive = db

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createClient } from '../../../../lib/client/create-client.ts';
-import { Line } from '../../../../lib/client/testing/line.ts';
+import { Line } from '../../../../lib/client/testing/breakable-connection.ts';
 import { shardsBed } from '../../../http/testing/shards-bed.ts';
 import { runBuiltCli } from '../../testing/built-cli.ts';
 import { captureIo, TestWorkspace } from '../../testing/test-io.ts';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { COMMAND } from '../../../config/command-name.ts';
-import { everyName } from '../../../config/every-name.ts';
+import { allSettingNames } from '../../../config/setting-names.ts';
 import { logTable } from '../../../config/log-table.ts';
 import { parseSettingsYaml } from '../../../config/settings-yaml.ts';
 import { resolveSettings } from '../../../config/sources.ts';
@@ -31,7 +31,7 @@ function storeOf({ io, flags, options }: Run): StoreSettings {
     flags: Object.fromEntries(texts) as Record<string, string>,
     env: io.env,
     parseYaml: parseSettingsYaml,
-    otherNames: everyName,
+    otherNames: allSettingNames,
   });
   if (values.log.length === 0)
     throw new UsageError(`say where the log is to be: ${COMMAND} log create --log postgres://user@host/database, or etcd://host:2379`);

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { formatOfName } from '../../../../lib/values/documents.ts';
-import { isFormat, SOURCES } from '../../../../lib/values/moving/moving.ts';
+import { isFormat, SOURCES } from '../../../../lib/values/importers/convert.ts';
 import { dialectOfName } from '../../../../lib/values/shape.ts';
 import { flagOption, namespaceOption, numberArgument, refuseOptions, textOption, warnOfOptions } from '../../arguments.ts';
 import { UsageError } from '../../exit.ts';

@@ -3,12 +3,12 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, posix, resolve, sep } from 'node:path';
 import { decodeText } from '../../../../lib/values/decode-text.ts';
 import { readKeptKeys } from '../../../../lib/values/kept-keys.ts';
-import { SourceError } from '../../../../lib/values/moving/found.ts';
-import { readMoving } from '../../../../lib/values/moving/moving.ts';
+import { SourceError } from '../../../../lib/values/importers/types.ts';
+import { convertSource } from '../../../../lib/values/importers/convert.ts';
 import { UsageError } from '../../exit.ts';
 import { walkFolder } from './walk.ts';
-import type { SourceFile } from '../../../../lib/values/moving/found.ts';
-import type { PlaceOptions, Source as System } from '../../../../lib/values/moving/moving.ts';
+import type { SourceFile } from '../../../../lib/values/importers/types.ts';
+import type { PlaceOptions, Source as System } from '../../../../lib/values/importers/convert.ts';
 import type { Io } from '../../io.ts';
 import type { Source } from '../../plan/source.ts';
 
@@ -41,7 +41,7 @@ export async function readDocument(io: Io, system: System, path: string, options
 /** @param file what the user has named, for messages */
 export async function parseSource(system: System, files: readonly SourceFile[], file: string, options: PlaceOptions): Promise<Source> {
   try {
-    const { entries, namespace, skipped, refused } = await readMoving(system, files, options);
+    const { entries, namespace, skipped, refused } = await convertSource(system, files, options);
     return {
       ...EMPTY,
       ...(namespace === null ? {} : aboutDocument(namespace, file, files)),

@@ -2,7 +2,7 @@ import { COMMAND } from '../../../config/command-name.ts';
 import { checkCertificates } from '../../../config/certificate-files.ts';
 import { clientTable } from '../../../config/client-table.ts';
 import { loadNodeSettingsWithOrigins } from '../../../config/load-node-settings.ts';
-import { markedSecretAdvice } from '../../../config/marked-secret.ts';
+import { secretBomAdvice } from '../../../config/secret-bom.ts';
 import { nodeTable } from '../../../config/node-table.ts';
 import { parseFlags } from '../../../config/flags.ts';
 import { describeOrigin } from '../../../config/sources.ts';
@@ -25,7 +25,7 @@ export async function runConfigCheck(argv: readonly string[], io: Io): Promise<n
     const { checkPeerCertificate } = await import('../../../main/peer-tls.ts');
     await checkPeerCertificate(settings);
     await show(io, format, nodeTable, resolved);
-    const marked = markedSecretAdvice(settings.clusterSecret);
+    const marked = secretBomAdvice(settings.clusterSecret);
     if (marked !== null) await io.stderr.write(`confman: ${marked}\n`);
   }
   return EXIT.ok;

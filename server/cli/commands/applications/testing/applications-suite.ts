@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, st
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { Line } from '../../../../../lib/client/testing/line.ts';
+import { Line } from '../../../../../lib/client/testing/breakable-connection.ts';
 import { entryPath } from '../../../../../lib/contract/api-paths.ts';
 import { builtPrograms } from '../../../testing/built-cli.ts';
 import type { ChildProcess } from 'node:child_process';

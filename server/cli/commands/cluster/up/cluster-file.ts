@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { makeDirectory } from '../../../../../lib/client/node/make-directory.ts';
 import { readFileIfAny, replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { COMMAND } from '../../../../config/command-name.ts';
-import { keptSecret, readKeptSecret } from '../../../../config/kept-secret.ts';
+import { generatedSecret, readGeneratedSecret } from '../../../../config/generated-secret.ts';
 import { CommandError, UsageError } from '../../../exit.ts';
 
 export interface ClusterShape {
@@ -137,9 +137,9 @@ export function deleteSecrets(directory: string): void {
 }
 
 function settle(file: string, given: string | null, prefix: string): string {
-  const kept = readKeptSecret(file);
+  const kept = readGeneratedSecret(file);
   if (kept !== null) return kept;
-  if (given === null) return keptSecret(file, prefix);
+  if (given === null) return generatedSecret(file, prefix);
   replaceFile(file, `${given}\n`);
   return given;
 }

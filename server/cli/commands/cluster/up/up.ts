@@ -1,6 +1,6 @@
 import { join, resolve as resolvePath } from 'node:path';
 import { type ConfmanClient, createClient } from '../../../../../lib/client/create-client.ts';
-import { everyName } from '../../../../config/every-name.ts';
+import { allSettingNames } from '../../../../config/setting-names.ts';
 import { resolveSettings, variableName } from '../../../../config/sources.ts';
 import { upTable } from '../../../../config/up-table.ts';
 import { COMMAND } from '../../../../config/command-name.ts';
@@ -102,7 +102,7 @@ async function resolveUpSettings(run: Run): Promise<UpValues> {
     if (given !== undefined && run.explicit(option)) flags[name] = String(given);
   }
   const { parseSettingsYaml } = await import('../../../../config/settings-yaml.ts');
-  return resolveSettings(upTable, { flags, env: run.io.env, parseYaml: parseSettingsYaml, otherNames: everyName }).values;
+  return resolveSettings(upTable, { flags, env: run.io.env, parseYaml: parseSettingsYaml, otherNames: allSettingNames }).values;
 }
 
 function startNode(node: LocalNode, all: readonly LocalNode[], values: UpValues, secrets: ClusterSecrets, io: Io): Child {

@@ -1,0 +1,59 @@
+/**
+ * Healthy clusters that test files of one process use one after the other, because to start three nodes is most of what many of them cost.
+ * A cluster has the data of the files before, so each file needs names of its own.
+ */
+import { rmSync } from 'node:fs';
+import { RealCluster } from './cluster.ts';
+import type { RealClusterOptions } from './cluster.ts';
+import type { NodeProcess } from './node-process.ts';
+import { until } from './until.ts';
+
+/** Little log is kept, so that a node which was away for long needs a copy of the state. Old history and audit events go. */
+export const SHORT_LOG: RealClusterOptions = {
+  proxied: true,
+  flags: ['--log-tail-entries', '2', '--checkpoint-interval', '500ms', '--history-keep', '3/1h', '--audit-keep', '1h'],
+};
+const USUAL: RealClusterOptions = {};
+
+/** Clusters that no test uses at the moment, by their settings. */
+const kept = new Map<RealClusterOptions, RealCluster[]>();
+
+/** Vitest ends its processes by this signal. */
+process.once('SIGTERM', () => {
+  for (const { nodes, folder } of [...kept.values()].flat()) {
+    for (const node of nodes) if (node.runs) process.kill(node.pid, 'SIGKILL');
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+  process.kill(process.pid, 'SIGTERM');
+});
+
+/** Time for a cluster to get over what a file has done to it. */
+const RECOVERY_MS = 20_000;
+
+/** Whether a cluster is like one that was just started, apart from its data. */
+async function isAsNew(cluster: RealCluster): Promise<boolean> {
+  if (!cluster.nodes.every(({ runs }) => runs)) return false;
+  const healthy = until(
+    'all is well on every node',
+    async () => {
+      const seen = await Promise.all(cluster.nodes.map(async (node) => cluster.status(node)));
+      return seen.every(({ cluster: { verdict, reasons } }) => verdict === 'healthy' && reasons.length === 0);
+    },
+    RECOVERY_MS,
+  );
+  if (!(await healthy.catch(() => false))) return false;
+  // Tokens have another form for good once there was a second group.
+  const { epoch } = (await cluster.api(cluster.nodes[0] as NodeProcess, '/cluster/registry')).json;
+  return epoch === 0;
+}
+
+/** Returns a cluster as `RealCluster.start()` does. Whoever takes it gives it back, or stops it. */
+export async function takeCluster(settings = USUAL): Promise<RealCluster> {
+  return kept.get(settings)?.pop() ?? RealCluster.start(settings);
+}
+
+/** Keeps a cluster of three nodes with these settings for the next file. If anything is wrong with it, it is stopped. */
+export async function releaseCluster(cluster: RealCluster, settings = USUAL): Promise<void> {
+  if (await isAsNew(cluster)) kept.set(settings, [...(kept.get(settings) ?? []), cluster]);
+  else await cluster.stop();
+}

@@ -1,0 +1,196 @@
+/** A real cluster for one test, with a key file for each node. */
+import { execFile } from 'node:child_process';
+import { randomBytes, randomUUID } from 'node:crypto';
+import { renameSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished } from 'vitest';
+import { entryPath } from '../../lib/contract/api-paths.ts';
+import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
+import { idOfKey } from '../../server/encryption/keyring.ts';
+import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { type ApiRequest, RealCluster, type RealClusterOptions } from '../cluster/cluster.ts';
+import { type RawAnswer, rawRequest } from '../cluster/http.ts';
+import { Load } from '../cluster/load.ts';
+import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
+import { changeRegistry, movesEnd } from '../cluster/registry.ts';
+import { until } from '../cluster/until.ts';
+import type { LogKind, Store } from './logs.ts';
+
+export const OLD_KEY = randomBytes(32);
+export const NEW_KEY = randomBytes(32);
+export const LATEST = { 'x-confman-consistency': 'linearizable', 'x-confman-max-wait': '30s' } as const;
+
+interface BedOptions extends RealClusterOptions {
+  /** Keys with which the cluster is formed; no key file by default. */
+  readonly keys?: readonly Buffer[];
+}
+
+export class EncryptionFixture {
+  readonly cluster: RealCluster;
+  readonly store: Store | undefined;
+  readonly #held = new Set<NodeProcess>();
+  #turn = 0;
+
+  private constructor(cluster: RealCluster, store: Store | undefined) {
+    this.cluster = cluster;
+    this.store = store;
+  }
+
+  /** Starts the log store, but no node. */
+  static async prepare(log: LogKind, { keys, flags = [], ...options }: BedOptions = {}): Promise<EncryptionFixture> {
+    const store = await log.startStore?.();
+    const cluster = await RealCluster.prepare({ ...options, log: store?.url, flags: ['--history-keep', '100000/90d', ...flags] });
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state === 'fail') for (const { id, said } of cluster.nodes) process.stderr.write(`${id}: ${said.slice(-2000)}\n`);
+      await cluster.stop();
+      await store?.remove();
+    });
+    if (store !== undefined) {
+      const create = [join(dirname(options.program ?? PROGRAM), 'cli.mjs'), 'log', 'create', '--log', store.url];
+      await promisify(execFile)(process.execPath, create, {
+        env: { NODE_ENV: 'production', CONFMAN_LOG_PASSWORD: STORE_PASSWORD, ...options.env },
+      });
+    }
+    const bed = new EncryptionFixture(cluster, store);
+    if (keys !== undefined) for (const node of cluster.nodes) bed.writeKeys(node, keys);
+    return bed;
+  }
+
+  static async start(log: LogKind, options: BedOptions = {}): Promise<EncryptionFixture> {
+    const bed = await EncryptionFixture.prepare(log, options);
+    const { nodes } = bed.cluster;
+    await bed.restart(nodes.slice(0, nodes.length - (options.joining ?? 0)));
+    return bed;
+  }
+
+  /** Nodes that run and apply their log. */
+  get running(): readonly NodeProcess[] {
+    return this.cluster.nodes.filter((node) => node.runs && !this.#held.has(node));
+  }
+
+  async holdApply(node: NodeProcess, holdApply: boolean): Promise<void> {
+    await this.cluster.lab(node, { holdApply });
+    if (holdApply) this.#held.add(node);
+    else this.#held.delete(node);
+  }
+
+  async follower(): Promise<NodeProcess> {
+    return this.cluster.others(await this.cluster.leader(this.running)).at(-1) as NodeProcess;
+  }
+
+  /** Creates a group, and moves a namespace there. */
+  async move(prefix: string, group: string, members?: readonly string[]): Promise<void> {
+    await changeRegistry(this.cluster, '/groups', 'POST', { id: group, members });
+    await changeRegistry(this.cluster, '/routes', 'PUT', { prefix, group });
+    await movesEnd(this.cluster, this.cluster.node('n1'));
+  }
+
+  /** Kills the nodes with `kill -9` if they run, starts them, and waits until they are ready. */
+  async restart(nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
+    await Promise.all(nodes.map(async (node) => node.kill()));
+    for (const node of nodes) node.start();
+    await this.cluster.ready(nodes);
+  }
+
+  /** Replaces the key file of a node. A node that had none uses it from its next start. */
+  writeKeys(node: NodeProcess, keys: readonly Buffer[]): void {
+    const file = join(this.cluster.folder, `${node.id}.keys`);
+    writeFileSync(`${file}.new`, keys.map((key) => `${key.toString('base64')}\n`).join(''), { mode: 0o600 });
+    renameSync(`${file}.new`, file);
+    if (!node.spec.flags.includes(file)) node.spec = { ...node.spec, flags: [...node.spec.flags, '--encryption-key-file', file] };
+  }
+
+  /** Replaces key files, and waits until the running nodes have loaded them. Those without a key file are restarted. */
+  async distribute(keys: readonly Buffer[], nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
+    const running = nodes.filter(({ runs }) => runs);
+    const without = running.filter(({ spec }) => !spec.flags.includes('--encryption-key-file'));
+    for (const node of nodes) this.writeKeys(node, keys);
+    await this.restart(without);
+    await until('the keys are loaded', () =>
+      running.every((node) => String(node.logged('encryption-keys-loaded').at(-1)?.['keyIds']) === keys.map(idOfKey).join()),
+    );
+  }
+
+  /** Restarts nodes with only these keys, because a reload never drops a key in use. They replicate, but do not become ready. */
+  async restartWithOnly(keys: readonly Buffer[], nodes: readonly NodeProcess[] = this.running): Promise<void> {
+    for (const node of nodes) {
+      await node.kill();
+      this.writeKeys(node, keys);
+      node.start();
+    }
+    for (const node of nodes)
+      await until(`${node.id} lacks only a key`, async () => {
+        const response = await this.cluster.api(node, '/health/ready').catch(() => null);
+        return String(response?.json['failing']) === 'encryption';
+      });
+    await this.cluster.leader(this.running);
+  }
+
+  /** Sends a request to the running nodes in turn. Like a client, it retries a 503 or a lost connection under one idempotency key. */
+  async send(method: string, path: string, body?: unknown, more: ApiRequest['headers'] = {}): Promise<RawAnswer> {
+    const usual = method === 'GET' ? LATEST : { 'idempotency-key': randomUUID(), 'x-confman-max-wait': '30s' };
+    const headers = { authorization: `Bearer ${this.cluster.adminKey}`, ...usual, ...more };
+    return until(`${method} ${path}`, async () => {
+      const { url } = this.running[this.#turn++ % this.running.length] as NodeProcess;
+      const response = await rawRequest(`${url}${path}`, { method, body, headers });
+      if (response.status === 503) throw new Error(response.text);
+      return response;
+    });
+  }
+
+  async ok(...request: Parameters<EncryptionFixture['send']>): Promise<RawAnswer> {
+    const response = await this.send(...request);
+    expect(response.status, `${request[1]} ${response.text}`).toBeLessThan(300);
+    return response;
+  }
+
+  /** Activates a key as soon as all members have reported it and their level. */
+  async activate(key: Buffer, headers?: ApiRequest['headers']): Promise<RawAnswer> {
+    return until('the key is activated', async () => this.ok('PUT', '/api/v1/cluster/encryption', { keyId: idOfKey(key) }, headers));
+  }
+
+  async purge(namespace: string, key: string, revisions: readonly number[], headers?: ApiRequest['headers']): Promise<RawAnswer> {
+    return this.ok('POST', `${entryPath(namespace, key)}/purge?confirm=${namespace}`, { revisions }, headers);
+  }
+
+  async status(): Promise<EncryptionStatus> {
+    return (await this.ok('GET', '/api/v1/cluster/encryption')).json as EncryptionStatus;
+  }
+
+  async until(what: string, fits: (status: EncryptionStatus) => boolean): Promise<EncryptionStatus> {
+    return until(what, async () => {
+      const status = await this.status();
+      if (!fits(status)) throw new Error(JSON.stringify(status));
+      return status;
+    });
+  }
+
+  async idle(): Promise<EncryptionStatus> {
+    return this.until('the phase is idle', ({ phase }) => phase === 'idle');
+  }
+
+  async backup(): Promise<Buffer> {
+    const headers = { authorization: `Bearer ${this.cluster.adminKey}`, ...LATEST };
+    const response = await fetch(`${this.running[0]?.url}/api/v1/backup`, { method: 'POST', headers });
+    const bytes = Buffer.from(await response.arrayBuffer());
+    expect(bytes.toString('utf8', 0, 500)).toMatch(/^CONFMAN BACKUP/);
+    return bytes;
+  }
+
+  /** Writes so many entries that a rewrite takes several commands. */
+  async fill(batches = 25): Promise<void> {
+    for (let batch = 0; batch < batches; batch += 1) {
+      const operations = Array.from({ length: 120 }, (_, at) => ({ op: 'put', key: `k${batch}-${at}`, value: `filler ${at}` }));
+      await this.ok('POST', '/api/v1/namespaces/filler/batch', { operations });
+    }
+  }
+
+  /** Starts writers whose values end with `padding`. */
+  load(padding: string): Load {
+    const load = Load.begin(this.cluster, 2, padding);
+    load.restMs = 50;
+    onTestFinished(() => void load.end());
+    return load;
+  }
+}

@@ -1,0 +1,61 @@
+import type { Browser, BrowserContext, Page } from '@playwright/test';
+
+/**
+ * What a page is like when it was just opened. Tests look at it in other themes and sizes. Nothing moves, because to paint that, and to wait
+ * until it rests, takes an eighth of a test's time. Pages that move are in the tests that open browsers of their own.
+ */
+const UNTOUCHED = { colorScheme: 'light', reducedMotion: 'reduce' } as const;
+
+/** Events of a page that tests listen to. */
+const HEARD = ['console', 'pageerror', 'request'] as const;
+
+/**
+ * Browsers that tests use one after the other, each with one page. A new one costs as much as what the page does: Chromium starts a process
+ * for it, fetches all scripts again, and compiles them. Tests get each with an empty page, without cookies and anything stored.
+ */
+export class PagePool {
+  readonly #browser: Browser;
+  readonly #prepare: (context: BrowserContext) => Promise<void>;
+  /** Size of a new page's window. */
+  #size: ReturnType<Page['viewportSize']> = null;
+  /** Pages that no test uses, by the node that their paths belong to. */
+  readonly #free = new Map<string, Page[]>();
+
+  /** @param prepare is called for every new browser before it has a page */
+  constructor(browser: Browser, prepare: (context: BrowserContext) => Promise<void>) {
+    this.#browser = browser;
+    this.#prepare = prepare;
+  }
+
+  /** @param baseURL of the node that paths belong to */
+  async take(baseURL: string): Promise<Page> {
+    const kept = this.#free.get(baseURL)?.pop();
+    if (kept !== undefined) return kept;
+    const context = await this.#browser.newContext({ baseURL, reducedMotion: UNTOUCHED.reducedMotion });
+    await this.#prepare(context);
+    const page = await context.newPage();
+    this.#size = page.viewportSize();
+    return page;
+  }
+
+  /**
+   * Takes back a page, and closes all others of its browser.
+   *
+   * @param origins whose pages may have stored something in the browser
+   */
+  async releaseCluster(page: Page, baseURL: string, origins: readonly string[]): Promise<void> {
+    const context = page.context();
+    if (page.isClosed()) return context.close();
+    for (const other of context.pages()) if (other !== page) await other.close();
+    for (const event of HEARD) await page.removeAllListeners(event, { behavior: 'ignoreErrors' });
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
+    await page.goto('about:blank');
+    await page.emulateMedia(UNTOUCHED);
+    if (this.#size !== null) await page.setViewportSize(this.#size);
+    await context.clearCookies();
+    const session = await context.newCDPSession(page);
+    for (const origin of origins) await session.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+    await session.detach();
+    this.#free.set(baseURL, [...(this.#free.get(baseURL) ?? []), page]);
+  }
+}

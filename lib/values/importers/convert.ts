@@ -1,0 +1,192 @@
+/** Converts the configuration of other systems into entries. */
+import { keyFault, namespaceFault } from '../../contract/names.ts';
+import { ROOT_NAMESPACE, homeOf } from '../../contract/paths.ts';
+import { decodeText } from '../decode-text.ts';
+import { parseDocument, IMPORT_FORMATS } from '../documents.ts';
+import type { ImportFormat } from '../documents.ts';
+import type { Shape } from '../shape.ts';
+import { jsonOf, readConsul, readEtcd, readKubernetes, readVault } from './api-output.ts';
+import { readApollo, readNacos, unzip } from './archives.ts';
+import type { Found, FoundSetting, Remark, SourceFile } from './types.ts';
+import { SourceError } from './types.ts';
+
+export const SOURCES = ['consul', 'etcd', 'vault', 'kubernetes', 'apollo', 'nacos', 'spring', ...IMPORT_FORMATS] as const;
+export type Source = (typeof SOURCES)[number];
+
+/** Folder in which Spring looks for configuration by default. */
+const SPRING_NAMESPACE = 'config';
+
+export interface PlaceOptions extends Shape {
+  /** Namespace that all entries go into or below; null for none. */
+  readonly namespace: string | null;
+  /** Number of segments of a path that form the namespace; null to divide it as the key-value protocol of Consul does. */
+  readonly split: number | null;
+  /** Namespaces that the cluster has already. */
+  readonly existing: ReadonlySet<string>;
+  /** Namespace below which all namespaces are put. */
+  readonly prefix?: string | null | undefined;
+}
+
+export interface ConvertedEntry extends Omit<FoundSetting, 'path'> {
+  readonly namespace: string;
+  readonly key: string;
+}
+
+export interface Converted {
+  /** Namespace of a document, even if it is empty; null for other sources. */
+  readonly namespace: string | null;
+  readonly entries: readonly ConvertedEntry[];
+  readonly skipped: readonly Remark[];
+  readonly refused: readonly Remark[];
+}
+
+/**
+ * Reads files of another system and chooses namespace and key of each setting.
+ *
+ * @param files one file, or those of a folder for systems that keep many
+ * @throws SourceError when the files are not in the format of the system
+ */
+export async function convertSource(source: Source, files: readonly SourceFile[], options: PlaceOptions): Promise<Converted> {
+  const { found, namespace } = await readSource(source, files, options);
+  const named = options.namespace ?? namespace;
+  const place = { ...options, namespace: named === null ? null : joinedPath(options.prefix, named) };
+  if (named === null && (source === 'nacos' || source === 'kubernetes' || isFormat(source)))
+    throw new SourceError('it does not name a namespace: give --namespace');
+  const entries: ConvertedEntry[] = [];
+  const refused = [...found.refused];
+  const taken = new Map<string, string>();
+  for (const setting of found.settings) {
+    const placed = placeOf(setting, place);
+    const reason = typeof placed === 'string' ? placed : (namespaceFault(placed.namespace) ?? keyFault(placed.key));
+    if (typeof placed === 'string' || reason !== null) refused.push({ at: setting.at, line: setting.line, text: reason ?? '' });
+    else {
+      const name = `${placed.namespace} ${placed.key}`;
+      const other = taken.get(name);
+      taken.set(name, other ?? setting.at);
+      if (other === undefined) entries.push({ ...setting, ...placed });
+      else refused.push({ at: setting.at, text: `${other} would be the same entry, ${name}` });
+    }
+  }
+  return { namespace: isFormat(source) ? place.namespace : null, entries, skipped: found.skipped, refused };
+}
+
+export function isFormat(source: Source): source is ImportFormat {
+  return (IMPORT_FORMATS as readonly string[]).includes(source);
+}
+
+async function readSource(
+  source: Source,
+  files: readonly SourceFile[],
+  shape: Shape,
+): Promise<{ readonly found: Found; readonly namespace: string | null }> {
+  const [only] = files;
+  if (only === undefined) throw new SourceError('there is nothing in it');
+  if (isFormat(source)) return readFormat(source, only, shape);
+  return { found: readSystem(source, files, only), namespace: source === 'spring' ? SPRING_NAMESPACE : null };
+}
+
+function readSystem(source: Exclude<Source, ImportFormat>, files: readonly SourceFile[], only: SourceFile): Found {
+  switch (source) {
+    case 'consul':
+      return readConsul(jsonOf(textOf(only)));
+    case 'etcd':
+      return readEtcd(jsonOf(textOf(only)));
+    case 'kubernetes':
+      return readKubernetes(textOf(only));
+    case 'vault':
+      return files.length === 1 ? vaultFile(only) : joined(files.map(oneOfMany));
+    case 'apollo':
+      return readApollo(unzip(only));
+    case 'nacos':
+      return readNacos(unzip(only));
+    case 'spring':
+      return joined(files.map(springFile));
+  }
+}
+
+function vaultFile(file: SourceFile): Found {
+  return readVault(textOf(file), file.path.replace(/\.json$/i, ''));
+}
+
+/** Reads one secret of a folder. One that cannot be read is refused by its name, so that the others can be taken over. */
+function oneOfMany(file: SourceFile): Found {
+  try {
+    return vaultFile(file);
+  } catch (error) {
+    if (!(error instanceof SourceError)) throw error;
+    return { settings: [], skipped: [], refused: [{ at: file.path, text: error.message }] };
+  }
+}
+
+/** Keeps a file of Spring as one entry, with its comments, since Spring reads whole files. */
+function springFile({ path, bytes }: SourceFile): Found {
+  const { text, fault } = decodeText(bytes);
+  if (text === null || fault !== null) return { settings: [], skipped: [], refused: [{ at: path, text: fault ?? '' }] };
+  const note = path.includes('/')
+    ? 'its key keeps the subfolder, where Spring does not look by default: move the file to the top, or add the folder to spring.cloud.consul.config.prefixes'
+    : undefined;
+  return { settings: [{ at: path, path, value: text, type: null, note }], skipped: [], refused: [] };
+}
+
+function joined(parts: readonly Found[]): Found {
+  return {
+    settings: parts.flatMap(({ settings }) => settings),
+    skipped: parts.flatMap(({ skipped }) => skipped),
+    refused: parts.flatMap(({ refused }) => refused),
+  };
+}
+
+function textOf({ path, bytes }: SourceFile): string {
+  const { text, fault } = decodeText(bytes);
+  if (text === null) throw new SourceError(`${path} cannot be read: ${fault ?? ''}`);
+  return text;
+}
+
+async function readFormat(
+  format: ImportFormat,
+  file: SourceFile,
+  shape: Shape,
+): Promise<{ readonly found: Found; readonly namespace: string | null }> {
+  const parsed = await parseDocument(format, textOf(file), shape);
+  if (parsed.kind === 'fault') throw new SourceError(parsed.message);
+  const good = parsed.entries.filter(({ fault }) => fault === undefined);
+  // Programs that read such a document take the last of equal names.
+  const last = new Map(good.map((entry) => [entry.key, entry]));
+  const repeated = good.filter((entry) => last.get(entry.key) !== entry);
+  const found = {
+    settings: [...last.values()].map(({ key, explicitType = false, ...entry }): FoundSetting => ({
+      ...entry,
+      explicitType,
+      at: key,
+      namespace: '',
+      path: key,
+    })),
+    skipped: [
+      ...repeated.map(({ key, line }) => ({ at: key, line, text: 'it occurs more than once: the last one counts' })),
+      ...(parsed.notes ?? []).map((note) => ({ at: file.path, ...note })),
+    ],
+    refused: parsed.entries.flatMap(({ key, line, fault }) => (fault === undefined ? [] : [{ at: key, line, text: fault }])),
+  };
+  return { found, namespace: parsed.namespace ?? null };
+}
+
+/** Returns namespace and key of a setting, or why it cannot have any. */
+function placeOf(
+  setting: FoundSetting,
+  { namespace, prefix = null, split, existing }: PlaceOptions,
+): { readonly namespace: string; readonly key: string } | string {
+  const below = (inner: string): string => joinedPath(namespace ?? prefix, inner);
+  if (setting.namespace !== undefined) return { namespace: below(setting.namespace), key: setting.path };
+  if (split !== null) {
+    const segments = setting.path.split('/');
+    if (segments.length <= split) return `its path has ${segments.length} segments, and ${split} are to be the namespace: no key is left`;
+    return { namespace: below(segments.slice(0, split).join('/')), key: segments.slice(split).join('/') };
+  }
+  if (namespace !== null) return { namespace, key: setting.path };
+  const home = homeOf(setting.path, (name) => existing.has(below(name))) ?? { namespace: ROOT_NAMESPACE, key: setting.path };
+  return { namespace: prefix !== null && home.namespace === ROOT_NAMESPACE ? prefix : below(home.namespace), key: home.key };
+}
+
+function joinedPath(outer: string | null | undefined, inner: string): string {
+  return [outer ?? '', inner].filter((part) => part !== '').join('/');
+}

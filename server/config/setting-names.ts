@@ -1,0 +1,15 @@
+/** Every name that a settings file may contain. One file may serve both nodes and commands. */
+import { COMMAND } from './command-name.ts';
+import { clientTable } from './client-table.ts';
+import { nodeTable } from './node-table.ts';
+import { namesOf } from './sources.ts';
+import { upTable } from './up-table.ts';
+
+export const allSettingNames: readonly string[] = [nodeTable, clientTable, upTable].flatMap(namesOf);
+
+/** Returns who has a setting, or null if there is none of this name. */
+export function whoHas(name: string): string | null {
+  if (namesOf(nodeTable).includes(name)) return 'nodes';
+  if (namesOf(clientTable).includes(name)) return 'the commands that ask a cluster';
+  return namesOf(upTable).includes(name) ? `${COMMAND} up` : null;
+}

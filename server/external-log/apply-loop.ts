@@ -1,0 +1,83 @@
+/**
+ * Applies entries that were read and confirmed, in order and for a limited time per turn. Each transaction contains the effects and the
+ * applied position.
+ */
+import { assert } from '../../lib/kernel/assert.ts';
+import type { Applying, HoldReason } from '../node/node-groups.ts';
+import type { Applied, StateMachine } from '../state/types.ts';
+import type { LogEntry, FetchedLog } from './fetched-log.ts';
+
+/** Most entry data in one transaction. A larger entry gets its own transaction. */
+const TRANSACTION_BYTES = 64 * 1024;
+/** Time after which a turn begins no further transaction, because the thread has other work. */
+const TURN_MS_MAX = 25;
+
+export interface LogApplyLoopOptions {
+  readonly machine: StateMachine;
+  readonly log: Pick<FetchedLog, 'entries'>;
+  /** Returns monotonic time. */
+  readonly nowMs: () => number;
+  readonly applied: (result: Applied) => void;
+}
+
+export class LogApplyLoop implements Applying {
+  readonly #options: LogApplyLoopOptions;
+  readonly #holds = new Set<HoldReason>();
+  /** Called when the next empty entry has been applied; null if nobody waits for one. */
+  #marker: (() => void) | null = null;
+  /** Whether applying is paused after an empty entry, until `goOn`. */
+  #paused = false;
+  #count = 0;
+
+  constructor(options: LogApplyLoopOptions) {
+    this.#options = options;
+  }
+
+  /** Number of entries applied since the start. */
+  get count(): number {
+    return this.#count;
+  }
+
+  hold(reason: HoldReason, held: boolean): void {
+    if (held) this.#holds.add(reason);
+    else this.#holds.delete(reason);
+  }
+
+  atMarker(reached: (() => void) | null): void {
+    this.#marker = reached;
+  }
+
+  goOn(): void {
+    this.#paused = false;
+  }
+
+  /** Whether `run` would apply something. */
+  isDue(confirmedTo: number): boolean {
+    return this.#holds.size === 0 && !this.#paused && this.#options.machine.applied().index < confirmedTo;
+  }
+
+  /** Applies what is due. @param confirmedTo index of the last entry that the store has confirmed */
+  run(confirmedTo: number): void {
+    const { machine, log, nowMs } = this.#options;
+    const untilMs = nowMs() + TURN_MS_MAX;
+    while (this.isDue(confirmedTo) && nowMs() < untilMs) {
+      const from = machine.applied().index + 1;
+      const entries = log.entries(from, confirmedTo, TRANSACTION_BYTES);
+      assert(entries[0]?.index === from, () => `entry ${from} was confirmed, and is not at hand`);
+      this.#apply(entries);
+    }
+  }
+
+  #apply(entries: readonly LogEntry[]): void {
+    const marker = this.#marker;
+    const at = marker === null ? -1 : entries.findIndex(({ data }) => data.byteLength === 0);
+    const batch = at === -1 ? entries : entries.slice(0, at + 1);
+    const results = this.#options.machine.apply(batch.map((entry) => ({ entry })));
+    this.#count += batch.length;
+    for (const result of results) this.#options.applied(result);
+    if (at === -1 || marker === null) return;
+    this.#marker = null;
+    this.#paused = true;
+    marker();
+  }
+}

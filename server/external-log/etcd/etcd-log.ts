@@ -1,0 +1,305 @@
+/**
+ * Keeps the log of a cluster in etcd 3.4 or later. Keys below `confman/NAME/`:
+ *
+ *     log    identity                                at       term and index of the last entry, which every append compares
+ *     end    the last record, without its body       r/LAST   each record, by its last index
+ *     c/ID   cards of snapshots                      s/ID/PART   parts of snapshots           n/NODE   cards of nodes
+ *
+ * Neither watches nor leases are used.
+ */
+import type { LogStore } from '../../../lib/contract/cluster.ts';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import { encodeRecord } from '../record.ts';
+import {
+  type Append,
+  type LogHead,
+  type LogIdentity,
+  type LogRecord,
+  type NodeDescriptor,
+  type NodeSeen,
+  type ExternalLog,
+  type SnapshotDescriptor,
+  type SnapshotSeen,
+  StoreUnreachableError,
+} from '../types.ts';
+import { type Change, EtcdClient, type EtcdOptions } from './etcd-client.ts';
+import { RefusedCallError, STATUS, UnansweredCallError } from './grpc.ts';
+
+export interface EtcdLogOptions extends EtcdOptions {
+  /** Name of the cluster. One etcd may keep the logs of several. */
+  readonly name: string;
+  readonly wallMs: () => number;
+}
+
+/** Head of a record: a line of JSON before the body. */
+interface RecordHead {
+  readonly first: number;
+  readonly last: number;
+  readonly term: number;
+  readonly writer: string;
+  /** Total size of all bodies up to this record, trimmed ones included. */
+  readonly total: number;
+}
+
+const INDEX_DIGITS = 14;
+const LINE_END = 0x0a;
+
+function keyOf(index: number): string {
+  return index.toString(16).padStart(INDEX_DIGITS, '0');
+}
+
+function nameOf({ term, index }: LogPosition): string {
+  return `${term}:${index}`;
+}
+
+export class EtcdLog implements ExternalLog {
+  /** Largest record. By default etcd accepts requests of up to 1.5 MiB. */
+  readonly recordBytesMax = 1_400 * 1024;
+  readonly #client: EtcdClient;
+  readonly #prefix: string;
+  readonly #wallMs: () => number;
+  /** Head of the last record that this process has appended. */
+  #last: RecordHead | null = null;
+  /** Why etcd refused the last renewal of this node's card. An idle node learns of a full quota or a lost permission by that. */
+  #refusal: string | undefined;
+
+  constructor({ name, wallMs, ...options }: EtcdLogOptions) {
+    this.#prefix = `confman/${name}/`;
+    this.#client = new EtcdClient(options, `${this.#prefix}at`);
+    this.#wallMs = wallMs;
+  }
+
+  async #ask<T>(question: (client: EtcdClient) => Promise<T>): Promise<T> {
+    try {
+      return await question(this.#client);
+    } catch (error) {
+      if (error instanceof RefusedCallError || error instanceof UnansweredCallError)
+        throw new StoreUnreachableError(error.message, { cause: error });
+      throw error;
+    }
+  }
+
+  // ------------------------------------------------------------------------------------------------------- the log
+
+  async identity(): Promise<LogIdentity | null> {
+    const value = await this.#ask((client) => client.get(`${this.#prefix}log`));
+    return value === null ? null : (JSON.parse(value.toString()) as LogIdentity);
+  }
+
+  async create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'> {
+    // A read tries every member, so the transaction goes to one that responds.
+    if ((await this.identity()) !== null) return 'exists';
+    const first = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
+    const isMade = await this.#ask((client) =>
+      client.change(
+        [{ key: `${this.#prefix}log`, there: false }],
+        [{ put: `${this.#prefix}log`, value: JSON.stringify(identity) }, ...this.#writing(first, first.body.byteLength)],
+      ),
+    );
+    return isMade ? 'created' : 'exists';
+  }
+
+  #writing({ body, ...rest }: LogRecord, total: number): readonly Change[] {
+    const head = JSON.stringify({ ...rest, total } satisfies RecordHead);
+    return [
+      { put: `${this.#prefix}r/${keyOf(rest.last)}`, value: Buffer.concat([Buffer.from(`${head}\n`), body]) },
+      { put: `${this.#prefix}end`, value: head },
+      { put: `${this.#prefix}at`, value: nameOf({ term: rest.term, index: rest.last }) },
+    ];
+  }
+
+  async #end(): Promise<RecordHead> {
+    const value = await this.#client.get(`${this.#prefix}end`);
+    if (value === null) throw new StoreUnreachableError('there is no log here');
+    return JSON.parse(value.toString()) as RecordHead;
+  }
+
+  async head(): Promise<LogHead> {
+    const { term, last, writer } = await this.#ask(() => this.#end());
+    // `epoch` never changes: whichever member answers has everything that was acknowledged.
+    return { term, index: last, writer, epoch: 0, refusal: this.#refusal };
+  }
+
+  async append(after: LogPosition, record: LogRecord): Promise<Append> {
+    const { byteLength } = record.body;
+    if (byteLength > this.recordBytesMax) return { kind: 'refused', code: 'too-large', detail: `${byteLength} bytes` };
+    try {
+      const end = this.#last !== null && endsAt(this.#last, after) ? this.#last : await this.#end();
+      if (!endsAt(end, after)) return { kind: 'moved' };
+      const total = end.total + byteLength;
+      if (!(await this.#client.change([{ key: `${this.#prefix}at`, is: nameOf(after) }], this.#writing(record, total))))
+        return { kind: 'moved' };
+      const { first, last, term, writer } = record;
+      this.#last = { first, last, term, writer, total };
+      return { kind: 'appended' };
+    } catch (error) {
+      const outcome = failed(error);
+      if (outcome.kind !== 'refused' || outcome.code !== 'full') return outcome;
+      // etcd may apply the transaction that exceeds its quota, and still return the error.
+      const end = await this.#end().catch(() => null);
+      return end !== null && endsAt(end, after) ? outcome : { kind: 'unknown', detail: outcome.detail };
+    }
+  }
+
+  async #records(from: number, limit: number): Promise<readonly { readonly head: RecordHead; readonly body: Buffer }[]> {
+    const found = await this.#ask((client) => client.range({ key: `${this.#prefix}r/${keyOf(from)}`, end: `${this.#prefix}r0`, limit }));
+    return found.map(({ value }) => {
+      const end = value.indexOf(LINE_END);
+      return { head: JSON.parse(value.subarray(0, end).toString()) as RecordHead, body: value.subarray(end + 1) };
+    });
+  }
+
+  async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
+    const found = await this.#records(from, recordsMax);
+    return found.map(({ head: { first, last, term, writer }, body }) => ({ first, last, term, writer, body }));
+  }
+
+  async bytesBehind(index: number): Promise<number> {
+    const end = await this.#ask(() => this.#end());
+    if (index >= end.last) return 0;
+    const [next] = await this.#records(index + 1, 1);
+    if (next === undefined) return 0;
+    // The next record may contain the entry at `index`. Then it is not counted.
+    return end.total - next.head.total + (next.head.first > index ? next.body.byteLength : 0);
+  }
+
+  async trim(snapshot: string): Promise<void> {
+    const [card, end] = [await this.#ask((client) => client.get(`${this.#prefix}c/${snapshot}`)), await this.#ask(() => this.#end())];
+    if (card === null) return;
+    const { position } = JSON.parse(card.toString()) as SnapshotDescriptor;
+    const last = Math.min(position.index, end.last - 1);
+    await this.#ask((client) =>
+      client.change(
+        // Checks that snapshot and log are still there: etcd may have been restored from a backup since they were read.
+        [
+          { key: `${this.#prefix}c/${snapshot}`, there: true },
+          { key: `${this.#prefix}r/${keyOf(end.last)}`, there: true },
+        ],
+        [{ remove: `${this.#prefix}r/`, end: `${this.#prefix}r/${keyOf(last + 1)}` }],
+      ),
+    );
+  }
+
+  // ------------------------------------------------------------------------------------------------------- snapshots
+
+  #partKey(snapshot: string, part: number): string {
+    return `${this.#prefix}s/${snapshot}/${keyOf(part)}`;
+  }
+
+  /** Removes the parts of interrupted uploads. If one is still running, `putSnapshot` refuses its card. */
+  async #dropStrayParts(): Promise<void> {
+    const folder = `${this.#prefix}s/`;
+    const parts = await this.#ask((client) => client.range({ key: folder, end: `${this.#prefix}s0`, keysOnly: true }));
+    for (const id of new Set(parts.map(({ key }) => key.slice(folder.length, key.lastIndexOf('/')))))
+      await this.#ask((client) =>
+        client.change([{ key: `${this.#prefix}c/${id}`, there: false }], [{ remove: `${folder}${id}/`, end: `${folder}${id}0` }]),
+      );
+  }
+
+  async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
+    if (part === 0) await this.#dropStrayParts();
+    await this.#ask((client) => client.change([], [{ put: this.#partKey(snapshot, part), value: bytes }]));
+  }
+
+  part(snapshot: string, part: number): Promise<Uint8Array | null> {
+    return this.#ask((client) => client.get(this.#partKey(snapshot, part)));
+  }
+
+  async putSnapshot(card: SnapshotDescriptor): Promise<boolean> {
+    const { id, position, parts } = card;
+    const [record] = await this.#records(position.index, 1);
+    if (record === undefined || record.head.first > position.index || record.head.term !== position.term) return false;
+    const found = await this.#ask((client) =>
+      client.range({ key: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0`, keysOnly: true }),
+    );
+    if (found.length !== parts) return false;
+    return this.#ask((client) =>
+      client.change(
+        [
+          { key: `${this.#prefix}r/${keyOf(record.head.last)}`, there: true },
+          { key: this.#partKey(id, 0), there: true },
+        ],
+        [{ put: `${this.#prefix}c/${id}`, value: JSON.stringify({ ...card, madeMs: this.#wallMs() }) }],
+      ),
+    );
+  }
+
+  async snapshots(): Promise<readonly SnapshotSeen[]> {
+    const found = await this.#cards<SnapshotDescriptor & { readonly madeMs: number }>('c');
+    return found
+      .map(({ madeMs, ...card }) => ({ ...card, ageMs: this.#since(madeMs) }))
+      .toSorted((a, b) => a.position.index - b.position.index);
+  }
+
+  async dropSnapshot(id: string): Promise<void> {
+    await this.#ask((client) =>
+      client.change([], [{ remove: `${this.#prefix}c/${id}` }, { remove: `${this.#prefix}s/${id}/`, end: `${this.#prefix}s/${id}0` }]),
+    );
+  }
+
+  // ------------------------------------------------------------------------------------------------------- nodes
+
+  /** Age of a card by the clocks of the nodes, because etcd has no clock to ask. */
+  #since(wallMs: number): number {
+    return Math.max(0, this.#wallMs() - wallMs);
+  }
+
+  async #cards<T>(kind: 'c' | 'n'): Promise<readonly T[]> {
+    const found = await this.#ask((client) => client.range({ key: `${this.#prefix}${kind}/`, end: `${this.#prefix}${kind}0` }));
+    return found.map(({ value }) => JSON.parse(value.toString()) as T);
+  }
+
+  async facts(): Promise<LogStore> {
+    const { version, members } = await this.#ask((client) => client.facts());
+    const [[first], snapshots] = [await this.#records(0, 1), await this.snapshots()];
+    return {
+      name: `etcd ${version}`,
+      replicated: (members ?? 0) > 1,
+      ...(members === null ? { membersHidden: true } : {}),
+      from: first?.head.first ?? 0,
+      snapshotIndex: snapshots.at(-1)?.position.index ?? null,
+    };
+  }
+
+  async announce(card: NodeDescriptor): Promise<void> {
+    const value = JSON.stringify({ ...card, seenMs: this.#wallMs() });
+    await this.#ask(async (client) => {
+      try {
+        await client.change([], [{ put: `${this.#prefix}n/${card.name}`, value }]);
+        this.#refusal = undefined;
+      } catch (error) {
+        const outcome = failed(error);
+        if (outcome.kind === 'refused') this.#refusal = outcome.detail;
+        throw error;
+      }
+    });
+  }
+
+  async nodes(): Promise<readonly NodeSeen[]> {
+    const found = await this.#cards<NodeDescriptor & { readonly seenMs: number }>('n');
+    return found.map(({ seenMs, ...card }) => ({ ...card, ageMs: this.#since(seenMs) }));
+  }
+
+  async forget(name: string): Promise<void> {
+    await this.#ask((client) => client.change([], [{ remove: `${this.#prefix}n/${name}` }]));
+  }
+
+  async close(): Promise<void> {
+    this.#client.close();
+  }
+}
+
+function endsAt({ last, term }: RecordHead, { index, term: expected }: LogPosition): boolean {
+  return last === index && term === expected;
+}
+
+/** Converts the error of an append into its outcome. */
+function failed(error: unknown): Append {
+  const detail = error instanceof Error ? error.message : String(error);
+  if (!(error instanceof RefusedCallError)) return { kind: 'unknown', detail };
+  if (/request is too large|larger than max/.test(detail)) return { kind: 'refused', code: 'too-large', detail };
+  if (error.status === STATUS.permissionDenied || error.status === STATUS.invalidArgument)
+    return { kind: 'refused', code: 'forbidden', detail };
+  if (error.status === STATUS.resourceExhausted && detail.includes('space')) return { kind: 'refused', code: 'full', detail };
+  return { kind: 'unknown', detail };
+}

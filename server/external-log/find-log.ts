@@ -1,0 +1,120 @@
+/** Finds the log that belongs to a node's state. Until then the store is treated as unreachable. */
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import type { OpenedState, StateStorage } from '../node/snapshots/state-storage.ts';
+import type { Logger } from '../node/runtime.ts';
+import { StateCorruptionError } from '../state/errors.ts';
+import type { StateMachine } from '../state/types.ts';
+import type { StoreHealth } from './store-health.ts';
+import { type LogIdentity, type ExternalLog, StoreUnreachableError } from './types.ts';
+
+/** Time between two attempts to find the log. */
+const LOOK_MS = 500;
+
+export interface FinderOptions {
+  readonly store: ExternalLog;
+  readonly health: StoreHealth;
+  readonly logger: Logger;
+  readonly pause: (ms: number) => Promise<void>;
+  readonly signal: AbortSignal;
+  /** Called when `detail` has changed. */
+  readonly changed: () => void;
+}
+
+export class LogFinder {
+  readonly #options: FinderOptions;
+  /** The store. Its calls fail as unanswered until the log is found. */
+  readonly store: ExternalLog;
+  #detail = 'the store has not responded yet';
+
+  constructor(options: FinderOptions) {
+    this.#options = options;
+    this.store = onceFound(options, () => this.#detail);
+  }
+
+  /** What the node is waiting for, in words; empty if nothing. */
+  get detail(): string {
+    return this.#detail;
+  }
+
+  /**
+   * Waits for the log that belongs to the state. A node without a state accepts any log. A node never creates one.
+   *
+   * @returns null if the node stops first
+   */
+  async find(state: OpenedState | null): Promise<LogIdentity | null> {
+    const { pause, signal, changed, logger } = this.#options;
+    while (!signal.aborted) {
+      const before = this.#detail;
+      const identity = await this.#look(state);
+      if (identity !== null) {
+        this.#detail = '';
+        return identity;
+      }
+      if (this.#detail !== before) {
+        logger('warn', 'log-awaited', { detail: this.#detail });
+        changed();
+      }
+      await pause(LOOK_MS);
+    }
+    return null;
+  }
+
+  async #look(state: OpenedState | null): Promise<LogIdentity | null> {
+    try {
+      const identity = await this.#options.store.identity();
+      if (identity !== null && (state === null || isLogOf(identity, state.machine))) return identity;
+      this.#detail =
+        identity === null
+          ? 'the store responds, but has no log of this cluster: create it with "confman log create"'
+          : `the store has the log of another cluster than the data directory, which is of ${state?.machine.identity.clusterId}`;
+    } catch (error) {
+      if (!(error instanceof StoreUnreachableError)) throw error;
+      this.#detail = `the store cannot be reached: ${error.message}`;
+    }
+    return null;
+  }
+}
+
+/** Opens the state on this disk; null if there is none. A damaged state is set aside, because the log has everything that it held. */
+export function openState(storage: StateStorage, logger: Logger): OpenedState | null {
+  try {
+    return storage.open(DEFAULT_GROUP);
+  } catch (error) {
+    if (!(error instanceof StateCorruptionError)) throw error;
+    logger('error', 'state-set-aside', { group: DEFAULT_GROUP, reason: error.message });
+    storage.setAside(DEFAULT_GROUP, { code: 'state-set-aside', text: error.message, applied: null });
+    return null;
+  }
+}
+
+/** Wraps the store. Calls fail as unanswered while the node is waiting for something. */
+function onceFound({ store, health }: FinderOptions, awaited: () => string): ExternalLog {
+  const found = <T>(ask: () => Promise<T>): Promise<T> => {
+    const detail = awaited();
+    return detail === '' ? ask() : Promise.reject(new StoreUnreachableError(detail));
+  };
+  return {
+    recordBytesMax: store.recordBytesMax,
+    identity: () => store.identity(),
+    create: (identity, anchor) => store.create(identity, anchor),
+    head: () => health.head(found(() => store.head())),
+    append: (after, record) => health.append(record.first, store.append(after, record)),
+    read: (from, recordsMax) => found(() => store.read(from, recordsMax)),
+    bytesBehind: (index) => found(() => store.bytesBehind(index)),
+    trim: (snapshot) => found(() => store.trim(snapshot)),
+    putPart: (snapshot, part, bytes) => found(() => store.putPart(snapshot, part, bytes)),
+    part: (snapshot, part) => found(() => store.part(snapshot, part)),
+    putSnapshot: (card) => found(() => store.putSnapshot(card)),
+    snapshots: () => found(() => store.snapshots()),
+    dropSnapshot: (id) => found(() => store.dropSnapshot(id)),
+    facts: () => found(() => store.facts()),
+    announce: (card) => found(() => store.announce(card)),
+    nodes: () => found(() => store.nodes()),
+    forget: (name) => found(() => store.forget(name)),
+    close: () => store.close(),
+  };
+}
+
+function isLogOf({ clusterId, lineages }: LogIdentity, { identity }: StateMachine): boolean {
+  return identity.clusterId === clusterId && identity.lineages.at(-1)?.id === lineages.at(-1)?.id;
+}

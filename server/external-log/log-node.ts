@@ -1,0 +1,393 @@
+/**
+ * One node of a cluster with a shared log: finds the log, opens or makes the state, and serves. Clock, disk and network come in through the
+ * options, so that the simulator can run this class too.
+ */
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
+import type { ClockValue } from '../clock/hlc.ts';
+import type { HealthCheck, LabState, MemberChange, RelayOutcome, RelayRequest } from '../engine/types.ts';
+import { Checkpointer } from '../node/snapshots/checkpoints.ts';
+import { Comparisons } from '../node/snapshots/comparisons.ts';
+import type { AsideNote, OpenedState } from '../node/snapshots/state-storage.ts';
+import { packEnvelope } from '../node/envelope.ts';
+import { Forwarder } from '../node/forwarding.ts';
+import { Lab } from '../node/lab.ts';
+import { Lateness } from '../node/lateness.ts';
+import { commonToMembers } from '../node/levels.ts';
+import { Maintenance } from '../node/maintenance.ts';
+import { NodeClock } from '../node/node-clock.ts';
+import type { NodeServices } from '../node/node-services.ts';
+import { peerId } from '../node/peer-name.ts';
+import type { Proposal } from '../node/proposal-queue.ts';
+import type { ReadQuestion } from '../node/read-index-queue.ts';
+import { relayTo } from '../node/relay.ts';
+import { Stamper } from '../node/stamper.ts';
+import { runTicks } from '../node/tick-loop.ts';
+import type { PeerTransport } from '../peers/types.ts';
+import { StateCorruptionError } from '../state/errors.ts';
+import { LogFinder, openState } from './find-log.ts';
+import { checkSetAsideState, makeFirstState } from './first-state.ts';
+import { LogGroup } from './log-group.ts';
+import { LogReplica } from './log-replica.ts';
+import { LogReports } from './log-reports.ts';
+import { METHOD_TAKE_OVER, Neighbours } from './neighbours.ts';
+import type { LogNodeOptions } from './node-options.ts';
+import { peerHandlers } from './peer-handlers.ts';
+import { RecordError } from './record.ts';
+import { SNAPSHOT_LIMITS, Snapshots } from './snapshots.ts';
+import { StoreHealth } from './store-health.ts';
+import { LOG_BEGINNING } from './types.ts';
+
+const TRANSFER_LOOK_MS = 20;
+
+export class LogNode implements NodeServices {
+  readonly #options: LogNodeOptions;
+  readonly #clock: NodeClock;
+  readonly #transport: PeerTransport;
+  readonly #neighbours: Neighbours;
+  readonly #forwarder: Forwarder;
+  readonly #lab = new Lab();
+  readonly #lateness = new Lateness();
+  readonly #stop = new AbortController();
+  readonly #finder: LogFinder;
+  readonly #group: LogGroup;
+  readonly #checkpointer: Checkpointer;
+  readonly #comparisons: Comparisons | null;
+  readonly #maintenance: Maintenance;
+  readonly snapshots: Snapshots;
+  readonly #reports: LogReports;
+  #isClosed = false;
+
+  constructor(options: LogNodeOptions) {
+    this.#options = options;
+    const { runtime, store, logger, name, peerAddress: peer, url, comparing, seedKeyHash } = options;
+    this.#clock = new NodeClock(options.clockStore, () => this.wallMs());
+    const incarnation = options.drawId();
+    this.#transport = options.createTransport(
+      peerHandlers({
+        options,
+        incarnation,
+        node: this,
+        clock: this.#clock,
+        replica: () => this.replica,
+        report: () => this.#reports.own(),
+        comparisons: () => this.#comparisons,
+        neighbours: () => this.#neighbours,
+      }),
+    );
+    const health = new StoreHealth(() => runtime.nowMs(), logger);
+    this.#finder = new LogFinder({
+      store,
+      health,
+      logger,
+      signal: this.#stop.signal,
+      pause: (ms) => this.#pause(ms),
+      changed: () => options.observer.published(DEFAULT_GROUP),
+    });
+    this.#neighbours = new Neighbours({
+      card: { name, incarnation, peer, url },
+      store: this.#finder.store,
+      transport: this.#transport,
+      runtime,
+      logger,
+      changed: () => options.observer.membersChanged(),
+    });
+    this.#group = new LogGroup({
+      completeness: options.completeness,
+      neighbours: this.#neighbours,
+      logger,
+      renew: (reason) => this.#beginAnew('state-set-aside', reason),
+    });
+    this.#forwarder = new Forwarder(
+      this.#transport,
+      runtime,
+      (_group, proposal) => this.replica?.refused(proposal),
+      (writer) => ({ node: writer, url: this.#neighbours.members.find((member) => member.name === writer)?.url ?? '' }),
+    );
+    this.#checkpointer = new Checkpointer({
+      limits: options.checkpoints,
+      backgroundCheckpoint: options.backgroundCheckpoint,
+      logger,
+      completed: (_group, index) => this.#group.isDurable(index),
+      resume: (_group, run) => {
+        this.#guard(run);
+        this.#group.wake();
+      },
+    });
+    const parts = { self: name, host: this.#group, transport: this.#transport, runtime, logger };
+    this.#comparisons = comparing === undefined ? null : new Comparisons({ ...parts, ...comparing });
+    this.snapshots = new Snapshots({
+      ...options,
+      self: peerId(name, incarnation),
+      store: this.#finder.store,
+      limits: options.snapshots ?? SNAPSHOT_LIMITS,
+      machine: () => (this.#group.leads(DEFAULT_GROUP) ? this.#group.machine(DEFAULT_GROUP) : null),
+      compareNow: () => this.#comparisons?.soon(DEFAULT_GROUP, 0) === true,
+      proposeMarker: () => void this.#group.proposeMarker(DEFAULT_GROUP),
+      verdict: () => this.#comparisons?.verdict(DEFAULT_GROUP) ?? null,
+      members: () => (this.#neighbours.areAllKnown ? this.#neighbours.members : []),
+    });
+    this.#reports = new LogReports({
+      options,
+      store: this.#finder.store,
+      health,
+      neighbours: this.#neighbours,
+      group: this.#group,
+      transport: this.#transport,
+      clockAheadMs: () => this.#clock.aheadMs,
+      comparisons: this.#comparisons,
+      awaited: () => this.#finder.detail,
+    });
+    this.#maintenance = new Maintenance({
+      groups: this.#group,
+      runtime,
+      group: DEFAULT_GROUP,
+      seedKeyHash,
+      retention: options.retention,
+      encryption: options.encryption,
+      commonLevel: () => commonToMembers(name, this.#neighbours.members, this.#transport),
+      logger,
+    });
+  }
+
+  get transport(): PeerTransport {
+    return this.#transport;
+  }
+
+  /** Groups of this node, for maintenance, comparisons and backups. */
+  get group(): LogGroup {
+    return this.#group;
+  }
+
+  get replica(): LogReplica | null {
+    return this.#group.replica;
+  }
+
+  /** Recent past of this node's replica; null if the group does not exist here. */
+  journal(group: string): ReplicaJournal | null {
+    return this.#group.of(group) === null ? null : this.#reports.journal.report();
+  }
+
+  wallMs(): number {
+    return this.#options.runtime.wallMs() + this.#lab.state.clockOffsetMs;
+  }
+
+  // ------------------------------------------------------------------------------------------------------- a life
+
+  /** Listens to peers, finds the log and serves. Resolves when the node serves, or when it was stopped first. */
+  async start(): Promise<void> {
+    const { storage, logger, completeness } = this.#options;
+    await this.#transport.start();
+    if (this.#stop.signal.aborted) return;
+    const state = openState(storage, logger);
+    const finding = this.#finder.find(state);
+    // An existing state can be read even if the store does not answer.
+    if (state !== null) this.#serve(state);
+    const identity = await finding;
+    if (identity === null || state !== null) return;
+    completeness.mark(false);
+    const parts = { ...this.#options, store: this.#finder.store, signal: this.#stop.signal, pause: (ms: number) => this.#pause(ms) };
+    const first = await makeFirstState(identity, parts);
+    if (first === null) return;
+    checkSetAsideState(storage, first.machine, logger);
+    this.#serve(first);
+  }
+
+  #pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.#options.runtime.after(ms, resolve);
+    });
+  }
+
+  #serve(state: OpenedState): void {
+    const { name, runtime, disk, logger, observer } = this.#options;
+    const replica = new LogReplica({
+      self: name,
+      runtime: { ...runtime, wallMs: () => this.wallMs() },
+      store: this.#finder.store,
+      state,
+      stamper: new Stamper(this.#clock.hybrid, this.#clock.reserve, name),
+      storageFull: () => disk().full,
+      logger,
+      guard: (run) => this.#guard(run),
+      callbacks: {
+        published: () => observer.published(DEFAULT_GROUP),
+        roleChanged: () => runtime.defer(() => this.#maintenance.roleChanged()),
+        appended: (position) => this.#neighbours.grown(position),
+        forward: (writer, proposals) => this.#forwarder.forward(DEFAULT_GROUP, writer, proposals),
+        awayMs: (node) => this.#neighbours.awayMs(node),
+        isFirst: () => this.#neighbours.isFirst(),
+        furthestPeer: () => this.#neighbours.furthest(),
+        trimmed: (logFrom) =>
+          this.#beginAnew(
+            'fell-behind',
+            `the log begins at ${logFrom}, and this node had read it up to ${this.replica?.position.index} only`,
+          ),
+        parted: (detail) => this.#parted(detail),
+      },
+    });
+    this.#group.replica = replica;
+    replica.applying.hold('lab', this.#lab.state.holdApply);
+    this.#reports.begin(state.machine.identity);
+    logger('info', 'log-opened', { cluster: state.machine.identity.clusterId, applied: replica.position.index });
+    this.#transport.reconnect();
+    observer.reopened(DEFAULT_GROUP, state);
+    observer.membersChanged();
+    observer.published(DEFAULT_GROUP);
+    runTicks({ runtime, tickMs: this.#options.tickMs, signal: this.#stop.signal }, (_ticks, lateMs) => {
+      this.#lateness.add(lateMs);
+      this.#guard(() => this.#tick());
+    });
+  }
+
+  #tick(): void {
+    const { replica } = this.#group;
+    if (replica === null) return;
+    replica.tick();
+    this.#neighbours.tick();
+    if (replica.writes && this.#options.disk().full) this.#neighbours.offerWriting();
+    this.#reports.tick();
+    this.#maintenance.tick();
+    this.snapshots.tick();
+    this.#comparisons?.tick();
+    if (this.#group.noteLevel()) this.#options.observer.published(DEFAULT_GROUP);
+    const { serving, machine, applying } = replica;
+    this.#checkpointer.run({ group: DEFAULT_GROUP, serving, machine, applying }, this.#options.runtime.nowMs());
+  }
+
+  /**
+   * Runs work of the replica. Damage takes the replica out of service. Any other error ends the process, because its memory cannot be
+   * trusted.
+   */
+  #guard(run: () => void): void {
+    try {
+      run();
+    } catch (error) {
+      if (error instanceof StateCorruptionError) this.#group.quarantine(DEFAULT_GROUP, error.message);
+      else if (error instanceof RecordError) this.#group.leaveService(error.message);
+      else this.#options.observer.fatal('the replica cannot go on', error instanceof Error ? error : new Error(String(error)));
+    }
+  }
+
+  /** Begins anew with another state, because this one holds entries that the store has lost and replaced by others. */
+  #parted(detail: string): void {
+    const { replica } = this.#group;
+    if (replica === null) return;
+    const { term, index } = replica.machine.applied();
+    this.#options.logger('error', 'writes-lost', { group: DEFAULT_GROUP, applied: `${term}:${index}`, detail });
+    this.#beginAnew(
+      'writes-lost',
+      `the store has lost entries that this node had applied, up to ${term}:${index}, and others were written since: ${detail}`,
+    );
+  }
+
+  #beginAnew(code: AsideNote['code'], reason: string): void {
+    const { replica } = this;
+    if (replica === null) return;
+    const applied = replica.machine.applied();
+    replica.leaveService('joining', reason);
+    this.#close(replica);
+    this.#options.storage.setAside(DEFAULT_GROUP, { code, text: reason, applied });
+    this.#options.observer.beginAnew(reason);
+  }
+
+  /** Lets another node write, within `graceMs`, then stops everything except the store, which belongs to the caller. */
+  async stop(graceMs: number): Promise<void> {
+    if (this.#stop.signal.aborted) return;
+    const [next] = this.#neighbours.connected;
+    if (next !== undefined && this.#group.leads(DEFAULT_GROUP)) await this.transfer(DEFAULT_GROUP, next, graceMs);
+    this.#stop.abort();
+    const { replica } = this.#group;
+    if (replica !== null) {
+      replica.leaveService('stopping', 'the node stops');
+      // A checkpoint of a damaged state may fail.
+      if (!this.#isClosed && this.#group.quarantineReason() === null) replica.machine.checkpoint();
+      this.#close(replica);
+      await this.#neighbours.withdraw();
+    }
+    await this.#transport.stop();
+  }
+
+  #close({ machine }: LogReplica): void {
+    if (!this.#isClosed) machine.close();
+    this.#isClosed = true;
+  }
+
+  // ------------------------------------------------------------------------------------------------------- services
+
+  view(group: string): ReturnType<NodeServices['view']> {
+    return this.#group.view(group);
+  }
+
+  heardClock(value: ClockValue): void {
+    this.#clock.heard(value);
+  }
+
+  propose(group: string, proposal: Proposal): void {
+    const replica = this.#group.of(group);
+    if (replica === null) proposal.settle({ kind: 'refused', code: 'not-ready' });
+    else replica.propose(proposal);
+  }
+
+  readIndex(group: string, question: ReadQuestion): void {
+    const replica = this.#group.of(group);
+    if (replica === null) question.settle({ kind: 'no-leader' });
+    else replica.readIndex(question);
+  }
+
+  status(): Promise<ClusterStatus> {
+    return this.#reports.status();
+  }
+
+  health(): Promise<readonly HealthCheck[]> {
+    return Promise.resolve(this.#reports.health());
+  }
+
+  metrics(): string {
+    return this.#reports.metrics({
+      checkpoints: this.#checkpointer.completed,
+      snapshots: this.snapshots.made,
+      loopLatenessMs: this.#lateness.quantiles(),
+      clockIgnored: this.#clock.ignored,
+      comparisons: this.#comparisons,
+    });
+  }
+
+  relay(node: string, request: RelayRequest, timeoutMs: number): Promise<RelayOutcome> {
+    const { name: self, relayServer: server } = this.#options;
+    return relayTo({ self, members: this.#neighbours.members, transport: this.#transport, server }, node, request, timeoutMs);
+  }
+
+  /** Asks a node to write, and waits until the log shows that it does. */
+  async transfer(group: string, node: string, timeoutMs: number): ReturnType<NodeServices['transfer']> {
+    const { name: self, runtime } = this.#options;
+    const replica = this.#group.of(group);
+    if (replica === null) return { kind: 'no-leader' };
+    if (!this.#neighbours.members.some(({ name }) => name === node)) return { kind: 'not-a-voter' };
+    const untilMs = runtime.nowMs() + timeoutMs;
+    if (node === self) replica.takeOver();
+    else await this.#transport.request(node, METHOD_TAKE_OVER, packEnvelope({}), { timeoutMs }).catch(() => null);
+    while (runtime.nowMs() < untilMs && replica.serving) {
+      if (replica.writer === node && replica.writes === (node === self)) return { kind: 'done' };
+      await this.#pause(TRANSFER_LOOK_MS);
+    }
+    return { kind: 'timeout' };
+  }
+
+  changeMembers(change: MemberChange): ReturnType<NodeServices['changeMembers']> {
+    return this.#neighbours.change(change, this.#group.machine(DEFAULT_GROUP)?.applied() ?? LOG_BEGINNING);
+  }
+
+  labState(): LabState {
+    return this.#lab.state;
+  }
+
+  labSet(change: Partial<LabState>): LabState {
+    return this.#lab.set(change, this.#group, this.#transport);
+  }
+
+  damaged(group: string, detail: string): void {
+    this.#group.quarantine(group, detail);
+  }
+}

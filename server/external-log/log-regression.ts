@@ -1,0 +1,35 @@
+/**
+ * Decides whether the store still has everything that this node has read. Entries may be lost by a failover, or when an older dump is
+ * restored.
+ */
+import type { LogPosition } from '../../lib/contract/model.ts';
+import type { FetchedLog } from './fetched-log.ts';
+
+export type HeadVerdict =
+  /** The store has everything that was read here when the question was asked. */
+  | 'holds'
+  /** The store has more than was read here. Whether it continues the same history shows when it is read. */
+  | 'ahead'
+  /** The store lacks the newest entries, and nobody has written since. */
+  | 'went-back'
+  /** The store lacks so many entries that nobody can tell whether it has the same history. */
+  | 'out-of-sight'
+  /** The store has another entry in a place where this node has read one. */
+  | 'parted'
+  /** Too much was read meanwhile to decide, so the question has to be asked again. */
+  | 'unclear';
+
+/**
+ * Judges the end of the store's log.
+ *
+ * @param askedAt position that this node had read when it asked. An end before it means that entries are missing
+ * @param head last entry of the store
+ */
+export function checkHead(log: Pick<FetchedLog, 'position' | 'termAt'>, askedAt: LogPosition, head: LogPosition): HeadVerdict {
+  if (head.index > log.position.index) return 'ahead';
+  const askedIndex = Math.min(askedAt.index, log.position.index);
+  const term = log.termAt(head.index);
+  if (term === null) return 'out-of-sight';
+  if (term !== head.term) return head.index <= askedIndex ? 'parted' : 'unclear';
+  return head.index < askedIndex ? 'went-back' : 'holds';
+}

@@ -1,0 +1,177 @@
+import { describe, expect, test } from 'vitest';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import { HybridClock } from '../clock/hlc.ts';
+import type { ProposeOutcome } from '../engine/types.ts';
+import { ClockReserve } from '../node/clock-reserve.ts';
+import type { Runtime } from '../node/runtime.ts';
+import { Stamper } from '../node/stamper.ts';
+import { encodeCommand } from '../state/codec.ts';
+import { SqliteStateMachine } from '../state/sqlite-state-machine.ts';
+import { LogReplica } from './log-replica.ts';
+import { MemoryLog } from './memory-log.ts';
+import { encodeRecord } from './record.ts';
+import type { Append, ExternalLog } from './types.ts';
+
+const BEGINNING = { term: 1, index: 1 };
+const identity = { clusterId: 'c0c0c0c0', lineages: [{ id: '11110000', forkIndex: null }], level: 1 };
+const nobody = { voters: [], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
+const command = encodeCommand({
+  level: 1,
+  actor: { keyId: 'k', name: 'k' },
+  requestId: 'r',
+  idempotency: null,
+  body: { type: 'put-namespace', namespace: 'app', description: null, owner: null },
+});
+
+/** Makes a replica, and runs its deferred work and the store's answers until nothing is left. Timers never fire. */
+async function replicaOver(
+  store: Partial<ExternalLog>,
+  furthest = { term: 0, index: 0 },
+  clock = { ms: 0 },
+): Promise<{ readonly replica: LogReplica; readonly log: MemoryLog; settle(): Promise<void> }> {
+  const log = new MemoryLog(() => 0);
+  await log.create(identity, BEGINNING);
+  const deferred: (() => void)[] = [];
+  const runtime: Runtime = {
+    nowMs: () => clock.ms,
+    wallMs: () => 1000,
+    random: () => 0.5,
+    soon: (run) => void deferred.push(run),
+    defer: (run) => void deferred.push(run),
+    after: () => () => undefined,
+  };
+  const machine = SqliteStateMachine.open(':memory:', {
+    create: { identity: { group: DEFAULT_GROUP, ...identity }, confState: nobody, members: [], position: BEGINNING },
+  });
+  const replica = new LogReplica({
+    self: 'n1',
+    runtime,
+    store: {
+      recordBytesMax: log.recordBytesMax,
+      head: store.head ?? (() => log.head()),
+      append: store.append ?? ((after, record) => log.append(after, record)),
+      read: store.read ?? ((from, recordsMax) => log.read(from, recordsMax)),
+    },
+    state: { machine, generation: 1, installedAt: null },
+    stamper: new Stamper(new HybridClock({ ms: 0, counter: 0 }), new ClockReserve({ ms: 0, save: () => undefined }), 'n1'),
+    storageFull: () => false,
+    logger: () => undefined,
+    guard: (run) => run(),
+    callbacks: {
+      published: () => undefined,
+      roleChanged: () => undefined,
+      appended: () => undefined,
+      forward: () => undefined,
+      awayMs: () => 0,
+      isFirst: () => false,
+      furthestPeer: () => Promise.resolve(furthest.index > 0 ? furthest : null),
+      trimmed: () => expect.unreachable('nothing was trimmed'),
+      parted: (detail) => expect.unreachable(detail),
+    },
+  });
+  const settle = async (): Promise<void> => {
+    for (let calm = 0; calm < 20; calm += 1) {
+      const run = deferred.shift();
+      if (run !== undefined) calm = 0;
+      run?.();
+      await Promise.resolve();
+    }
+  };
+  return { replica, log, settle };
+}
+
+function propose(replica: LogReplica, bytes = command): { outcome: ProposeOutcome | null } {
+  const answer: { outcome: ProposeOutcome | null } = { outcome: null };
+  const settle = (outcome: ProposeOutcome): void => void (answer.outcome = outcome);
+  replica.propose({ bytes, deadlineMs: 1e9, forward: 'always', frees: false, forwarded: false, settle });
+  return answer;
+}
+
+describe('a replica of a shared log', () => {
+  test('writes what is proposed, and answers when it has applied it', async () => {
+    const { replica, log, settle } = await replicaOver({});
+    const answer = propose(replica);
+    await settle();
+    expect(answer.outcome).toMatchObject({ kind: 'applied', applied: { position: { index: 2 } } });
+    expect(log.last).toMatchObject({ index: 2, writer: 'n1' });
+  });
+
+  test('applies nothing that the store has not confirmed, although it can be read', async () => {
+    const head = { ...BEGINNING, index: 2, term: 5, writer: 'n2', epoch: 0 };
+    const { replica, log, settle } = await replicaOver({ head: () => Promise.resolve(head) });
+    await log.append(BEGINNING, encodeRecord(BEGINNING, 5, 'n2', [new Uint8Array(0)]));
+    await log.append({ term: 5, index: 2 }, encodeRecord({ term: 5, index: 2 }, 5, 'n2', [new Uint8Array(0)]));
+    replica.hint(3);
+    await settle();
+    expect([replica.position.index, replica.machine.applied().index]).toEqual([3, 2]);
+    head.index = 3;
+    replica.hint(4);
+    await settle();
+    expect(replica.machine.applied().index).toBe(3);
+  });
+
+  test('answers a write whose own answer was lost only when an end of the log includes it', async () => {
+    let log: MemoryLog | null = null;
+    let isHeard = true;
+    const append: ExternalLog['append'] = async (after, record): Promise<Append> => {
+      await log?.append(after, record);
+      isHeard = false;
+      return { kind: 'unknown', detail: 'lost' };
+    };
+    const made = await replicaOver({
+      append,
+      head: async () => (isHeard ? (log as MemoryLog).head() : { ...BEGINNING, writer: '', epoch: 0 }),
+    });
+    log = made.log;
+    const answer = propose(made.replica);
+    await made.settle();
+    expect([log.last.index, answer.outcome]).toEqual([2, null]);
+    isHeard = true;
+    made.replica.hint(2);
+    await made.settle();
+    expect(answer.outcome).toMatchObject({ kind: 'applied' });
+  });
+
+  test('calls nothing fresh while somebody has read more than a server that has taken over', async () => {
+    const furthest = { term: 1, index: 2 };
+    const { replica, settle } = await replicaOver({}, furthest);
+    const outcomes: string[] = [];
+    const ask = (): void => replica.readIndex({ deadlineMs: 1e9, settle: ({ kind }) => void outcomes.push(kind) });
+    ask();
+    await settle();
+    expect(outcomes).toEqual([]);
+    // The node that had read more has written the missing entries again. In this test none were missing.
+    furthest.index = 1;
+    replica.tick();
+    await settle();
+    expect(outcomes).toEqual(['ok']);
+  });
+
+  test('does not call a write refused if an earlier attempt may have reached the store', async () => {
+    const clock = { ms: 0 };
+    const append = async (): Promise<Append> =>
+      clock.ms === 0 ? { kind: 'unknown', detail: 'lost' } : { kind: 'refused', code: 'forbidden', detail: 'read-only' };
+    const { replica, settle } = await replicaOver({ append }, undefined, clock);
+    const answer = propose(replica);
+    await settle();
+    clock.ms = 200;
+    replica.tick();
+    await settle();
+    expect(answer.outcome?.kind).toBe('unknown');
+  });
+
+  test('tells a full store from a full node, on which deletes would still work', async () => {
+    const { replica, settle } = await replicaOver({ append: async () => ({ kind: 'refused', code: 'full', detail: 'quota' }) });
+    const answer = propose(replica);
+    await settle();
+    expect(answer.outcome).toEqual({ kind: 'refused', code: 'storage-full', byStore: true });
+  });
+
+  test('refuses a command that no record can hold, and goes on', async () => {
+    const { replica, settle } = await replicaOver({});
+    const large = propose(replica, Buffer.concat([command, Buffer.alloc(5 * 1024 * 1024)]));
+    const small = propose(replica);
+    await settle();
+    expect([large.outcome, small.outcome?.kind]).toEqual([{ kind: 'refused', code: 'too-large' }, 'applied']);
+  });
+});

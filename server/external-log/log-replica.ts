@@ -1,0 +1,286 @@
+/**
+ * This node's replica: the state, the reader and writer of the log, and the requests that wait for them.
+ *
+ * Each turn applies what the store has confirmed, and writes waiting proposals or forwards them to the writer. The store is asked between
+ * turns, and its answers start the next one.
+ */
+import type { LogPosition } from '../../lib/contract/model.ts';
+import type { ProposeOutcome, ReplicaCondition } from '../engine/types.ts';
+import type { OpenedState } from '../node/snapshots/state-storage.ts';
+import { type Proposal, ProposalQueue } from '../node/proposal-queue.ts';
+import { type ReadQuestion, ReadIndexQueue } from '../node/read-index-queue.ts';
+import type { Logger, Runtime } from '../node/runtime.ts';
+import type { Stamper } from '../node/stamper.ts';
+import type { Applied, StateMachine } from '../state/types.ts';
+import { LogApplyLoop } from './apply-loop.ts';
+import { decideWriter, type WriterDecision } from './writer-election.ts';
+import { StoreReader, type LogRegression } from './store-reader.ts';
+import { COMMAND_BYTES, COMMANDS_MAX, StoreWriter } from './store-writer.ts';
+import { REMEMBERED_BYTES, FetchedLog } from './fetched-log.ts';
+import type { ExternalLog } from './types.ts';
+
+/** Time without the store after which a node returns forwarded proposals, so that a node that reaches the store takes over. */
+const CUT_OFF_MS = 3_000;
+
+/** Functions of the node that the replica calls. None of them may call the replica back at once. */
+export interface ReplicaCallbacks {
+  /** Something in `view` may have changed. */
+  published(): void;
+  roleChanged(): void;
+  /** This node has appended, which other nodes may want to know. */
+  appended(position: LogPosition): void;
+  forward(writer: string, proposals: readonly Proposal[]): void;
+  /** How long a node has been disconnected; null if it is connected. */
+  awayMs(node: string): number | null;
+  /** Whether this node's name comes first among the connected nodes. */
+  isFirst(): boolean;
+  /** Returns the highest position that any reachable node has read; null if none can be reached. */
+  furthestPeer(): Promise<LogPosition | null>;
+  /** The log was trimmed beyond what this replica has read, so it needs a newer state. */
+  trimmed(logFrom: number): void;
+  /** The store has lost entries that the state holds, and has others in their places. The state must not be read any more. */
+  parted(detail: string): void;
+}
+
+export interface LogReplicaOptions {
+  readonly self: string;
+  readonly runtime: Runtime;
+  readonly store: Pick<ExternalLog, 'head' | 'append' | 'read' | 'recordBytesMax'>;
+  readonly state: OpenedState;
+  readonly stamper: Stamper;
+  readonly storageFull: () => boolean;
+  readonly logger: Logger;
+  readonly callbacks: ReplicaCallbacks;
+  /** Runs work that may find damage or throw. The node handles both. */
+  readonly guard: (run: () => void) => void;
+}
+
+export class LogReplica {
+  readonly applying: LogApplyLoop;
+  readonly #options: LogReplicaOptions;
+  readonly #log: FetchedLog;
+  readonly #proposals = new ProposalQueue();
+  readonly #reads = new ReadIndexQueue();
+  readonly #reader: StoreReader;
+  readonly #writer: StoreWriter;
+  #condition: ReplicaCondition = 'ok';
+  #conditionReason = '';
+  #scheduled = false;
+  readonly #startedMs: number;
+  #caughtUpMs: number;
+  /** Time at which the writer began to refuse proposals; null if it accepts them. */
+  #refusedSinceMs: number | null = null;
+
+  constructor(options: LogReplicaOptions) {
+    this.#options = options;
+    const { callbacks, runtime } = options;
+    const { machine } = options.state;
+    const log = new FetchedLog(machine.terms(), machine.applied());
+    this.#log = log;
+    this.#startedMs = runtime.nowMs();
+    this.#caughtUpMs = this.#startedMs;
+    this.applying = new LogApplyLoop({ machine, log, nowMs: () => runtime.nowMs(), applied: (result) => this.#answer(result) });
+    const parts = { ...options, machine, log, isServing: () => this.serving, wake: () => this.wake() };
+    this.#reader = new StoreReader({
+      ...parts,
+      reads: this.#reads,
+      taken: (record) => {
+        this.#refusedSinceMs = null;
+        return this.#writer.taken(record);
+      },
+      atHead: (position) => this.#writer.atHead(position),
+      furthestPeer: () => callbacks.furthestPeer(),
+      interrupted: () => this.#writer.end(),
+      trimmed: (logFrom) => callbacks.trimmed(logFrom),
+      parted: (detail) => callbacks.parted(detail),
+    });
+    this.#writer = new StoreWriter({
+      ...parts,
+      proposals: this.#proposals,
+      reader: () => this.#reader,
+      roleChanged: () => callbacks.roleChanged(),
+      appended: (position) => callbacks.appended(position),
+      furthestPeer: () => callbacks.furthestPeer(),
+    });
+  }
+
+  get machine(): StateMachine {
+    return this.#options.state.machine;
+  }
+
+  get condition(): ReplicaCondition {
+    return this.#condition;
+  }
+
+  get conditionReason(): string {
+    return this.#conditionReason;
+  }
+
+  get serving(): boolean {
+    return this.#condition === 'ok';
+  }
+
+  /** Whether this node is the writer. */
+  get writes(): boolean {
+    return this.serving && this.#writer.writes;
+  }
+
+  /** Name of the node that wrote the last entry read; empty if nobody has written yet. */
+  get writer(): string {
+    return this.#reader.writer;
+  }
+
+  get position(): LogPosition {
+    return this.#log.position;
+  }
+
+  /** Last index that this replica has heard of. */
+  get heardOf(): number {
+    return this.#reader.heardOf;
+  }
+
+  get wentBack(): LogRegression | null {
+    return this.#reader.wentBack;
+  }
+
+  get counters(): StoreWriter['counters'] & { readonly refilled: number } {
+    return { ...this.#writer.counters, refilled: this.#reader.refilled };
+  }
+
+  /** Number of proposals and questions for a read index without an answer. */
+  get waiting(): { readonly proposals: number; readonly reads: number } {
+    return { proposals: this.#proposals.queued + this.#proposals.pending + this.#writer.carried, reads: this.#reads.size };
+  }
+
+  /** Time since the store last gave an answer that agrees with the state; null if it has not since the start. */
+  contactMs(): number | null {
+    const { contactAtMs } = this.#reader;
+    return contactAtMs === null ? null : this.#options.runtime.nowMs() - contactAtMs;
+  }
+
+  #isCutOff(): boolean {
+    return (this.contactMs() ?? this.#options.runtime.nowMs() - this.#startedMs) >= CUT_OFF_MS;
+  }
+
+  lagMs(): number {
+    return this.machine.applied().index >= this.heardOf ? 0 : this.#options.runtime.nowMs() - this.#caughtUpMs;
+  }
+
+  // ------------------------------------------------------------------------------------------------------- inputs
+
+  propose(proposal: Proposal): void {
+    if (!this.serving) proposal.settle({ kind: 'refused', code: 'not-ready' });
+    else if (proposal.forwarded && this.#isCutOff()) proposal.settle({ kind: 'not-leader', leader: null });
+    else this.#proposals.push(proposal);
+    this.wake();
+  }
+
+  readIndex(question: ReadQuestion): void {
+    if (!this.serving) return question.settle({ kind: 'no-leader' });
+    this.#reads.push(question);
+    this.wake();
+  }
+
+  /** Takes back a proposal that the writer has refused and certainly not proposed. */
+  refused(proposal: Proposal): void {
+    // While the store is down for this node too, the writer is not to blame.
+    this.#refusedSinceMs = this.#isCutOff() ? null : (this.#refusedSinceMs ?? this.#options.runtime.nowMs());
+    this.propose(proposal);
+  }
+
+  /** Another node reports that the log has grown. The replica asks the store itself. */
+  hint(index: number): void {
+    if (index > this.#log.position.index) this.#reader.look();
+  }
+
+  /**
+   * Has an empty entry written, which changes nothing. @returns its index if nobody else writes first; null if this node is not the writer
+   */
+  proposeMarker(): number | null {
+    return this.writes ? this.#writer.mark() : null;
+  }
+
+  /** Makes this node the writer, even if another node is writing. */
+  takeOver(): void {
+    if (this.serving && !this.writes) void this.#writer.takeOver(() => true);
+  }
+
+  tick(): void {
+    if (!this.serving) return;
+    const now = this.#options.runtime.nowMs();
+    this.#proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
+    this.#writer.tick();
+    // A question ends when the call to the store ends, or at its own deadline.
+    this.#reads.expire(now, Number.POSITIVE_INFINITY, this.#reader.contactAtMs !== null && this.wentBack === null);
+    this.#reader.tick(this.writes || this.#options.callbacks.awayMs(this.writer) === null);
+    this.wake();
+  }
+
+  wake(): void {
+    if (this.#scheduled || !this.serving) return;
+    this.#scheduled = true;
+    this.#options.runtime.defer(() => this.#turn());
+  }
+
+  // ------------------------------------------------------------------------------------------------------- the turn
+
+  #turn(): void {
+    this.#scheduled = false;
+    if (!this.serving) return;
+    const { guard, callbacks, runtime } = this.#options;
+    guard(() => {
+      this.#follow(this.#course());
+      this.applying.run(this.#reader.confirmed);
+      const applied = this.machine.applied().index;
+      this.#log.forget(applied, REMEMBERED_BYTES);
+      if (applied >= this.heardOf) this.#caughtUpMs = runtime.nowMs();
+    });
+    if (this.applying.isDue(this.#reader.confirmed)) this.wake();
+    this.#reader.turn();
+    callbacks.published();
+  }
+
+  #course(): WriterDecision {
+    const { self, callbacks, runtime } = this.#options;
+    return decideWriter({
+      self,
+      writes: this.writes,
+      writer: this.writer,
+      awayMs: callbacks.awayMs(this.writer),
+      refusingMs: this.#refusedSinceMs === null ? 0 : runtime.nowMs() - this.#refusedSinceMs,
+      hasProposals: this.#proposals.queued > 0,
+      isFirst: callbacks.isFirst(),
+    });
+  }
+
+  #follow(course: WriterDecision): void {
+    if (course === 'write') return this.#writer.write();
+    if (course === 'take-over') return void this.#writer.takeOver(() => this.#course() === 'take-over');
+    // Proposals from another node go back to it. That node finds out by itself who writes.
+    const [stay, go]: [Proposal[], Proposal[]] = [[], []];
+    for (const proposal of this.#proposals.take(COMMANDS_MAX, COMMAND_BYTES)) {
+      if (proposal.forwarded) proposal.settle({ kind: 'not-leader', leader: null });
+      else if (course === 'forward') go.push(proposal);
+      else stay.push(proposal);
+    }
+    this.#proposals.putBack(stay);
+    if (go.length > 0) this.#options.callbacks.forward(this.writer, go);
+  }
+
+  #answer(applied: Applied): void {
+    this.#proposals.applied(applied.position.index, applied.position.term)?.settle({ kind: 'applied', applied });
+  }
+
+  /** Takes the replica out of service. It does not read or write any more. */
+  leaveService(condition: Exclude<ReplicaCondition, 'ok'>, reason: string): void {
+    if (!this.serving) return;
+    this.#condition = condition;
+    this.#conditionReason = reason;
+    const isStopping = condition === 'stopping';
+    const pending: ProposeOutcome = { kind: 'unknown', reason: isStopping ? 'stopping' : 'leadership-lost' };
+    this.#writer.endAll(pending);
+    this.#proposals.endAll({ kind: 'refused', code: isStopping ? 'stopping' : 'not-ready' }, pending);
+    this.#reads.endAll({ kind: isStopping ? 'stopping' : 'no-leader' });
+    this.#options.callbacks.published();
+  }
+}

@@ -1,0 +1,174 @@
+/** Reports on this node and its cluster: status, health and metrics. */
+import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import type { HealthCheck } from '../engine/types.ts';
+import type { Comparisons } from '../node/snapshots/comparisons.ts';
+import { healthChecks, type NodeFacts, nodeReasons } from '../node/node-health.ts';
+import type { NodeReport } from '../node/status.ts';
+import { StatusCollector } from '../node/status-collector.ts';
+import type { PeerTransport } from '../peers/types.ts';
+import type { StateIdentity } from '../state/types.ts';
+import type { LogGroup } from './log-group.ts';
+import { LogJournal } from './log-journal.ts';
+import {
+  asideReasons,
+  awaitedStatus,
+  duplicateReasons,
+  type LogFacts,
+  logMetrics,
+  logReasons,
+  logReplicaReport,
+  storeWarnings,
+} from './log-status.ts';
+import type { Neighbours } from './neighbours.ts';
+import type { LogNodeOptions } from './node-options.ts';
+import type { StoreHealth } from './store-health.ts';
+import { type ExternalLog, StoreUnreachableError } from './types.ts';
+
+const ASK_STORE_MS = 10_000;
+
+export interface LogReportsOptions {
+  readonly options: LogNodeOptions;
+  readonly store: Pick<ExternalLog, 'facts'>;
+  readonly health: StoreHealth;
+  readonly neighbours: Pick<Neighbours, 'duplicate'>;
+  readonly group: LogGroup;
+  readonly transport: PeerTransport;
+  readonly clockAheadMs: () => number;
+  readonly comparisons: Comparisons | null;
+  /** Returns what the node waits for before it serves, in words; empty if nothing. */
+  readonly awaited: () => string;
+}
+
+export class LogReports {
+  readonly #parts: LogReportsOptions;
+  readonly #startedMs: number;
+  readonly journal: LogJournal;
+  /** Last facts that the store reported; null if there are none yet. */
+  #store: LogStore | null = null;
+  #askStoreMs = Number.NEGATIVE_INFINITY;
+  /** Collects the status; null while this node has no state. */
+  #collector: StatusCollector | null = null;
+
+  constructor(parts: LogReportsOptions) {
+    this.#parts = parts;
+    this.#startedMs = parts.options.runtime.nowMs();
+    this.journal = new LogJournal(parts.options.name, parts.options.runtime);
+  }
+
+  /** Starts the status reports, now that there is a state and its cluster is known. */
+  begin({ clusterId, lineages }: StateIdentity): void {
+    const { options, group, transport } = this.#parts;
+    this.#collector = new StatusCollector({
+      ...options,
+      self: options.name,
+      host: group,
+      transport,
+      groups: () => [],
+      replica: () => {
+        const replica = group.of(DEFAULT_GROUP);
+        if (replica === null) throw new Error('a node with a state has a replica');
+        return logReplicaReport(group.view(DEFAULT_GROUP), replica, options.staleAfterMs);
+      },
+      cluster: { id: clusterId, lineage: lineages.at(-1)?.id ?? '', name: options.clusterName },
+      electionTimeoutMs: options.staleAfterMs,
+      startedMs: this.#startedMs,
+      reasons: () => [...nodeReasons(this.#facts()), ...this.#ownReasons()],
+      store: () => ({ reachable: this.#isWritable(), facts: this.#store, warnings: storeWarnings(this.#store) }),
+    });
+  }
+
+  /** Records changes in the journal, and regularly asks the store for the facts that the status shows. */
+  tick(): void {
+    this.#collector?.tick();
+    const { group, options } = this.#parts;
+    const { runtime } = options;
+    this.journal.look(
+      group.view(DEFAULT_GROUP),
+      group.members().map(({ name }) => name),
+    );
+    // A node that still looks for its log reports that itself.
+    if (this.#store !== null) this.#parts.health.tick(this.#isInContact());
+    if (runtime.nowMs() < this.#askStoreMs) return;
+    this.#askStoreMs = runtime.nowMs() + ASK_STORE_MS;
+    void this.#askStore();
+  }
+
+  async #askStore(): Promise<void> {
+    try {
+      const facts = await this.#parts.store.facts();
+      if (facts.name !== this.#store?.name)
+        for (const { code, text, help } of storeWarnings(facts)) this.#parts.options.logger('warn', code, { detail: `${text} ${help}` });
+      this.#store = facts;
+    } catch (error) {
+      if (!(error instanceof StoreUnreachableError)) throw error;
+      // The last facts stay valid until the store answers again.
+      this.#askStoreMs = this.#parts.options.runtime.nowMs() + ASK_STORE_MS / 10;
+    }
+  }
+
+  /** Report on this node for the other nodes; null while there is no state. */
+  own(): NodeReport | null {
+    return this.#collector?.report() ?? null;
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const { options, awaited } = this.#parts;
+    return this.#collector?.collect() ?? awaitedStatus(options.name, options.clusterName, awaited());
+  }
+
+  health(): readonly HealthCheck[] {
+    const isInContact = this.#isInContact();
+    return healthChecks(this.#facts()).map((check) =>
+      check.name === 'leader'
+        ? {
+            name: 'log',
+            ok: isInContact,
+            detail: isInContact
+              ? 'the store responds'
+              : `the store is unavailable (${this.#parts.health.fault(false)?.code}); the status has the cause`,
+          }
+        : check,
+    );
+  }
+
+  metrics(facts: LogFacts): string {
+    const alarms = { isWritable: this.#isWritable(), isDuplicate: this.#parts.neighbours.duplicate !== null };
+    const { group, transport } = this.#parts;
+    return group.replica === null ? '' : logMetrics(group.view(DEFAULT_GROUP), group.replica, transport, { ...facts, ...alarms });
+  }
+
+  #isWritable(): boolean {
+    return this.#parts.group.replica?.wentBack === null && this.#parts.health.fault(this.#isInContact()) === null;
+  }
+
+  #isInContact(): boolean {
+    const contactMs = this.#parts.group.replica?.contactMs() ?? null;
+    return contactMs !== null && contactMs <= this.#parts.options.staleAfterMs;
+  }
+
+  #ownReasons(): readonly Reason[] {
+    const { options, group, comparisons, health, neighbours } = this.#parts;
+    if (group.replica === null) return [];
+    const aside = asideReasons(options.name, options.storage.aside(DEFAULT_GROUP));
+    return [
+      ...logReasons(options.name, group.replica, health.fault(this.#isInContact())),
+      ...duplicateReasons(neighbours.duplicate),
+      ...aside,
+      ...(comparisons?.reasons() ?? []),
+    ];
+  }
+
+  #facts(): NodeFacts {
+    const { options, group, clockAheadMs, awaited } = this.#parts;
+    return {
+      node: options.name,
+      groups: group.replica === null ? null : group,
+      view: group.view(DEFAULT_GROUP),
+      disk: options.disk(),
+      clockAheadMs: clockAheadMs(),
+      readyLagEntriesMax: options.readyLagEntriesMax,
+      detail: group.replica?.conditionReason ?? awaited(),
+    };
+  }
+}

@@ -1,0 +1,176 @@
+/** Reports on a node's replica of a shared log: its row in the status, reasons for concern, and metrics. */
+import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
+import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
+import { type LoopFacts, loopSamples, metricsLines, peerSamples, type Sample } from '../node/metrics-lines.ts';
+import type { ReplicaView } from '../node/node-services.ts';
+import type { AsideNote } from '../node/snapshots/state-storage.ts';
+import { type ReplicaReport, replicaRole } from '../node/status.ts';
+import type { PeerTransport } from '../peers/types.ts';
+import type { LogReplica } from './log-replica.ts';
+import type { StoreFault } from './store-health.ts';
+import type { NodeDescriptor } from './types.ts';
+
+export function logReplicaReport(view: ReplicaView, replica: LogReplica, staleAfterMs: number): ReplicaReport {
+  const contactMs = view.contactMs === null ? null : Math.round(view.contactMs);
+  return {
+    group: view.group,
+    leader: view.leader,
+    leads: view.role === 'leader' && contactMs !== null && contactMs <= staleAfterMs,
+    voters: [],
+    row: {
+      role: replicaRole(view.condition, view.role),
+      voter: false,
+      term: view.term,
+      lastIndex: replica.position.index,
+      commitIndex: view.commitIndex,
+      appliedIndex: view.appliedIndex,
+      lagMs: Math.round(replica.lagMs()),
+      lastContactMs: contactMs,
+      snapshotIndex: 0,
+    },
+  };
+}
+
+/** Status of a node that has no state yet and waits for its log. */
+export function awaitedStatus(node: string, clusterName: string, detail: string): ClusterStatus {
+  const reason: Reason = {
+    code: 'log-awaited',
+    node,
+    text: `This node does not serve requests yet: ${detail}.`,
+    help: 'Check the store, and --log.',
+  };
+  return {
+    cluster: { id: '', lineage: '', name: clusterName, level: 0, verdict: 'unavailable', reasons: [reason], canLose: 0 },
+    node,
+    nodes: [],
+    groups: [],
+  };
+}
+
+/** Reason to show in the status for a state that was set aside, until somebody removes it. */
+export function asideReasons(node: string, aside: AsideNote | null): readonly Reason[] {
+  if (aside === null || aside.code === 'fell-behind') return [];
+  return [
+    {
+      code: aside.code,
+      node,
+      group: DEFAULT_GROUP,
+      text: `${node} has started again from the log: ${aside.text}.`,
+      help: 'Its old state is kept in its data directory, as state/aside-default.db. When it has been looked at, remove it and aside-default.json.',
+    },
+  ];
+}
+
+/** Reasons why the cluster is not healthy, for its status. */
+export function logReasons(node: string, { serving, wentBack }: LogReplica, fault: StoreFault | null): readonly Reason[] {
+  const group = DEFAULT_GROUP;
+  if (!serving) return [];
+  if (wentBack !== null) {
+    const { read, head } = wentBack;
+    return [
+      {
+        code: 'store-went-back',
+        node,
+        group,
+        text: `The store ends at ${head.term}:${head.index}, but ${node} has read ${read.term}:${read.index} from it: entries are missing there, and writes are refused.`,
+        help: 'Keep the data directories: they may hold the only copy. Bring back the server that has the entries, or create a new log with "confman log create --from".',
+      },
+    ];
+  }
+  if (fault === null) return [];
+  const { what, help } = STORE_FAULTS[fault.code];
+  return [{ code: fault.code, node, group, text: `${what} ${node}: ${fault.detail}.`, help }];
+}
+
+const STORE_FAULTS: Readonly<Record<StoreFault['code'], { readonly what: string; readonly help: string }>> = {
+  'store-unreachable': {
+    what: 'The log store is unavailable to',
+    help: 'Check the store, the network and the credentials. A changed log-password needs a restart of the node; otherwise it reconnects by itself. Until then its reads may be stale.',
+  },
+  'store-standby-missing': {
+    what: 'PostgreSQL cannot confirm the commits of',
+    help: 'Start the synchronous standby, or name another one in synchronous_standby_names. Writes resume by themselves.',
+  },
+  'store-refuses-writes': {
+    what: 'The log store does not accept the writes of',
+    help: 'Remove the cause in the store. Reads continue, and writes resume without a restart.',
+  },
+};
+
+export function duplicateReasons(other: NodeDescriptor | null): readonly Reason[] {
+  if (other === null) return [];
+  return [
+    {
+      code: 'duplicate-node-name',
+      node: other.name,
+      text: `Another running node is also named ${other.name} (${other.url}, peer address ${other.peer}). Writes are safe, but slow.`,
+      help: 'Restart one of the two with its own --id and an empty data directory.',
+    },
+  ];
+}
+
+/** First patch release of each line of etcd whose linearizable reads are never stale. */
+const ETCD_PATCHES: Readonly<Record<string, number>> = { '3.4': 42, '3.5': 28, '3.6': 9 };
+
+/** Warnings about the store that do not change the verdict. */
+export function storeWarnings(store: Pick<LogStore, 'name'> | null): readonly Reason[] {
+  const [name, line = '', patch] = /^etcd (\d+\.\d+)\.(\d+)/.exec(store?.name ?? '') ?? [];
+  const fixed = ETCD_PATCHES[line];
+  if (fixed === undefined || Number(patch) >= fixed) return [];
+  return [
+    {
+      code: 'store-outdated',
+      text: `With ${name}, a linearizable read can miss the newest writes.`,
+      // The release with the fix shows its members only to root.
+      help: `Upgrade etcd to ${line}.${fixed + 1} or later. Reads with a version token are not affected.`,
+    },
+  ];
+}
+
+export interface LogFacts extends LoopFacts {
+  readonly checkpoints: number;
+  readonly snapshots: number;
+}
+
+interface Alarms {
+  readonly isWritable: boolean;
+  readonly isDuplicate: boolean;
+}
+
+export function logMetrics(view: ReplicaView, replica: LogReplica, transport: PeerTransport, facts: LogFacts & Alarms): string {
+  return metricsLines([...logSamples(view, replica, facts), ...peerSamples(transport), ...loopSamples([view.group], facts)]);
+}
+
+function logSamples(
+  view: ReplicaView,
+  replica: LogReplica,
+  { checkpoints, snapshots, isWritable, isDuplicate }: LogFacts & Alarms,
+): readonly Sample[] {
+  const labels = { group: view.group };
+  const { counters } = replica;
+  const gauge = (name: string, help: string, value: number): Sample => ({ name, type: 'gauge', help, labels, value });
+  const counter = (name: string, help: string, value: number): Sample => ({ name, type: 'counter', help, labels, value });
+  return [
+    gauge('confman_shared_log_writes', 'Whether this node writes to the log now.', view.role === 'leader' ? 1 : 0),
+    gauge('confman_shared_log_writable', 'Whether the store responds to this node and accepts its writes.', isWritable ? 1 : 0),
+    gauge('confman_shared_log_duplicate_name', 'Whether another running node has the name of this one.', isDuplicate ? 1 : 0),
+    gauge('confman_shared_log_head_index', 'Last index of the log that this node has heard of.', view.commitIndex),
+    gauge('confman_shared_log_applied_index', 'Last applied index.', view.appliedIndex),
+    gauge('confman_shared_log_contact_ms', 'Since the store last answered; -1: it never has.', Math.round(view.contactMs ?? -1)),
+    gauge('confman_shared_log_went_back', 'Whether the store lacks entries that nobody can put back.', replica.wentBack === null ? 0 : 1),
+    gauge(
+      'confman_replica_quarantined',
+      'Whether this replica is out of service because of damage.',
+      view.condition === 'quarantined' ? 1 : 0,
+    ),
+    gauge('confman_shared_log_proposals_pending', 'Proposals without an answer yet.', replica.waiting.proposals),
+    gauge('confman_shared_log_reads_pending', 'Linearizable reads that wait for the store.', replica.waiting.reads),
+    counter('confman_shared_log_appends_total', 'Records sent to the store, repeated ones included.', counters.appends),
+    counter('confman_shared_log_moved_total', 'Records that were too late: somebody else had written.', counters.moved),
+    counter('confman_shared_log_take_overs_total', 'How often this node began to write.', counters.takeOvers),
+    counter('confman_shared_log_refilled_total', 'Records that the store had lost, and this node has written again.', counters.refilled),
+    counter('confman_shared_log_snapshots_total', 'Snapshots that this node has put into the store.', snapshots),
+    counter('confman_shared_log_applied_total', 'Entries applied since start.', replica.applying.count),
+    counter('confman_state_checkpoints_total', 'Completed checkpoints of state databases.', checkpoints),
+  ];
+}

@@ -1,0 +1,250 @@
+/** The other nodes of the cluster. Nodes find each other through the store, and talk over the connections between nodes. */
+import type { LogPosition } from '../../lib/contract/model.ts';
+import type { MemberChange, MemberChangeOutcome } from '../engine/types.ts';
+import { packEnvelope, unpackEnvelope } from '../node/envelope.ts';
+import { peerId } from '../node/peer-name.ts';
+import type { Logger, Runtime } from '../node/runtime.ts';
+import type { PeerTransport } from '../peers/types.ts';
+import type { MemberInfo } from '../state/member-info.ts';
+import { type NodeDescriptor, type NodeSeen, type ExternalLog, StoreUnreachableError } from './types.ts';
+
+/** Request that tells a node how far the log reaches. */
+export const METHOD_LOG_GROWN = 'log-grown';
+/** Request that asks a node how far it has read the log. */
+export const METHOD_LOG_READ = 'log-read';
+/** Request that asks a node to become the writer. With `ifSpace`, a node whose disk is full declines. */
+export const METHOD_TAKE_OVER = 'take-over';
+
+const ANNOUNCE_MS = 10_000;
+/** Shortest time between two readings of the cards. */
+const REFRESH_MS = 250;
+/** Age at which the card of a disconnected node is removed. */
+const EXPIRY_MS = 120_000;
+/** Time in which every running node renews its card, with a margin. */
+const RENEWED_MS = 2.5 * ANNOUNCE_MS;
+/** Longest time that a stopping node waits for the store. */
+const WITHDRAW_MS = 2_000;
+/** Time after which a node without an answer counts as unreachable. */
+const ASK_MS = 500;
+
+export interface NeighboursOptions {
+  readonly card: NodeDescriptor;
+  readonly store: Pick<ExternalLog, 'announce' | 'nodes' | 'forget'>;
+  readonly transport: PeerTransport;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly changed: () => void;
+}
+
+export class Neighbours {
+  readonly #options: NeighboursOptions;
+  #members: readonly MemberInfo[];
+  #areAllKnown = false;
+  /** Time at which each disconnected node was first seen so. */
+  readonly #awaySince = new Map<string, number>();
+  #announcing: Promise<void> | null = null;
+  #isWithdrawn = false;
+  /** Time since which every renewal of this node's card has succeeded; null if the last one failed. */
+  #announcedSinceMs: number | null = null;
+  #duplicate: { readonly card: NodeDescriptor; readonly untilMs: number } | null = null;
+  readonly #offers = { count: 0, nextMs: Number.NEGATIVE_INFINITY };
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #nextMs = Number.NEGATIVE_INFINITY;
+  /** Position that the other nodes are told. */
+  #grownTo: LogPosition = { term: 0, index: 0 };
+  readonly #telling = new Set<string>();
+
+  constructor(options: NeighboursOptions) {
+    this.#options = options;
+    this.#members = [memberOf(options.card)];
+  }
+
+  /** All nodes that have announced themselves, this one included, sorted by name. */
+  get members(): readonly MemberInfo[] {
+    return this.#members;
+  }
+
+  /** Whether the store has listed the nodes. Until then, a node that seems to be alone may not be. */
+  get areAllKnown(): boolean {
+    return this.#areAllKnown;
+  }
+
+  tick(): void {
+    for (const { name } of this.#members) this.awayMs(name);
+    const now = this.#options.runtime.nowMs();
+    if (this.#isWithdrawn || this.#announcing !== null || now < this.#nextMs) return;
+    this.#lastMs = now;
+    this.#nextMs = now + ANNOUNCE_MS;
+    this.#announcing = this.#announce().finally(() => {
+      this.#announcing = null;
+    });
+  }
+
+  /** Card of another running node with this node's name; null if there is none. */
+  get duplicate(): NodeDescriptor | null {
+    return this.#duplicate !== null && this.#options.runtime.nowMs() < this.#duplicate.untilMs ? this.#duplicate.card : null;
+  }
+
+  /** Reads the cards again soon. A node that connects or disconnects may be new, have new addresses, or have withdrawn. */
+  refresh(): void {
+    this.#nextMs = Math.min(this.#nextMs, this.#lastMs + REFRESH_MS);
+  }
+
+  /** Removes this node's card. If the store does not respond, the card expires instead. */
+  withdraw(): Promise<void> {
+    const { store, card, runtime } = this.#options;
+    this.#isWithdrawn = true;
+    return new Promise((resolve) => {
+      const cancel = runtime.after(WITHDRAW_MS, resolve);
+      void this.#attempt(async () => {
+        await this.#announcing;
+        await store.forget(card.name);
+      }).finally(() => {
+        cancel();
+        resolve();
+      });
+    });
+  }
+
+  /** Runs calls to the store. If one fails, the next announcement comes early. @returns whether they succeeded */
+  async #attempt(calls: () => Promise<void>): Promise<boolean> {
+    try {
+      await calls();
+      return true;
+    } catch (error) {
+      if (!(error instanceof StoreUnreachableError)) throw error;
+      this.#nextMs = this.#options.runtime.nowMs() + ANNOUNCE_MS / 10;
+      return false;
+    }
+  }
+
+  async #announce(): Promise<void> {
+    const { card, store, runtime } = this.#options;
+    const sinceMs = this.#announcedSinceMs;
+    const isAnnounced = await this.#attempt(async () => {
+      const cards = sinceMs === null ? [] : await store.nodes();
+      await store.announce(card);
+      if (sinceMs !== null) await this.#review(cards, runtime.nowMs() - sinceMs);
+    });
+    this.#announcedSinceMs = isAnnounced ? (sinceMs ?? runtime.nowMs()) : null;
+    // A store that refuses writes still lists the nodes.
+    await this.#attempt(async () => this.#list(await store.nodes()));
+  }
+
+  /**
+   * Detects that another node has overwritten this node's card, and removes expired cards.
+   *
+   * @param writableMs how long the store has accepted cards. Right after an outage, all of them are old
+   */
+  async #review(cards: readonly NodeSeen[], writableMs: number): Promise<void> {
+    const { card: own, store, runtime, logger } = this.#options;
+    for (const card of cards) {
+      const { name, incarnation, ageMs, url, peer } = card;
+      if (name !== own.name) {
+        if (ageMs < EXPIRY_MS || Math.min(writableMs, this.awayMs(name) ?? 0) < RENEWED_MS) continue;
+        await store.forget(name);
+        logger('warn', 'member-expired', { member: name });
+      } else if (incarnation !== own.incarnation && ageMs <= writableMs) {
+        if (this.duplicate === null) logger('error', 'duplicate-node-name', { url, peer });
+        this.#duplicate = { card, untilMs: runtime.nowMs() + RENEWED_MS };
+      }
+    }
+  }
+
+  #list(all: readonly NodeDescriptor[]): void {
+    const { card, transport, changed } = this.#options;
+    if (this.#isWithdrawn) return;
+    const cards = all.filter(({ name }) => name !== card.name);
+    const members = [...cards, card].map(memberOf).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const isNew = JSON.stringify(members) !== JSON.stringify(this.#members);
+    for (const { name } of this.#members) if (!members.some((member) => member.name === name)) this.#awaySince.delete(name);
+    this.#members = members;
+    this.#areAllKnown = true;
+    transport.setPeers(cards.map(({ name, peer }) => ({ name, address: peer })));
+    if (isNew) changed();
+  }
+
+  /** Names of the other nodes that are connected. */
+  get connected(): readonly string[] {
+    return this.#members.map(({ name }) => name).filter((name) => name !== this.#options.card.name && this.#isConnected(name));
+  }
+
+  /** Asks the other nodes in turn to become the writer if they have disk space. May be called at every tick. */
+  offerWriting(): void {
+    const { transport, runtime } = this.#options;
+    const { connected } = this;
+    const name = connected[this.#offers.count % connected.length];
+    if (name === undefined || runtime.nowMs() < this.#offers.nextMs) return;
+    this.#offers.count += 1;
+    this.#offers.nextMs = runtime.nowMs() + ASK_MS;
+    transport.request(name, METHOD_TAKE_OVER, packEnvelope({ ifSpace: true }), { timeoutMs: ASK_MS }).catch(() => null);
+  }
+
+  #isConnected(name: string): boolean {
+    return this.#options.transport.state(name)?.connected === true;
+  }
+
+  /** Removes a node that is gone. Nodes are never added here: every node that runs with this log belongs to the cluster. */
+  async change({ type, name }: MemberChange, position: LogPosition): Promise<MemberChangeOutcome> {
+    const member = this.#members.find((each) => each.name === name);
+    if (type === 'add')
+      return { kind: 'refused', code: 'engine-unsupported', detail: 'start a node with the same --log: that is all it takes to add one' };
+    if (member === undefined) return { kind: 'refused', code: 'member-not-found', detail: `there is no node ${name}` };
+    if (name === this.#options.card.name || this.#isConnected(name))
+      return { kind: 'refused', code: 'member-alive', detail: `${name} runs: stop it first, or it announces itself again` };
+    if (!(await this.#attempt(() => this.#options.store.forget(name)))) return { kind: 'no-leader' };
+    this.#list(this.#members.filter((each) => each.name !== name));
+    return { kind: 'done', member, position, repeated: false };
+  }
+
+  /** How long a node has been disconnected; null if it is connected. */
+  awayMs(name: string): number | null {
+    const now = this.#options.runtime.nowMs();
+    if (this.#isConnected(name)) {
+      this.#awaySince.delete(name);
+      return null;
+    }
+    const since = this.#awaySince.get(name) ?? now;
+    this.#awaySince.set(name, since);
+    return now - since;
+  }
+
+  /** Whether this node's name comes first among the connected nodes. */
+  isFirst(): boolean {
+    const { name: self } = this.#options.card;
+    return this.#members.every(({ name }) => name >= self || !this.#isConnected(name));
+  }
+
+  /** Tells all nodes how far the log reaches. This is only a hint that saves time. */
+  grown(position: LogPosition): void {
+    this.#grownTo = position;
+    for (const { name } of this.#members) if (name !== this.#options.card.name && !this.#telling.has(name)) void this.#tell(name);
+  }
+
+  async #tell(name: string): Promise<void> {
+    this.#telling.add(name);
+    for (let told = 0; told < this.#grownTo.index && this.#isConnected(name);) {
+      told = this.#grownTo.index;
+      const answer = this.#options.transport.request(name, METHOD_LOG_GROWN, packEnvelope({ index: told }), { timeoutMs: ASK_MS });
+      if ((await answer.catch(() => null)) === null) break;
+    }
+    this.#telling.delete(name);
+  }
+
+  /** Highest position that any reachable node has read; null if none answers. */
+  async furthest(): Promise<LogPosition | null> {
+    const { transport } = this.#options;
+    const answers = await Promise.all(
+      this.connected.map(async (name) => {
+        const answer = await transport.request(name, METHOD_LOG_READ, packEnvelope({}), { timeoutMs: ASK_MS }).catch(() => null);
+        return answer === null ? null : (unpackEnvelope(answer).header as LogPosition | null);
+      }),
+    );
+    const positions = answers.filter((position) => position !== null);
+    return positions.toSorted((a, b) => b.index - a.index)[0] ?? null;
+  }
+}
+
+function memberOf({ name, incarnation, peer, url }: NodeDescriptor): MemberInfo {
+  return { id: peerId(name, incarnation), name, incarnation, peer, url };
+}

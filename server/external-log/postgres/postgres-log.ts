@@ -1,0 +1,223 @@
+/** Keeps the log of a cluster in PostgreSQL 12 or later. */
+import { randomBytes } from 'node:crypto';
+import type { LogStore } from '../../../lib/contract/cluster.ts';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import { assert } from '../../../lib/kernel/assert.ts';
+import { encodeRecord } from '../record.ts';
+import {
+  type Append,
+  type LogHead,
+  type LogIdentity,
+  type LogRecord,
+  type NodeDescriptor,
+  type NodeSeen,
+  type ExternalLog,
+  type SnapshotDescriptor,
+  type SnapshotSeen,
+  StandbyMissingError,
+  StoreUnreachableError,
+} from '../types.ts';
+import { type ConnectionOptions, PrimaryConnection } from './primary-connection.ts';
+import * as SQL from './schema.ts';
+import { type Answer, codeOf, messageOf } from './session.ts';
+
+export interface PostgresLogOptions extends ConnectionOptions {
+  /** Name of the cluster. One database may keep the logs of several. */
+  readonly name: string;
+}
+
+/** SQLSTATEs of an append that lost a race. They occur if transactions are isolated more strictly than by default. */
+const LOST_RACE = new Set(['40001', '23505']);
+const FORBIDDEN = new Set(['42501', '42P01', '3F000', '25006']);
+const FULL = new Set(['53100', '53200']);
+
+export class PostgresLog implements ExternalLog {
+  /** Largest record. PostgreSQL could store more, but a batch of writes has at most 4 MiB. */
+  readonly recordBytesMax = 16 * 1024 * 1024;
+  readonly #name: string;
+  readonly #connection: PrimaryConnection;
+  /** Id of this log in the tables; null until it was found. */
+  #log: string | null = null;
+  /** Why nothing may be written, according to the last `head`. */
+  #refusal: string | undefined;
+  /** The session and server of the last `head`, and the number of their changes. */
+  #answering = { source: '', epoch: 0 };
+
+  constructor(options: PostgresLogOptions) {
+    this.#name = options.name;
+    this.#connection = new PrimaryConnection(options);
+  }
+
+  // ------------------------------------------------------------------------------------------------------- questions
+
+  async #ask(text: string, values: readonly unknown[]): Promise<Answer['rows']> {
+    return (await this.#query(text, values)).rows;
+  }
+
+  async #query(text: string, values: readonly unknown[]): ReturnType<PrimaryConnection['query']> {
+    try {
+      return await this.#connection.query('queries', text, values);
+    } catch (error) {
+      if (error instanceof StoreUnreachableError) throw error;
+      if (codeOf(error) !== null) this.#connection.renew();
+      throw new StoreUnreachableError(messageOf(error), { cause: error });
+    }
+  }
+
+  #rowsOf(): string {
+    if (this.#log === null) throw new StoreUnreachableError(`the log of ${this.#name} has not been found yet`);
+    return this.#log;
+  }
+
+  async identity(): Promise<LogIdentity | null> {
+    // Missing tables mean that there is no log, which is a valid answer.
+    const exists = await this.#ask("SELECT to_regclass('confman_log') IS NOT NULL AS there", []);
+    const [row] = exists[0]?.['there'] === true ? await this.#ask(SQL.IDENTITY, [this.#name]) : [];
+    if (row === undefined) return null;
+    this.#log = String(row['log']);
+    return row['identity'] as LogIdentity;
+  }
+
+  /** Begins the log, and creates the tables if they are missing. */
+  async create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'> {
+    const exists = await this.#ask("SELECT to_regclass('confman_record') IS NOT NULL AS there", []);
+    if (exists[0]?.['there'] !== true) await this.#ask(SQL.SCHEMA, []);
+    const { body } = encodeRecord({ term: 0, index: anchor.index - 1 }, anchor.term, '', [new Uint8Array(0)]);
+    const values = [this.#name, randomBytes(8).toString('hex'), JSON.stringify(identity), anchor.index, anchor.term, body];
+    return (await this.#ask(SQL.CREATE, values)).length === 1 ? 'created' : 'exists';
+  }
+
+  async head(): Promise<LogHead> {
+    const { rows, warnings, epoch: session } = await this.#query(SQL.HEAD, [this.#rowsOf()]);
+    // The wait for the standby was cancelled, so this end of the log may not be replicated.
+    if (warnings.length > 0) throw new StandbyMissingError(warnings.join('; '));
+    const [row] = rows;
+    if (row === undefined) throw new StoreUnreachableError(`the log of ${this.#name} no longer exists`);
+    if (row['standby'] !== false) {
+      this.#connection.drop('it is a standby now');
+      throw new StoreUnreachableError('the server is a standby now');
+    }
+    this.#refusal = refusalOf(row);
+    if (this.#refusal !== undefined) this.#connection.renew();
+    // A pooler can change the server under an open session.
+    const source = `${session} ${String(row['instance'])}`;
+    if (source !== this.#answering.source) this.#answering = { source, epoch: this.#answering.epoch + 1 };
+    const { epoch } = this.#answering;
+    return { index: numberOf(row['last']), term: numberOf(row['term']), writer: String(row['writer']), epoch, refusal: this.#refusal };
+  }
+
+  async read(from: number, recordsMax: number): Promise<readonly LogRecord[]> {
+    const rows = await this.#ask(SQL.READ, [this.#rowsOf(), from, recordsMax]);
+    const records = rows.map((row) => ({
+      first: numberOf(row['first']),
+      last: numberOf(row['last']),
+      term: numberOf(row['term']),
+      writer: String(row['writer']),
+      body: row['body'] as Uint8Array,
+    }));
+    return records.filter(({ last }) => last >= from);
+  }
+
+  async bytesBehind(index: number): Promise<number> {
+    const [row] = await this.#ask(SQL.BYTES_BEHIND, [this.#rowsOf(), index]);
+    return numberOf(row?.['bytes']);
+  }
+
+  async trim(snapshot: string): Promise<void> {
+    while ((await this.#ask(SQL.TRIM, [this.#rowsOf(), snapshot])).length > 0);
+    await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), '']);
+  }
+
+  async putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void> {
+    if (part === 0) await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), '']);
+    await this.#ask(SQL.PUT_PART, [this.#rowsOf(), snapshot, part, bytes]);
+  }
+
+  async part(snapshot: string, part: number): Promise<Uint8Array | null> {
+    const [row] = await this.#ask(SQL.PART, [this.#rowsOf(), snapshot, part]);
+    return row === undefined ? null : (row['body'] as Uint8Array);
+  }
+
+  async putSnapshot(card: SnapshotDescriptor): Promise<boolean> {
+    const { index, term } = card.position;
+    const values = [this.#rowsOf(), card.id, index, JSON.stringify(card), card.parts, term];
+    return (await this.#ask(SQL.PUT_SNAPSHOT, values)).length === 1;
+  }
+
+  async snapshots(): Promise<readonly SnapshotSeen[]> {
+    const rows = await this.#ask(SQL.SNAPSHOTS, [this.#rowsOf()]);
+    return rows.map((row) => ({ ...(row['card'] as SnapshotDescriptor), ageMs: Number(row['age']) }));
+  }
+
+  async dropSnapshot(id: string): Promise<void> {
+    await this.#ask(SQL.DROP_SNAPSHOT, [this.#rowsOf(), id]);
+    await this.#ask(SQL.DROP_PARTS, [this.#rowsOf(), id]);
+  }
+
+  async facts(): Promise<LogStore> {
+    const [row] = await this.#ask(SQL.FACTS, [this.#rowsOf()]);
+    return {
+      name: `PostgreSQL ${String(row?.['version'])}`,
+      replicated: row?.['replicated'] === true,
+      from: numberOf(row?.['from']),
+      snapshotIndex: row?.['snapshot'] === null ? null : numberOf(row?.['snapshot']),
+    };
+  }
+
+  async announce(card: NodeDescriptor): Promise<void> {
+    await this.#ask(SQL.ANNOUNCE, [this.#rowsOf(), card.name, JSON.stringify(card)]);
+  }
+
+  async nodes(): Promise<readonly NodeSeen[]> {
+    const rows = await this.#ask(SQL.NODES, [this.#rowsOf()]);
+    return rows.map((row) => ({ ...(row['card'] as NodeDescriptor), ageMs: Number(row['age']) }));
+  }
+
+  async forget(name: string): Promise<void> {
+    await this.#ask(SQL.FORGET, [this.#rowsOf(), name]);
+  }
+
+  // ------------------------------------------------------------------------------------------------------- appends
+
+  async append(after: LogPosition, { last, term, writer, body }: LogRecord): Promise<Append> {
+    if (this.#refusal !== undefined) return { kind: 'refused', code: 'forbidden', detail: this.#refusal };
+    try {
+      const values = [this.#rowsOf(), after.index, after.term, last, term, writer, body];
+      const { rows, warnings } = await this.#connection.query('appends', SQL.APPEND, values);
+      // A warning means that the commit did not wait for its standby to the end.
+      if (warnings.length > 0) return { kind: 'unknown', detail: warnings.join('; ') };
+      return { kind: rows.length === 1 ? 'appended' : 'moved' };
+    } catch (error) {
+      return this.#failed(error);
+    }
+  }
+
+  #failed(error: unknown): Append {
+    const detail = messageOf(error);
+    const code = codeOf(error) ?? '';
+    if (LOST_RACE.has(code)) return { kind: 'moved' };
+    if (code !== '') this.#connection.renew();
+    if (FORBIDDEN.has(code)) return { kind: 'refused', code: 'forbidden', detail };
+    if (FULL.has(code)) return { kind: 'refused', code: 'full', detail };
+    return { kind: 'unknown', detail };
+  }
+
+  async close(): Promise<void> {
+    this.#connection.close();
+  }
+}
+
+/** Why a session with this result of `HEAD` cannot append, or must not. */
+function refusalOf({ durability, read_only: isReadOnly, may_insert: mayInsert }: Answer['rows'][number]): string | undefined {
+  if (isReadOnly === true) return 'cannot execute INSERT in a read-only transaction (default_transaction_read_only is on)';
+  if (mayInsert !== true) return 'permission denied for table confman_record (the role lacks INSERT)';
+  if (durability !== 'off' && durability !== 'local') return undefined;
+  return `synchronous_commit is ${durability}, so acknowledged writes could be lost: ALTER ROLE … SET synchronous_commit = on`;
+}
+
+/** Converts a bigint, which PostgreSQL sends as text. */
+function numberOf(value: unknown): number {
+  const number = Number(value);
+  assert(Number.isSafeInteger(number), () => `${String(value)} is no index or term`);
+  return number;
+}

@@ -1,0 +1,388 @@
+/**
+ * Keeps this replica up to date with the store: asks where the log ends, reads up to there, and notices when the store has lost entries.
+ *
+ * More may have been read before an answer of the store arrives, so each answer is judged by what is known then.
+ */
+import type { LogPosition } from '../../lib/contract/model.ts';
+import type { ReadIndexQueue } from '../node/read-index-queue.ts';
+import type { Logger, Runtime } from '../node/runtime.ts';
+import type { StateMachine } from '../state/types.ts';
+import { checkRecord } from './reader.ts';
+import { decodeRecord } from './record.ts';
+import { REMEMBERED_BYTES, type FetchedLog } from './fetched-log.ts';
+import { type LogHead, type LogRecord, type ExternalLog, StoreUnreachableError } from './types.ts';
+import { checkHead } from './log-regression.ts';
+import { isSamePosition } from './writer.ts';
+
+/** Time between two questions for the end of the log. It is shorter if no other node reports when the log grows. */
+const LOOK_MS = 500;
+const LOOK_ALONE_MS = 100;
+/** Pause before a record that got no answer is written again. */
+const RETRY_MS = 100;
+const RECORDS_READ = 64;
+/** Size of the records in memory above which no more are read until some were applied. */
+const READ_BYTES_MAX = REMEMBERED_BYTES + 16 * 1024 * 1024;
+
+/** The store lacks entries that were read here, and nobody can write them again. */
+export interface LogRegression {
+  readonly read: LogPosition;
+  readonly head: LogPosition;
+}
+
+export interface StoreReaderOptions {
+  readonly runtime: Runtime;
+  readonly store: Pick<ExternalLog, 'head' | 'append' | 'read'>;
+  readonly log: FetchedLog;
+  readonly machine: StateMachine;
+  /** Questions for a read index. One answer about the end of the log serves all that were waiting when it was asked for. */
+  readonly reads: ReadIndexQueue;
+  readonly logger: Logger;
+  /** Runs work that may find damage or throw. The node handles both. */
+  readonly guard: (run: () => void) => void;
+  readonly isServing: () => boolean;
+  /** Returns the highest position that any reachable node has read; null if none can be reached. */
+  readonly furthestPeer: () => Promise<LogPosition | null>;
+  readonly wake: () => void;
+  /** Called with each record that was read. @returns whether this node had sent the record */
+  readonly taken: (record: LogRecord) => boolean;
+  /** Called when the store ends exactly where this replica has read to. */
+  readonly atHead: (position: LogPosition) => void;
+  /** Called when the history has changed or ended, so that no record of this node can continue it. */
+  readonly interrupted: () => void;
+  /** Called when the log was trimmed beyond what this replica has read. */
+  readonly trimmed: (logFrom: number) => void;
+  /** Called when the store has lost entries that the state holds, and has others in their places. The state must not be read any more. */
+  readonly parted: (detail: string) => void;
+}
+
+/** An end of the log that the store has reported and this replica has not reached yet. */
+interface Ahead {
+  readonly head: LogHead;
+  /** Round of questions for a read index that waits for this end; null if none does. */
+  readonly request: number | null;
+}
+
+export class StoreReader {
+  readonly #options: StoreReaderOptions;
+  /** Last entry that the store has confirmed as durable. Only confirmed entries are applied. */
+  #confirmed: number;
+  #ahead: readonly Ahead[] = [];
+  #headIndex = 0;
+  #writer = '';
+  #wentBack: LogRegression | null = null;
+  /** Epoch in which no reachable node has read more than the store's log holds; null if none was checked yet. */
+  #provenEpoch: number | null = null;
+  #isProving = false;
+  /** Whether the store has contradicted the state once. Only the second time counts. */
+  #isDoubted = false;
+  #asking = false;
+  /** Whether another question is needed after the running one, for a caller who came later. */
+  #asksAgain = false;
+  /** Whether the last answer was unusable, so that the next question waits for a tick. */
+  #isResting = false;
+  #reading = false;
+  #refilling = false;
+  #askedMs = Number.NEGATIVE_INFINITY;
+  /** Time at which the store last gave an answer that agrees with the state. */
+  #contactAtMs: number | null = null;
+  #refilled = 0;
+
+  constructor(options: StoreReaderOptions) {
+    this.#options = options;
+    this.#confirmed = options.machine.applied().index;
+  }
+
+  get confirmed(): number {
+    return this.#confirmed;
+  }
+
+  /** Last index that this replica has heard of. */
+  get heardOf(): number {
+    return Math.max(this.#confirmed, this.#headIndex);
+  }
+
+  /** Name of the node that wrote the last entry read; empty if nobody has written yet. */
+  get writer(): string {
+    return this.#writer;
+  }
+
+  get wentBack(): LogRegression | null {
+    return this.#wentBack;
+  }
+
+  get contactAtMs(): number | null {
+    return this.#contactAtMs;
+  }
+
+  /** Number of records that were written again. */
+  get refilled(): number {
+    return this.#refilled;
+  }
+
+  /** @param isTold whether another node reports when the log grows */
+  tick(isTold: boolean): void {
+    this.#isResting = false;
+    if (this.#options.runtime.nowMs() - this.#askedMs >= (isTold ? LOOK_MS : LOOK_ALONE_MS)) this.look();
+  }
+
+  /** Continues with waiting work: questions, and records that were not read because too many waited to be applied. */
+  turn(): void {
+    if (this.#options.reads.waiting > 0 && !this.#asking && !this.#isResting) this.look();
+    if (this.#isBehind()) void this.#read();
+  }
+
+  // ------------------------------------------------------------------------------------------------------- the end of the log
+
+  /** Asks the store where the log ends, for all questions that wait for a read index. */
+  look(): void {
+    if (this.#asking) this.#asksAgain = true;
+    else if (this.#options.isServing()) void this.#ask();
+  }
+
+  async #ask(): Promise<void> {
+    const { runtime, guard, isServing, reads, log, wake } = this.#options;
+    this.#asking = true;
+    this.#askedMs = runtime.nowMs();
+    const request = reads.startRound(this.#askedMs);
+    const askedAt = log.position;
+    const head = await this.#headOrNull();
+    this.#asking = false;
+    if (!isServing()) return;
+    if (head === null) {
+      this.#asksAgain = false;
+      this.#lost(request);
+      return;
+    }
+    guard(() => this.#judge(head, askedAt, request));
+    wake();
+    if (!this.#asksAgain) return;
+    this.#asksAgain = false;
+    this.look();
+  }
+
+  #headOrNull(): Promise<LogHead | null> {
+    return answerOrNull(() => this.#options.store.head());
+  }
+
+  /** Returns the end of the log if this replica has read and applied everything up to it; otherwise null. */
+  async endIfLevel(): Promise<LogHead | null> {
+    const { log, machine } = this.#options;
+    const head = await this.#headOrNull();
+    if (head === null || !isSamePosition(head, log.position) || machine.applied().index !== head.index) return null;
+    this.#writer = head.writer;
+    return head;
+  }
+
+  /** Puts a question without a usable answer back into the queue. */
+  #lost(request: number | null): void {
+    this.#isResting = true;
+    if (request !== null) this.#options.reads.lost(request);
+  }
+
+  #judge(head: LogHead, askedAt: LogPosition, request: number | null): void {
+    const { log, atHead } = this.#options;
+    const verdict = checkHead(log, askedAt, head);
+    if (verdict === 'holds') {
+      this.#agreed(head);
+      this.#answer(request, head);
+      if (!isSamePosition(head, log.position)) return;
+      this.#writer = head.writer;
+      atHead(head);
+      return;
+    }
+    if (verdict === 'ahead') {
+      this.#headIndex = head.index;
+      this.#ahead = [...this.#ahead.filter((ahead) => ahead.request !== null), { head, request }];
+      void this.#read();
+      return;
+    }
+    this.#lost(request);
+    if (verdict === 'went-back') void this.#refill(head);
+    else if (verdict === 'parted') this.#part(`the store has ${nameOf(head)}`);
+    else if (verdict === 'out-of-sight') this.#stopWriting(head);
+  }
+
+  /** Store and replica agree on the history up to `head`. */
+  #agreed(head: LogPosition): void {
+    this.#headIndex = head.index;
+    this.#isDoubted = false;
+    this.confirm(head.index);
+    if (this.#wentBack === null) return;
+    this.#wentBack = null;
+    this.#options.logger('info', 'store-is-back', { head: nameOf(head) });
+  }
+
+  /** Entries up to `index` are as durable as the store makes anything. */
+  confirm(index: number): void {
+    this.#contactAtMs = this.#options.runtime.nowMs();
+    this.#confirmed = Math.max(this.#confirmed, index);
+  }
+
+  // ------------------------------------------------------------------------------------------------------- reading
+
+  #isBehind(): boolean {
+    return this.#ahead.some(({ head }) => head.index > this.#options.log.position.index);
+  }
+
+  async #read(): Promise<void> {
+    const { store, guard, log, isServing, wake } = this.#options;
+    if (this.#reading) return;
+    this.#reading = true;
+    while (isServing() && this.#isBehind() && log.bytes < READ_BYTES_MAX) {
+      const from = log.position.index + 1;
+      const records = await answerOrNull(() => store.read(from, RECORDS_READ));
+      if (!isServing()) break;
+      guard(() => this.#received(records ?? []));
+      // No record came although the store had named a later end, so the end is asked for again.
+      if (records === null || log.position.index < from) {
+        this.#giveUpAhead();
+        break;
+      }
+      wake();
+    }
+    this.#reading = false;
+  }
+
+  #received(records: readonly LogRecord[]): void {
+    for (const record of records) {
+      const verdict = checkRecord(this.#options.log, record, decodeRecord(record).previousTerm);
+      if (verdict === 'take') this.take(record);
+      if (verdict === 'gap') {
+        this.#giveUpAhead();
+        return this.#options.trimmed(record.first);
+      }
+      if (verdict === 'other-history')
+        return this.#part(`the store has ${record.term}:${record.first} to ${record.last} in another history`);
+    }
+    this.#reachAhead();
+  }
+
+  /** Takes in the next record, whoever wrote it. */
+  take(record: LogRecord): void {
+    const { log, taken } = this.#options;
+    // A small body is a view of a pooled buffer, all of which it would keep in memory.
+    const kept = { ...record, body: Buffer.from(new Uint8Array(record.body).buffer) };
+    log.take({ record: kept, entries: decodeRecord(kept).entries });
+    this.#writer = record.writer;
+    const isOwn = taken(record);
+    // Records before an end that the store has reported were there when it did so. A record of this node may have come later, and may not
+    // be replicated yet.
+    if (!isOwn && this.#ahead.some(({ head }) => head.index > record.last)) this.confirm(record.last);
+  }
+
+  /** Answers the questions whose end of the log this replica has reached. */
+  #reachAhead(): void {
+    const { log } = this.#options;
+    const { index } = log.position;
+    const reached = this.#ahead.filter(({ head }) => head.index <= index);
+    this.#ahead = this.#ahead.filter(({ head }) => head.index > index);
+    for (const { head, request } of reached) {
+      if (log.termAt(head.index) !== head.term) {
+        this.#lost(request);
+        continue;
+      }
+      this.#agreed(head);
+      this.#answer(request, head);
+    }
+  }
+
+  /**
+   * Answers questions for a read index with an end of the log. A server that has taken over may lack acknowledged entries, so its answers
+   * count only once no reachable node has read more. A node that has read more writes the missing entries again first.
+   */
+  #answer(request: number | null, head: LogHead): void {
+    if (head.epoch !== this.#provenEpoch) void this.#prove();
+    if (request === null) return;
+    if (head.epoch === this.#provenEpoch) this.#options.reads.answered(request, head.index, head.term);
+    else this.#lost(request);
+  }
+
+  /** Checks that no reachable node has read more than the store holds. The nodes are asked first, because the log may grow meanwhile. */
+  async #prove(): Promise<void> {
+    const { furthestPeer, isServing, runtime } = this.#options;
+    if (this.#isProving) return;
+    this.#isProving = true;
+    const furthest = await furthestPeer();
+    const head = await this.#headOrNull();
+    this.#isProving = false;
+    if (!isServing()) return;
+    if (head !== null && head.index >= (furthest?.index ?? 0)) {
+      this.#provenEpoch = head.epoch;
+      this.look();
+    } else runtime.after(RETRY_MS, () => this.look());
+  }
+
+  #giveUpAhead(): void {
+    for (const { request } of this.#ahead) this.#lost(request);
+    this.#ahead = [];
+  }
+
+  // ------------------------------------------------------------------------------------------------------- a store that went back
+
+  /** Restores the records that the store has lost, unchanged. Nobody has written since, so nothing is lost. */
+  async #refill(head: LogPosition): Promise<void> {
+    const { store, logger, runtime, log, isServing } = this.#options;
+    if (this.#refilling) return;
+    this.#refilling = true;
+    let at = head;
+    let isAnswered = true;
+    for (let record = log.recordBehind(at.index); record !== null; record = log.recordBehind(at.index)) {
+      const answer = await store.append(at, record);
+      isAnswered = answer.kind === 'appended';
+      if (!isServing() || !isAnswered) break;
+      this.#refilled += 1;
+      logger('warn', 'record-refilled', { first: record.first, last: record.last, term: record.term });
+      at = { term: record.term, index: record.last };
+    }
+    this.#refilling = false;
+    if (!isServing()) return;
+    if (!isAnswered) runtime.after(RETRY_MS, () => this.look());
+    else if (at.index < log.position.index) this.#stopWriting(at);
+    else this.look();
+  }
+
+  /** Stops writing, because the store lacks entries that no node can write again. An administrator has to decide what to do. */
+  #stopWriting(head: LogPosition): void {
+    const { log, logger, interrupted } = this.#options;
+    const read = log.position;
+    if (this.#wentBack === null) logger('error', 'store-went-back', { read: nameOf(read), head: nameOf(head) });
+    this.#wentBack = { read, head };
+    interrupted();
+    this.#giveUpAhead();
+  }
+
+  /**
+   * Handles a store with another history. Entries that were not applied yet are forgotten. A state with different entries has to be
+   * replaced.
+   */
+  #part(detail: string): void {
+    const { machine, log, interrupted, parted } = this.#options;
+    const applied = machine.applied();
+    interrupted();
+    this.#giveUpAhead();
+    if (log.position.index > applied.index) {
+      log.cutBehind(applied);
+      this.#confirmed = applied.index;
+    } else if (this.#isDoubted) {
+      parted(detail);
+      return;
+    } else {
+      this.#isDoubted = true;
+    }
+    this.look();
+  }
+}
+
+function nameOf({ term, index }: LogPosition): string {
+  return `${term}:${index}`;
+}
+
+/** Returns the store's answer; null if it gave none. */
+async function answerOrNull<T>(ask: () => Promise<T>): Promise<T | null> {
+  try {
+    return await ask();
+  } catch (error) {
+    if (error instanceof StoreUnreachableError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,269 @@
+/** Writes proposals to the log: packs them into records, sends these, and finds out whether they were appended. */
+import type { LogPosition } from '../../lib/contract/model.ts';
+import type { ProposeOutcome } from '../engine/types.ts';
+import { admitted } from '../node/admission.ts';
+import type { Proposal, ProposalQueue } from '../node/proposal-queue.ts';
+import type { Logger, Runtime } from '../node/runtime.ts';
+import type { Stamper } from '../node/stamper.ts';
+import type { StateMachine } from '../state/types.ts';
+import { encodeRecord, RECORD_OVERHEAD_BYTES } from './record.ts';
+import type { StoreReader } from './store-reader.ts';
+import type { FetchedLog } from './fetched-log.ts';
+import type { Append, LogRecord, ExternalLog } from './types.ts';
+import { afterEvent, isSameRecord, type WriterEvent, type Writing } from './writer.ts';
+
+/** Pause before a call that got no answer is repeated. */
+const RETRY_MS = 100;
+/** Time between two log lines about failed appends. */
+const TELL_MS = 10_000;
+/** Pause after the store has refused a record, because the cause takes time to remove. */
+const REFUSED_MS = 1_000;
+/** Most commands in one record, and their total size. A larger command gets its own record. */
+export const COMMANDS_MAX = 1024;
+export const COMMAND_BYTES = 512 * 1024;
+/**
+ * Largest step between the terms of two writers. If a store loses its newest entries, two histories may continue from the same end. Random
+ * steps give their terms, and so the names of their entries, different values (rule L2).
+ */
+const TERM_STEP = 2 ** 20;
+const NOTHING = new Uint8Array(0);
+
+export interface StoreWriterOptions {
+  readonly self: string;
+  readonly runtime: Runtime;
+  readonly store: Pick<ExternalLog, 'append' | 'recordBytesMax'>;
+  readonly log: FetchedLog;
+  readonly machine: StateMachine;
+  readonly proposals: ProposalQueue;
+  readonly reader: () => StoreReader;
+  readonly stamper: Stamper;
+  readonly storageFull: () => boolean;
+  readonly logger: Logger;
+  readonly guard: (run: () => void) => void;
+  readonly isServing: () => boolean;
+  readonly wake: () => void;
+  readonly roleChanged: () => void;
+  readonly appended: (position: LogPosition) => void;
+  /** Returns the highest position that any reachable node has read; null if none can be reached. */
+  readonly furthestPeer: () => Promise<LogPosition | null>;
+}
+
+export class StoreWriter {
+  readonly #options: StoreWriterOptions;
+  #writing: Writing = { term: null, onItsWay: null };
+  /** Proposals in the record that is being sent, in the order of its entries; null for each whose caller has been answered. */
+  #carried: readonly (Proposal | null)[] = [];
+  /** Last record that was sent without a response. It may be in the log even if a retry is refused. */
+  #inDoubt: LogRecord | null = null;
+  #wantsMarker = false;
+  #takingOver = false;
+  #notBeforeMs = 0;
+  #toldMs = Number.NEGATIVE_INFINITY;
+  readonly counters = { appends: 0, moved: 0, takeOvers: 0 };
+
+  constructor(options: StoreWriterOptions) {
+    this.#options = options;
+  }
+
+  /** Whether this node is the writer. */
+  get writes(): boolean {
+    return this.#writing.term !== null;
+  }
+
+  /** Number of proposals in the record that is being sent whose callers still wait. */
+  get carried(): number {
+    return this.#carried.filter((proposal) => proposal !== null).length;
+  }
+
+  /** Adds an empty entry to the next record. @returns its index if nobody else writes first */
+  mark(): number {
+    this.#wantsMarker = true;
+    this.#options.wake();
+    return (this.#writing.onItsWay?.record.last ?? this.#options.log.position.index) + 1;
+  }
+
+  /** Answers callers whose deadline has passed. Their proposals may still be appended. */
+  tick(): void {
+    const now = this.#options.runtime.nowMs();
+    this.#carried = this.#carried.map((proposal) => {
+      if (proposal === null || proposal.deadlineMs > now) return proposal;
+      proposal.settle({ kind: 'unknown', reason: 'deadline' });
+      return null;
+    });
+  }
+
+  endAll(outcome: ProposeOutcome): void {
+    for (const proposal of this.#carried) proposal?.settle(outcome);
+    this.#carried = [];
+  }
+
+  // ------------------------------------------------------------------------------------------------------- what has happened
+
+  /** Handles a record that was read, which settles the one that is being sent. @returns whether they are the same */
+  taken(record: LogRecord): boolean {
+    const { onItsWay } = this.#writing;
+    this.#step({ type: 'taken', record });
+    return onItsWay !== null && isSameRecord(onItsWay.record, record);
+  }
+
+  atHead(position: LogPosition): void {
+    this.#step({ type: 'at-head', position });
+  }
+
+  end(): void {
+    this.#step({ type: 'ended' });
+  }
+
+  /** Handles an event. If the record that was being sent can no longer be appended, its proposals are queued again. */
+  #step(event: WriterEvent): void {
+    const { onItsWay: before, term } = this.#writing;
+    this.#writing = afterEvent(this.#writing, event);
+    if (before !== null && this.#writing.onItsWay === null) {
+      const carried = this.#carried;
+      this.#carried = [];
+      if (event.type === 'taken' && isSameRecord(before.record, event.record)) this.#settled(before.record, carried);
+      else this.#options.proposals.putBack(carried.filter((proposal) => proposal !== null).map(onceSent));
+    }
+    if ((term === null) !== (this.#writing.term === null)) this.#options.roleChanged();
+  }
+
+  /** The record that was being sent is in the log. Its proposals now wait to be applied. */
+  #settled({ term, last }: LogRecord, carried: readonly (Proposal | null)[]): void {
+    const first = last - carried.length + 1;
+    for (const [offset, proposal] of carried.entries())
+      if (proposal !== null) this.#options.proposals.accepted(term, first + offset, [proposal]);
+  }
+
+  // ------------------------------------------------------------------------------------------------------- writing
+
+  /** Sends the current record again if necessary, or packs waiting proposals into the next one. */
+  write(): void {
+    const { self, log, proposals, reader, runtime, wake } = this.#options;
+    const { term, onItsWay } = this.#writing;
+    if (onItsWay?.phase === 'ready' && runtime.nowMs() >= this.#notBeforeMs) void this.#send();
+    if (term === null || onItsWay !== null || reader().wentBack !== null) return;
+    const commands = this.#commands();
+    if (commands.length === 0 && !this.#wantsMarker) {
+      // All proposals taken were refused, so the next ones have their turn.
+      if (proposals.queued > 0) wake();
+      return;
+    }
+    const marker = this.#wantsMarker ? [NOTHING] : [];
+    this.#wantsMarker = false;
+    this.#carried = commands.map(({ proposal }) => proposal);
+    const after = log.position;
+    const record = encodeRecord(after, term, self, [...marker, ...commands.map(({ data }) => data)]);
+    this.#step({ type: 'formed', after, record });
+    void this.#send();
+  }
+
+  /** Takes waiting proposals, as many as fit in one record, and stamps them. */
+  #commands(): readonly { readonly proposal: Proposal; readonly data: Uint8Array }[] {
+    const { proposals, machine, storageFull, runtime, stamper, store } = this.#options;
+    const wallMs = runtime.wallMs();
+    return admitted(proposals.take(COMMANDS_MAX, Math.min(COMMAND_BYTES, store.recordBytesMax / 2)), machine, storageFull())
+      .map((proposal) => ({ proposal, data: stamper.stamp(proposal.bytes, wallMs) }))
+      .filter(({ proposal, data }) => {
+        if (data.byteLength + RECORD_OVERHEAD_BYTES <= store.recordBytesMax) return true;
+        proposal.settle({ kind: 'refused', code: 'too-large' });
+        return false;
+      });
+  }
+
+  async #send(): Promise<void> {
+    const { store, guard, isServing } = this.#options;
+    const { onItsWay } = this.#writing;
+    if (onItsWay === null) return;
+    this.#step({ type: 'sent' });
+    this.counters.appends += 1;
+    const answer = await store.append(onItsWay.after, onItsWay.record);
+    if (isServing()) guard(() => this.#answered(onItsWay.record, answer));
+  }
+
+  #answered(record: LogRecord, answer: Append): void {
+    const { runtime, logger, appended, log, reader, wake } = this.#options;
+    const isOnItsWay = this.#writing.onItsWay?.record === record;
+    if (answer.kind === 'refused' && isOnItsWay) this.#refuse(record, answer);
+    this.#step({ type: 'answered', record, answer });
+    switch (answer.kind) {
+      case 'appended':
+        if (isOnItsWay) reader().take(record);
+        if (log.termAt(record.last) === record.term) reader().confirm(record.last);
+        appended({ term: record.term, index: record.last });
+        break;
+      case 'moved':
+        this.counters.moved += 1;
+        reader().look();
+        break;
+      case 'unknown':
+        if (isOnItsWay) this.#inDoubt = record;
+        if (runtime.nowMs() - this.#toldMs >= TELL_MS) {
+          this.#toldMs = runtime.nowMs();
+          logger('warn', 'append-unanswered', { first: record.first, term: record.term, detail: answer.detail });
+        }
+        this.#notBeforeMs = runtime.nowMs() + RETRY_MS;
+        runtime.after(RETRY_MS, wake);
+        reader().look();
+        return;
+      case 'refused':
+        if (runtime.nowMs() - this.#toldMs < TELL_MS) break;
+        this.#toldMs = runtime.nowMs();
+        logger('error', 'append-refused', { code: answer.code, detail: answer.detail });
+    }
+    wake();
+  }
+
+  /** Answers the proposals of a record that the store refuses. */
+  #refuse(record: LogRecord, { code }: Extract<Append, { kind: 'refused' }>): void {
+    if (record === this.#inDoubt) this.endAll({ kind: 'unknown', reason: 'leadership-lost' });
+    else if (code === 'too-large') this.endAll({ kind: 'refused', code });
+    else this.endAll({ kind: 'refused', code: code === 'full' ? 'storage-full' : 'not-ready', byStore: true });
+    this.#notBeforeMs = this.#options.runtime.nowMs() + REFUSED_MS;
+  }
+
+  // ------------------------------------------------------------------------------------------------------- taking over
+
+  /**
+   * Makes this node the writer, in a new term. Before that, this replica must have applied everything in the store, and no reachable node
+   * may have read more. A node that has read more must first write again what the store has lost (rule L8).
+   */
+  async takeOver(isWanted: () => boolean): Promise<void> {
+    const { runtime, reader, guard, log, machine, isServing, furthestPeer, wake } = this.#options;
+    if (this.#takingOver || reader().wentBack !== null || runtime.nowMs() < this.#notBeforeMs) return;
+    this.#takingOver = true;
+    const head = await reader().endIfLevel();
+    const furthest = head === null ? null : await furthestPeer();
+    this.#takingOver = false;
+    if (!isServing()) return;
+    const isLevel = head !== null && log.position.index === head.index && machine.applied().index === head.index;
+    if (!isLevel || (furthest !== null && furthest.index > head.index)) {
+      reader().look();
+      runtime.after(RETRY_MS, wake);
+      return;
+    }
+    if (!this.writes && reader().wentBack === null && isWanted()) guard(() => this.#begin(head));
+  }
+
+  #begin(head: LogPosition): void {
+    const { runtime, stamper, logger, machine, proposals, wake } = this.#options;
+    const term = head.term + 1 + Math.floor(runtime.random() * TERM_STEP);
+    stamper.raise(machine.lastStamp());
+    this.counters.takeOvers += 1;
+    this.#step({ type: 'began', term });
+    // An empty entry tells the other nodes who writes.
+    this.#wantsMarker = proposals.queued === 0;
+    logger('info', 'writer-began', { term, after: head.index });
+    wake();
+  }
+}
+
+/**
+ * Wraps a proposal whose record was sent but can no longer be appended. If the store loses entries, a late copy of the record may still
+ * arrive, so the proposal never ends as "certainly not proposed".
+ */
+function onceSent(proposal: Proposal): Proposal {
+  return {
+    ...proposal,
+    settle: (outcome) => proposal.settle(outcome.kind === 'no-leader' ? { kind: 'unknown', reason: 'leadership-lost' } : outcome),
+  };
+}

@@ -1,0 +1,172 @@
+/**
+ * Runs etcd for a test on free loopback ports, set up like a managed service: TLS from a private CA, authentication with JWTs, and a user
+ * who may only use the keys of Confman. Data is kept in memory if the machine allows it.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePorts } from '../../../e2e/cluster/ports.ts';
+import { ETCD } from '../../../scripts/stores.mjs';
+import { programsOf } from '../../../scripts/tools.mjs';
+import { GrpcEndpoint } from '../etcd/grpc.ts';
+import type { Fields, Message } from '../etcd/protobuf.ts';
+import { STORE_PASSWORD, writeCertificates } from './credentials.ts';
+import { stopProcess } from './stop-process.ts';
+import { waitForOutput } from './wait-for-output.ts';
+
+const MEMORY = '/dev/shm';
+const PROGRAMS = programsOf(ETCD);
+
+/** Whether this machine can run etcd. If not, `npm test` reports how many tests were left out, by the title of their `runIf`. */
+export const hasEtcd = PROGRAMS !== null;
+
+interface Member {
+  readonly name: string;
+  readonly clientPort: number;
+  readonly peerPort: number;
+  readonly metricsPort: number;
+}
+
+export interface EtcdServerOptions {
+  /** Whether to run without TLS and authentication. */
+  readonly insecure?: boolean | undefined;
+  readonly flags?: Readonly<Record<string, string>> | undefined;
+}
+
+const ADMIN_MS = 60_000;
+/** Permission types of etcd. */
+export const PERMISSION = { read: 0, readWrite: 2 } as const;
+
+const peerUrl = ({ peerPort }: Member): string => `http://127.0.0.1:${peerPort}`;
+
+export class EtcdServer {
+  readonly #dir: string;
+  readonly #self: Member;
+  /** All members of the server's cluster, itself included. */
+  readonly #members: readonly Member[];
+  readonly #options: EtcdServerOptions;
+  #hasAuthentication = false;
+  #process: ChildProcess | null = null;
+
+  private constructor(self: Member, members: readonly Member[], options: EtcdServerOptions, jwtKey: string) {
+    this.#dir = mkdtempSync(join(existsSync(MEMORY) ? MEMORY : tmpdir(), 'confman-etcd-'));
+    this.#self = self;
+    this.#members = members;
+    this.#options = options;
+    writeCertificates(this.#dir);
+    writeFileSync(join(this.#dir, 'jwt.key'), jwtKey);
+  }
+
+  /** Creates and starts a single server. */
+  static async start(options: EtcdServerOptions = {}): Promise<EtcdServer> {
+    const [server] = await EtcdServer.startCluster(1, options);
+    return server as EtcdServer;
+  }
+
+  /** Creates and starts a cluster of `size` servers. */
+  static async startCluster(size: number, options: EtcdServerOptions = {}): Promise<readonly EtcdServer[]> {
+    const ports = await freePorts(3 * size);
+    const members = Array.from({ length: size }, (_, at): Member => {
+      const [clientPort, peerPort, metricsPort] = ports.slice(3 * at) as [number, number, number];
+      return { name: `e${at + 1}`, clientPort, peerPort, metricsPort };
+    });
+    const jwtKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'sec1', format: 'pem' }).toString();
+    const servers = members.map((self) => new EtcdServer(self, members, options, jwtKey));
+    // A member answers only once a majority is running.
+    await Promise.all(servers.map((server) => server.boot()));
+    if (options.insecure === true) return servers;
+    await (servers[0] as EtcdServer).#enableAuthentication();
+    for (const server of servers) server.#hasAuthentication = true;
+    return servers;
+  }
+
+  async #enableAuthentication(): Promise<void> {
+    for (const name of ['root', 'confman']) {
+      await this.admin('Auth/UserAdd', { 1: name, 2: STORE_PASSWORD, 3: { 1: 0 } });
+      await this.admin('Auth/RoleAdd', { 1: name });
+      await this.admin('Auth/UserGrantRole', { 1: name, 2: name });
+    }
+    await this.permit('readWrite');
+    await this.admin('Auth/AuthEnable', {});
+  }
+
+  /** Sets what the user `confman` may do with its keys. */
+  async permit(what: keyof typeof PERMISSION): Promise<void> {
+    await this.admin('Auth/RoleGrantPermission', { 1: 'confman', 2: { 1: PERMISSION[what], 2: 'confman/', 3: 'confman0' } });
+  }
+
+  /** Calls a method of etcd's API as root. */
+  async admin(method: string, request: Fields): Promise<Message> {
+    const endpoint = new GrpcEndpoint(this.url);
+    try {
+      const login = this.#hasAuthentication
+        ? await endpoint.call('Auth/Authenticate', { 1: 'root', 2: STORE_PASSWORD }, null, ADMIN_MS)
+        : null;
+      return await endpoint.call(method, request, login?.text(2) ?? null, ADMIN_MS);
+    } finally {
+      endpoint.close();
+    }
+  }
+
+  /** URL of the server for `--log`. */
+  get url(): string {
+    const address = `127.0.0.1:${this.#self.clientPort}`;
+    return this.#options.insecure === true ? `etcd://${address}` : `etcds://confman@${address}?ca=${join(this.#dir, 'ca.crt')}`;
+  }
+
+  /** Whether the server says that it leads its cluster. A paused server cannot answer. */
+  async leads(): Promise<boolean> {
+    if (this.#process === null) return false;
+    const answer = await fetch(`http://127.0.0.1:${this.#self.metricsPort}/metrics`);
+    return /^etcd_server_is_leader 1$/m.test(await answer.text());
+  }
+
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#process?.kill(signal);
+  }
+
+  /** Starts the process, and waits until it answers. */
+  async boot(): Promise<void> {
+    if (PROGRAMS === null) throw new Error('etcd is not installed');
+    const { insecure = false } = this.#options;
+    const security = {
+      'cert-file': 'server.crt',
+      'key-file': 'server.key',
+      'auth-token': 'jwt,priv-key=jwt.key,sign-method=ES256',
+      'bcrypt-cost': '4',
+    };
+    const client = `${insecure ? 'http' : 'https'}://127.0.0.1:${this.#self.clientPort}`;
+    const peer = peerUrl(this.#self);
+    const flags = {
+      name: this.#self.name,
+      'data-dir': join(this.#dir, 'data'),
+      'listen-client-urls': client,
+      'advertise-client-urls': client,
+      'listen-peer-urls': peer,
+      'initial-advertise-peer-urls': peer,
+      'initial-cluster': this.#members.map((member) => `${member.name}=${peerUrl(member)}`).join(','),
+      'unsafe-no-fsync': 'true',
+      'listen-metrics-urls': `http://127.0.0.1:${this.#self.metricsPort}`,
+      ...(insecure ? {} : security),
+      ...this.#options.flags,
+    };
+    const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+    const child = spawn(join(PROGRAMS, ETCD.program), args, { cwd: this.#dir, stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#process = child;
+    await waitForOutput(child, /serving .*client/);
+  }
+
+  /** Ends the process: `SIGKILL` as a crash does, `SIGTERM` in order. */
+  async end(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    const child = this.#process;
+    this.#process = null;
+    if (child !== null) await stopProcess(child, signal);
+  }
+
+  async remove(): Promise<void> {
+    await this.end('SIGKILL');
+    rmSync(this.#dir, { recursive: true, force: true });
+  }
+}

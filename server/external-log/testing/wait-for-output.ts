@@ -1,0 +1,18 @@
+import type { ChildProcess } from 'node:child_process';
+
+/**
+ * Resolves when a process has written a match of the pattern to standard error. Reading goes on after that, because a process may die of
+ * writing to a closed pipe. @throws Error with the whole output if the process ends before
+ */
+export function waitForOutput(child: ChildProcess, pattern: RegExp): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let said = '';
+    child.stderr?.on('data', (chunk: Buffer) => {
+      if (pattern.test(said)) return;
+      said += chunk.toString();
+      if (pattern.test(said)) resolve();
+    });
+    child.on('error', reject);
+    child.on('close', () => reject(new Error(`${child.spawnfile} has ended: ${said}`)));
+  });
+}

@@ -1,0 +1,42 @@
+/** Decides how far the log may be trimmed, and which snapshots can be removed. */
+import type { CompareVerdict } from '../node/snapshots/compare-hashes.ts';
+import type { MemberInfo } from '../state/member-info.ts';
+import type { SnapshotSeen } from './types.ts';
+
+/**
+ * Whether other replicas confirm a snapshot. Trimming destroys the only other copy of the data, so the maker's word is not enough: a
+ * comparison of the replicas, at the snapshot or later, has to find the maker with the majority. The maker must still be in the same run. A
+ * node that was found wrong begins anew, and says nothing about its earlier snapshots.
+ */
+function isVouchedFor({ position, maker }: SnapshotSeen, verdict: CompareVerdict | null, members: readonly MemberInfo[]): boolean {
+  if (verdict === null || verdict.index < position.index) return false;
+  const right = verdict.kind === 'equal' ? verdict.nodes : verdict.odd.length > 0 ? (verdict.sides[0]?.nodes ?? []) : [];
+  return members.some(({ id, name }) => id === maker && right.includes(name));
+}
+
+/**
+ * Finds the snapshot that may replace all entries before it; null to keep the whole log.
+ *
+ * @param snapshots snapshots, oldest first
+ * @param members all nodes. A single node has nobody to compare with, so it keeps the log back to its last snapshot but one
+ */
+export function trustedSnapshot(
+  snapshots: readonly SnapshotSeen[],
+  verdict: CompareVerdict | null,
+  members: readonly MemberInfo[],
+): SnapshotSeen | null {
+  const vouched = snapshots.findLast((snapshot) => isVouchedFor(snapshot, verdict, members));
+  const trusted = members.length === 1 ? snapshots.at(-2) : vouched;
+  return trusted ?? null;
+}
+
+/** Finds the snapshot for a new state: the oldest one that the log continues, because the log was trimmed behind no other. */
+export function baseOf(snapshots: readonly SnapshotSeen[], logFrom: number): SnapshotSeen | null {
+  return snapshots.find(({ position }) => position.index + 1 >= logFrom) ?? null;
+}
+
+/** Snapshots that nobody needs: all except the one for a new state and the newest. */
+export function surplus(snapshots: readonly SnapshotSeen[], logFrom: number): readonly SnapshotSeen[] {
+  const base = baseOf(snapshots, logFrom);
+  return snapshots.filter((snapshot) => snapshot !== base && snapshot !== snapshots.at(-1));
+}

@@ -1,0 +1,124 @@
+/**
+ * Interface to a store that keeps the log of a cluster and that somebody else operates. The store provides order and durability only. The
+ * nodes interpret the entries, and each applies them to its own state.
+ *
+ * Every call has its own time limit. A call without an answer rejects with `StoreUnreachableError`, except `append`, which never rejects.
+ */
+import type { LogStore } from '../../lib/contract/cluster.ts';
+import type { LogPosition } from '../../lib/contract/model.ts';
+import type { Lineage } from '../state/types.ts';
+
+/** Position at which every log begins, before anything was written. */
+export const LOG_BEGINNING = { term: 1, index: 1 } as const;
+
+/** Identity of the cluster that a log belongs to. It never changes. */
+export interface LogIdentity {
+  readonly clusterId: string;
+  readonly lineages: readonly Lineage[];
+  /** Command level of the state that the log begins with. */
+  readonly level: number;
+}
+
+/** Entries `first` to `last` of one term, written together. */
+export interface LogRecord {
+  readonly first: number;
+  readonly last: number;
+  readonly term: number;
+  /** Name of the node that wrote the record. */
+  readonly writer: string;
+  /** The entries, as `record.ts` encodes them. */
+  readonly body: Uint8Array;
+}
+
+/** Position of the last entry in the store, and the node that wrote it. */
+export interface LogHead extends LogPosition {
+  readonly writer: string;
+  /** Changes whenever another server may be answering: one that has taken over may lack the newest entries. */
+  readonly epoch: number;
+  /** Why the store would refuse an append now, if that is known without trying. */
+  readonly refusal?: string | undefined;
+}
+
+export type Append =
+  | { readonly kind: 'appended' }
+  /** The store ends with another entry, so nothing was appended. */
+  | { readonly kind: 'moved' }
+  /** No answer came. The record may be in the log, or get there later. */
+  | { readonly kind: 'unknown'; readonly detail: string }
+  /** Nothing was appended, and repeating the call would not help. */
+  | { readonly kind: 'refused'; readonly code: 'too-large' | 'full' | 'forbidden'; readonly detail: string };
+
+/** Addresses of a node, which it puts into the store so that the others find it. */
+export interface NodeDescriptor {
+  readonly name: string;
+  /** Random id of this run of the process. */
+  readonly incarnation: string;
+  /** `host:port` of the node's peer port. */
+  readonly peer: string;
+  readonly url: string;
+}
+
+/** Card of a node with its age, by the store's clock. */
+export interface NodeSeen extends NodeDescriptor {
+  readonly ageMs: number;
+}
+
+/** A copy of the state in the store, besides the log. It is kept in parts, and is valid once its card exists. */
+export interface SnapshotDescriptor {
+  readonly id: string;
+  readonly position: LogPosition;
+  /** Id of the run of the node that made the snapshot: `name@incarnation`. */
+  readonly maker: string;
+  readonly parts: number;
+  /** Total size of the parts, as they are stored. */
+  readonly bytes: number;
+}
+
+/** Card of a snapshot with its age, by the store's clock. */
+export interface SnapshotSeen extends SnapshotDescriptor {
+  readonly ageMs: number;
+}
+
+export interface ExternalLog {
+  /** Reads the identity; null if the store answers but has no such log. */
+  identity(): Promise<LogIdentity | null>;
+  /** Begins the log with one empty entry at `anchor`. */
+  create(identity: LogIdentity, anchor: LogPosition): Promise<'created' | 'exists'>;
+  /** Returns the end of the log. It includes every append that was answered before the call, and is as durable as they are. */
+  head(): Promise<LogHead>;
+  /** Appends a record if the last entry is exactly `after`. */
+  append(after: LogPosition, record: LogRecord): Promise<Append>;
+  /** Reads records. The first one contains the entry `from`, unless that was trimmed. The list is empty if there is no such entry yet. */
+  read(from: number, recordsMax: number): Promise<readonly LogRecord[]>;
+  /** Total size of the records after an entry. */
+  bytesBehind(index: number): Promise<number>;
+  /** Removes the records that a snapshot covers, if the snapshot exists. The last record always stays. */
+  trim(snapshot: string): Promise<void>;
+  putPart(snapshot: string, part: number, bytes: Uint8Array): Promise<void>;
+  part(snapshot: string, part: number): Promise<Uint8Array | null>;
+  /**
+   * Adds the card of a snapshot. @returns false if parts are missing or the log lacks the snapshot's last entry; the snapshot is then not
+   * valid
+   */
+  putSnapshot(card: SnapshotDescriptor): Promise<boolean>;
+  /** Lists the valid snapshots, oldest state first. */
+  snapshots(): Promise<readonly SnapshotSeen[]>;
+  dropSnapshot(id: string): Promise<void>;
+  /** Facts about the store for the status. */
+  facts(): Promise<LogStore>;
+  /** Writes or renews the card of a node. */
+  announce(card: NodeDescriptor): Promise<void>;
+  nodes(): Promise<readonly NodeSeen[]>;
+  /** Removes the card of a node that is gone. */
+  forget(name: string): Promise<void>;
+  readonly recordBytesMax: number;
+  close(): Promise<void>;
+}
+
+/** The store gave no answer, or none that can be used now. */
+export class StoreUnreachableError extends Error {
+  override readonly name = 'StoreUnreachableError';
+}
+
+/** The primary responds, but its commits wait for a synchronous standby. */
+export class StandbyMissingError extends StoreUnreachableError {}

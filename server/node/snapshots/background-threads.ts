@@ -1,0 +1,96 @@
+/**
+ * Threads that work on state databases beside the consensus thread. Each has one job at a time. Starting a thread takes forty times as long
+ * as hashing a small state, so idle ones are kept for a while.
+ */
+import { Worker } from 'node:worker_threads';
+
+/** Data that a side thread is started with. */
+export interface BackgroundThreadData {
+  readonly type: 'serve';
+}
+
+/** Orders to a side thread. Hashing takes two: one to open the state, one to begin. */
+export type BackgroundJob =
+  | { readonly type: 'open'; readonly path: string }
+  | { readonly type: 'begin' }
+  /** Copies the pages in a state's write-ahead log into its file. */
+  | { readonly type: 'copy-ahead'; readonly path: string };
+
+/** The part of `Worker` that side threads need. */
+export type BackgroundThread = Pick<Worker, 'postMessage' | 'on' | 'removeAllListeners' | 'terminate' | 'ref' | 'unref'>;
+
+/** @param script the built `copy-thread` entry */
+export function startBackgroundThread(script: URL): BackgroundThread {
+  return new Worker(script, { workerData: { type: 'serve' } satisfies BackgroundThreadData });
+}
+
+/** Time after which an idle thread ends. It is longer than the time between two checkpoints. */
+const REST_MS = 70_000;
+
+/** Longest wait for a thread to end. Threads end between two SQLite statements; the end of the process stops a slower one. */
+const END_MS_MAX = 5_000;
+
+export class BackgroundThreads {
+  readonly #start: () => BackgroundThread;
+  readonly #restMs: number;
+  readonly #resting = new Map<BackgroundThread, NodeJS.Timeout>();
+  readonly #working = new Set<BackgroundThread>();
+  #ended = false;
+
+  constructor(start: () => BackgroundThread, restMs = REST_MS) {
+    this.#start = start;
+    this.#restMs = restMs;
+  }
+
+  /** Takes an idle thread, or starts one. Give it back with `rest`. */
+  take(): BackgroundThread {
+    if (this.#ended) throw new Error('the node stops');
+    const thread = this.#rested() ?? this.#start();
+    this.#working.add(thread);
+    thread.on('exit', () => void this.#working.delete(thread));
+    return thread;
+  }
+
+  #rested(): BackgroundThread | null {
+    const [resting] = this.#resting;
+    if (resting === undefined) return null;
+    const [thread, timer] = resting;
+    clearTimeout(timer);
+    this.#resting.delete(thread);
+    forget(thread);
+    thread.ref();
+    return thread;
+  }
+
+  /** Takes back a thread that has finished its job. */
+  rest(thread: BackgroundThread): void {
+    // `end` is terminating the thread, and has its own listeners.
+    if (this.#ended) return;
+    forget(thread);
+    this.#working.delete(thread);
+    const timer = setTimeout(() => void thread.terminate(), this.#restMs);
+    this.#resting.set(thread, timer);
+    // Forget an idle thread when it times out or fails.
+    for (const event of ['error', 'exit']) thread.on(event, () => void this.#resting.delete(thread));
+    // Neither the timer nor the thread keeps a stopping process alive.
+    timer.unref();
+    thread.unref();
+  }
+
+  /** Ends all threads. Resolves when they have ended, or after `END_MS_MAX`. */
+  async end(): Promise<void> {
+    this.#ended = true;
+    const ended = Promise.all([...this.#working, ...this.#resting.keys()].map((thread) => thread.terminate()));
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise((resolve) => {
+      timer = setTimeout(resolve, END_MS_MAX);
+    });
+    await Promise.race([ended, late]);
+    clearTimeout(timer);
+  }
+}
+
+/** Removes this file's listeners by their events. Removing all would remove the worker's own as well. */
+function forget(thread: BackgroundThread): void {
+  for (const event of ['message', 'error', 'exit']) thread.removeAllListeners(event);
+}

@@ -1,0 +1,219 @@
+/**
+ * Decides when a state database gets a checkpoint. That makes it durable, so that the log before it can be cut.
+ *
+ * A checkpoint of many pages would stop the loop of every member at about the same time. Another thread therefore copies the pages first
+ * (docs/internals/adr/0027): most of them while the state goes on changing, then the rest while committed entries wait, if it is much. Only the
+ * writer's own checkpoint says what is durable; it has little or nothing left to copy.
+ *
+ * Before it copies anything, a checkpoint syncs the write-ahead log. Until that is done, a sync of the node's own log takes as long, and all
+ * writes wait for it. So the write-ahead log is synced in small pieces while it grows.
+ */
+import { StateWriteError } from '../../state/errors.ts';
+import type { StateMachine } from '../../state/types.ts';
+import type { Applying } from '../node-groups.ts';
+import type { BackgroundCheckpoint } from './background-checkpoint.ts';
+import type { Logger } from '../runtime.ts';
+import { syncWal } from './sync-wal.ts';
+
+export interface CheckpointLimits {
+  /** Size of the write-ahead log of a state database at which a checkpoint is due. */
+  readonly walBytes: number;
+  /** Size of the write-ahead log above which another thread copies the pages first. */
+  readonly aheadBytes: number;
+  /** Size of what the other thread has left at which committed entries wait until it has copied that too. */
+  readonly restBytes: number;
+  /** Longest time between two checkpoints of a state that changes. */
+  readonly intervalMs: number;
+}
+
+export const CHECKPOINT_LIMITS: CheckpointLimits = {
+  // Overwrites change the same pages again, which a checkpoint copies once. Larger syncs would delay those of the log.
+  walBytes: 16 * 1024 * 1024,
+  // Copying less than this takes less time than asking another thread.
+  aheadBytes: 2 * 1024 * 1024,
+  // Copying and syncing this much takes a millisecond or two.
+  restBytes: 512 * 1024,
+  intervalMs: 30_000,
+};
+
+/** The part of a replica that checkpoints need. */
+export interface CheckpointSubject {
+  readonly group: string;
+  readonly serving: boolean;
+  readonly machine: Pick<StateMachine, 'path' | 'applied' | 'walBytes' | 'checkpoint'>;
+  readonly applying: Pick<Applying, 'hold'>;
+}
+
+/**
+ * Longest time that committed entries wait for the copying thread. After that they are applied beside it, which is safe, but the copy may
+ * never catch up.
+ */
+const HOLD_MS_MAX = 1000;
+
+/**
+ * Number of times in a row that a checkpoint is put off because more than `walBytes` were written while another thread copied. After that
+ * this thread copies them itself, however long it takes, so that the write-ahead log cannot grow without end.
+ */
+const PUT_OFF_MAX = 20;
+
+/** Number of bytes by which the write-ahead log grows between two syncs. Syncing them takes a millisecond or two. */
+const SYNC_BYTES = 512 * 1024;
+
+/** Pause before the next attempt at a checkpoint that a long reader has kept from completing. */
+const RETRY_MS = 1000;
+
+export interface CheckpointerOptions {
+  readonly limits?: CheckpointLimits | undefined;
+  /** Copies pages on another thread. Without it the consensus thread copies all of them. */
+  readonly backgroundCheckpoint?: BackgroundCheckpoint | undefined;
+  /** Syncs the write-ahead log of the state at a path. */
+  readonly syncWal?: ((path: string) => Promise<void>) | undefined;
+  readonly logger: Logger;
+  /** Called when the state of a group is durable up to `index`. */
+  readonly completed: (group: string, index: number, nowMs: number) => void;
+  /** Runs work on a group outside a turn, with the host's handling of errors, and then schedules a turn. */
+  readonly resume: (group: string, run: () => void) => void;
+}
+
+/** A running copy of a group's pages by another thread. */
+interface Ahead {
+  /** Time at which committed entries began to wait for the copy; null if they do not. */
+  heldSinceMs: number | null;
+  held: boolean;
+}
+
+interface Last {
+  readonly atMs: number;
+  readonly index: number;
+  /** Applied index at which the write-ahead log was last found to be small. It only grows when entries are applied. */
+  seen: number;
+  /** Time at which a long reader last kept a checkpoint from completing; null if no checkpoint is outstanding. */
+  owedSinceMs: number | null;
+  /** Number of times in a row that the checkpoint was put off. */
+  putOff: number;
+  /** Size of the write-ahead log at its last sync. */
+  syncedBytes: number;
+  isSyncing: boolean;
+}
+
+const NOTHING_YET: Omit<Last, 'atMs'> = { index: -1, seen: -1, owedSinceMs: null, putOff: 0, syncedBytes: 0, isSyncing: false };
+
+export class Checkpointer {
+  readonly #options: CheckpointerOptions;
+  readonly #limits: CheckpointLimits;
+  readonly #ahead = new Map<string, Ahead>();
+  readonly #last = new Map<string, Last>();
+  #completed = 0;
+
+  constructor(options: CheckpointerOptions) {
+    this.#options = options;
+    this.#limits = options.limits ?? CHECKPOINT_LIMITS;
+  }
+
+  get completed(): number {
+    return this.#completed;
+  }
+
+  /** Forgets a closed group. */
+  forget(group: string): void {
+    this.#last.delete(group);
+  }
+
+  /** Called once per tick and group. */
+  run(replica: CheckpointSubject, nowMs: number): void {
+    if (!replica.serving) return;
+    const ahead = this.#ahead.get(replica.group);
+    if (ahead !== undefined) return this.#watch(replica, ahead, nowMs);
+    const last = this.#last.get(replica.group) ?? { ...NOTHING_YET, atMs: nowMs };
+    if (!this.#last.has(replica.group)) this.#last.set(replica.group, last);
+    const applied = replica.machine.applied().index;
+    if (last.owedSinceMs !== null && nowMs - last.owedSinceMs < RETRY_MS) return;
+    const isDue = last.owedSinceMs !== null || (nowMs - last.atMs >= this.#limits.intervalMs && applied > last.index);
+    if (!isDue && applied === last.seen) return;
+    const bytes = replica.machine.walBytes();
+    if (!isDue && bytes < this.#limits.walBytes) {
+      last.seen = applied;
+      if (!last.isSyncing && bytes - last.syncedBytes >= SYNC_BYTES) void this.#syncWal(replica, last, bytes);
+      return;
+    }
+    const { backgroundCheckpoint } = this.#options;
+    if (backgroundCheckpoint === undefined || bytes < this.#limits.aheadBytes) this.#complete(replica, nowMs);
+    else void this.#backgroundCheckpoint(replica, backgroundCheckpoint, nowMs);
+  }
+
+  async #syncWal({ group, machine: { path } }: CheckpointSubject, last: Last, bytes: number): Promise<void> {
+    if (path === null) return;
+    last.isSyncing = true;
+    last.syncedBytes = bytes;
+    try {
+      await (this.#options.syncWal ?? syncWal)(path);
+    } catch (error) {
+      // The disk tells of a failed write only once, so a checkpoint might not hear of it.
+      this.#options.resume(group, () => {
+        throw new StateWriteError('the write-ahead log of the state could not be synced', { cause: error });
+      });
+    } finally {
+      last.isSyncing = false;
+    }
+  }
+
+  #watch({ applying }: CheckpointSubject, ahead: Ahead, nowMs: number): void {
+    if (!ahead.held) return;
+    ahead.heldSinceMs ??= nowMs;
+    if (nowMs - ahead.heldSinceMs >= HOLD_MS_MAX) applying.hold('checkpoint', false);
+  }
+
+  async #backgroundCheckpoint(replica: CheckpointSubject, copy: BackgroundCheckpoint, nowMs: number): Promise<void> {
+    const { group, machine, applying } = replica;
+    const ahead: Ahead = { held: false, heldSinceMs: null };
+    let isCopied = false;
+    this.#ahead.set(group, ahead);
+    try {
+      await copy(group);
+      // The replica has left service, or has installed a snapshot, whose state gets its own checkpoints.
+      if (!replica.serving || replica.machine !== machine) return;
+      if (machine.walBytes() > this.#limits.restBytes) {
+        ahead.held = true;
+        applying.hold('checkpoint', true);
+        await copy(group);
+      }
+      isCopied = true;
+    } catch (error) {
+      // If the disk has failed, the writer's own checkpoint fails as well, and handles that.
+      const reason = error instanceof Error ? error.message : String(error);
+      if (replica.serving) this.#options.logger('warn', 'checkpoint-not-copied-ahead', { group, reason });
+    } finally {
+      this.#ahead.delete(group);
+      this.#options.resume(group, () => {
+        applying.hold('checkpoint', false);
+        if (!replica.serving || replica.machine !== machine) return;
+        if (!isCopied || !this.#putOff(replica, nowMs)) this.#complete(replica, nowMs);
+      });
+    }
+  }
+
+  /**
+   * Puts the checkpoint off while so much is left that copying it here would delay the loop.
+   *
+   * @returns false if the checkpoint has to be made now
+   */
+  #putOff({ group, machine }: CheckpointSubject, nowMs: number): boolean {
+    const last = this.#last.get(group);
+    if (last === undefined || last.putOff >= PUT_OFF_MAX || machine.walBytes() < this.#limits.walBytes) return false;
+    last.putOff += 1;
+    last.owedSinceMs = nowMs;
+    return true;
+  }
+
+  #complete(replica: CheckpointSubject, nowMs: number): void {
+    const durable = replica.machine.checkpoint();
+    if (durable === null) {
+      const last = this.#last.get(replica.group);
+      if (last !== undefined) last.owedSinceMs = nowMs;
+      return;
+    }
+    this.#completed += 1;
+    this.#last.set(replica.group, { ...NOTHING_YET, atMs: nowMs, index: durable });
+    this.#options.completed(replica.group, durable, nowMs);
+  }
+}

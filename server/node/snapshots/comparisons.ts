@@ -1,0 +1,328 @@
+/**
+ * Compares the states of replicas (rule D17). The leader asks every replica to open its state on another thread, and then proposes an empty
+ * entry. Each replica stops applying right after that entry, until its thread has begun a read transaction. All of them thus hash the state
+ * at one applied index, while consensus goes on. `compareHashes` compares the hashes. Every member is told the verdict, so that the alarm
+ * outlives the leader.
+ */
+import type { Reason } from '../../../lib/contract/cluster.ts';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { PeerTransport } from '../../peers/types.ts';
+import { StateCorruptionError } from '../../state/errors.ts';
+import { type CompareVerdict, type HashReport, compareHashes } from './compare-hashes.ts';
+import { packEnvelope, unpackEnvelope } from '../envelope.ts';
+import type { HashJob, StateHashes } from './hash-jobs.ts';
+import type { NodeGroups } from '../node-groups.ts';
+import type { Logger, Runtime } from '../runtime.ts';
+
+export const METHOD_COMPARE = 'compare';
+
+export interface ComparisonsOptions {
+  /** Name of this node. */
+  readonly self: string;
+  readonly host: NodeGroups;
+  readonly transport: PeerTransport;
+  readonly runtime: Runtime;
+  readonly hashes: StateHashes;
+  /** Interval between two comparisons of a group; 0 for none. */
+  readonly everyMs: number;
+  readonly logger: Logger;
+}
+
+type Question =
+  | { readonly phase: 'arm' | 'hash' | 'ask'; readonly group: string }
+  | { readonly phase: 'verdict'; readonly group: string; readonly verdict: CompareVerdict };
+
+interface Answer {
+  readonly armed?: boolean | undefined;
+  readonly state?: 'none' | 'pending' | 'done' | undefined;
+  readonly report?: HashReport | undefined;
+  /** Time that the hash took, in milliseconds. */
+  readonly tookMs?: number | undefined;
+}
+
+/** Newest hash of a group's state on this node, finished or running. */
+interface Run {
+  readonly job: HashJob;
+  position: LogPosition | null;
+  hash: { readonly hash: string; readonly scheme: string } | null;
+  tookMs: number;
+  ended: boolean;
+}
+
+const ASK_MS = 10_000;
+/** Longest time that a prepared thread waits for the empty entry. */
+const ARM_MS_MAX = 30_000;
+/**
+ * Longest time that applying is held back until the thread has begun its transaction. After that, this replica takes no part in the
+ * comparison.
+ */
+const HOLD_MS_MAX = 500;
+/** Longest time that a hash may take, because its read transaction keeps checkpoints from completing. */
+const HASH_MS_MAX = 120_000;
+const POLL_MS = 200;
+/** Interval at which due comparisons are looked for. */
+const LOOK_MS = 1_000;
+/** Delay of the first comparison after an election, or after the return of a node. */
+const SOON_MS = 5_000;
+/** Factor between the time that a hash takes and the shortest pause after it, so that hashing takes at most 1/20 of the time. */
+const COST_SHARE = 20;
+
+export class Comparisons {
+  readonly #options: ComparisonsOptions;
+  readonly #runs = new Map<string, Run>();
+  readonly #verdicts = new Map<string, CompareVerdict>();
+  /** Time of this node's next comparison of each group as its leader; null while it does not lead. */
+  readonly #next = new Map<string, number | null>();
+  readonly #asked = new Set<string>();
+  /** Groups that are being compared. There is at most one, because a comparison takes a thread on every member. */
+  readonly #running = new Set<string>();
+  #completed = 0;
+  #nextLookMs = 0;
+
+  constructor(options: ComparisonsOptions) {
+    this.#options = options;
+  }
+
+  /** Number of comparisons that this node has led to a verdict. */
+  get completed(): number {
+    return this.#completed;
+  }
+
+  verdict(group: string): CompareVerdict | null {
+    return this.#verdicts.get(group) ?? null;
+  }
+
+  /** Called at every tick of the node. */
+  tick(): void {
+    const { everyMs, host, runtime } = this.#options;
+    if (everyMs === 0 || runtime.nowMs() < this.#nextLookMs) return;
+    this.#nextLookMs = runtime.nowMs() + LOOK_MS;
+    for (const group of host.groups()) {
+      const view = host.view(group);
+      if (view.condition !== 'ok') continue;
+      if (view.role !== 'leader') {
+        this.#next.set(group, null);
+        if (view.leader !== null && view.appliedIndex >= view.commitIndex) this.#askOnce(group, view.leader);
+        continue;
+      }
+      this.#asked.add(group);
+      const next = this.#next.get(group) ?? null;
+      if (next === null) this.#next.set(group, runtime.nowMs() + Math.min(SOON_MS, everyMs));
+      else if (runtime.nowMs() >= next && this.#running.size === 0) void this.#lead(group);
+    }
+  }
+
+  /** Asks the leader to compare the group soon. Done once per process. */
+  #askOnce(group: string, leader: string): void {
+    if (this.#asked.has(group)) return;
+    this.#asked.add(group);
+    void this.#ask(leader, { phase: 'ask', group });
+  }
+
+  /** Brings the next comparison of a group forward, if this node leads it. @returns false if comparisons are turned off */
+  soon(group: string, withinMs: number = SOON_MS): boolean {
+    const next = this.#next.get(group) ?? null;
+    const soon = this.#options.runtime.nowMs() + Math.min(withinMs, this.#options.everyMs);
+    if (next !== null && next > soon) this.#next.set(group, soon);
+    return this.#options.everyMs > 0;
+  }
+
+  // ------------------------------------------------------------------------------------------------------- the leader
+
+  async #lead(group: string): Promise<void> {
+    const { runtime, everyMs, logger } = this.#options;
+    this.#running.add(group);
+    let tookMs = 0;
+    try {
+      tookMs = await this.#compare(group);
+    } catch (error) {
+      logger('warn', 'states-not-compared', { group, error: String(error) });
+    }
+    this.#running.delete(group);
+    if (this.#next.get(group) !== null) this.#next.set(group, runtime.nowMs() + Math.max(everyMs, COST_SHARE * tookMs));
+  }
+
+  /** @returns the time that the longest hash took */
+  async #compare(group: string): Promise<number> {
+    const { host, runtime, logger } = this.#options;
+    const { voters, others: learners } = host.holders(group);
+    const members = [...voters, ...learners];
+    if (members.length < 2) return 0;
+    const armed: string[] = [];
+    await Promise.all(
+      members.map(async (name) => {
+        if ((await this.#ask(name, { phase: 'arm', group }))?.armed === true) armed.push(name);
+      }),
+    );
+    const index = armed.length < 2 ? null : host.proposeMarker(group);
+    if (index === null) {
+      this.#end(group);
+      return 0;
+    }
+    const answers = await this.#reports(group, armed, runtime.nowMs() + HASH_MS_MAX);
+    const reports = answers.flatMap(({ report }) => report ?? []);
+    const tookMs = Math.max(0, ...answers.map((answer) => answer.tookMs ?? 0));
+    const verdict = compareHashes(reports, index, voters);
+    if (verdict === null) {
+      logger('info', 'states-not-compared', { group, index, armed: armed.length, reports: reports.length });
+      return tookMs;
+    }
+    this.#completed += 1;
+    // This node is told last, because it stops leading if its own state is wrong.
+    const others = members.filter((name) => name !== this.#options.self);
+    await Promise.all(others.map(async (name) => this.#ask(name, { phase: 'verdict', group, verdict })));
+    this.#take(group, verdict);
+    return tookMs;
+  }
+
+  async #reports(group: string, armed: readonly string[], deadlineMs: number): Promise<readonly Answer[]> {
+    const { runtime } = this.#options;
+    const answers = await Promise.all(
+      armed.map(async (name) => {
+        while (runtime.nowMs() < deadlineMs) {
+          const answer = await this.#ask(name, { phase: 'hash', group });
+          if (answer?.report !== undefined) return answer;
+          if (answer === null || answer.state === 'none') return null;
+          await new Promise<void>((resolve) => runtime.after(POLL_MS, resolve));
+        }
+        return null;
+      }),
+    );
+    return answers.filter((answer) => answer !== null);
+  }
+
+  async #ask(name: string, question: Question): Promise<Answer | null> {
+    try {
+      if (name === this.#options.self) return await this.answer(question);
+      const bytes = await this.#options.transport.request(name, METHOD_COMPARE, packEnvelope(question), { timeoutMs: ASK_MS });
+      return unpackEnvelope(bytes).header as Answer;
+    } catch {
+      // An unreachable or older node is left out of this comparison.
+      return null;
+    }
+  }
+
+  // ------------------------------------------------------------------------------------------------------- every member
+
+  /** Answers a question of the leader. */
+  async answer(question: Question): Promise<Answer> {
+    const { group, phase } = question;
+    switch (phase) {
+      case 'arm':
+        return { armed: await this.#arm(group) };
+      case 'hash':
+        return this.#hashOf(group);
+      case 'verdict':
+        this.#take(group, question.verdict);
+        return {};
+      case 'ask':
+        this.soon(group);
+        return {};
+    }
+  }
+
+  /** Opens the state and waits for the next empty entry. That of a newly elected leader serves as well. */
+  async #arm(group: string): Promise<boolean> {
+    const { host, hashes, runtime } = this.#options;
+    this.#end(group);
+    const applying = host.applying(group);
+    if (applying === null || host.view(group).condition !== 'ok') return false;
+    const job = await hashes.prepare(group);
+    const run: Run = { job, position: null, hash: null, tookMs: 0, ended: false };
+    this.#end(group);
+    this.#runs.set(group, run);
+    applying.atMarker(() => this.#begin(group, run));
+    runtime.after(ARM_MS_MAX, () => {
+      if (run.position === null) this.#endRun(group, run);
+    });
+    return true;
+  }
+
+  /** Called right after the empty entry. Applying pauses until the hashing thread has begun its read transaction. */
+  #begin(group: string, run: Run): void {
+    const { host, runtime } = this.#options;
+    const applying = host.applying(group);
+    const goOn = (): void => {
+      applying?.goOn();
+      host.wake();
+    };
+    const cancelHold = runtime.after(HOLD_MS_MAX, goOn);
+    void this.#hash(group, run, () => {
+      cancelHold();
+      goOn();
+    });
+  }
+
+  /** @param begun called in every case, once applying may continue */
+  async #hash(group: string, run: Run, begun: () => void): Promise<void> {
+    const { host, runtime, logger } = this.#options;
+    const cancel = runtime.after(HASH_MS_MAX, () => this.#endRun(group, run));
+    try {
+      const position = await run.job.begin().finally(begun);
+      const startedMs = runtime.nowMs();
+      run.position = position;
+      const hash = await run.job.result;
+      run.tookMs = runtime.nowMs() - startedMs;
+      run.hash = hash;
+    } catch (error) {
+      logger('warn', 'state-not-hashed', { group, error: String(error) });
+      if (error instanceof StateCorruptionError) host.quarantine(group, error.message);
+    }
+    cancel();
+    run.ended = true;
+  }
+
+  #hashOf(group: string): Answer {
+    const run = this.#runs.get(group);
+    if (run === undefined || (run.ended && run.hash === null)) return { state: 'none' };
+    if (run.hash === null || run.position === null) return { state: 'pending' };
+    const { hash, scheme } = run.hash;
+    return { state: 'done', tookMs: run.tookMs, report: { node: this.#options.self, index: run.position.index, hash, scheme } };
+  }
+
+  #end(group: string): void {
+    const run = this.#runs.get(group);
+    if (run !== undefined) this.#endRun(group, run);
+  }
+
+  #endRun(group: string, run: Run): void {
+    if (!run.ended) run.job.cancel();
+    run.ended = true;
+    if (this.#runs.get(group) !== run) return;
+    this.#runs.delete(group);
+    this.#options.host.applying(group)?.atMarker(null);
+  }
+
+  #take(group: string, verdict: CompareVerdict): void {
+    const { self, host, hashes, logger } = this.#options;
+    this.#verdicts.set(group, verdict);
+    if (verdict.kind === 'equal') {
+      logger('info', 'states-equal', { group, index: verdict.index, nodes: verdict.nodes });
+      return;
+    }
+    logger('error', 'states-differ', { group, index: verdict.index, sides: verdict.sides, odd: verdict.odd });
+    if (!verdict.odd.includes(self)) return;
+    const reason = `its state at index ${verdict.index} is not that of the majority (${verdict.sides[0]?.nodes.join(', ') ?? ''})`;
+    hashes.markDiverged(group, reason);
+    host.quarantine(group, reason);
+  }
+
+  /** Reasons for the cluster status. Only the leader of a group reports them. */
+  reasons(): readonly Reason[] {
+    return [...this.#verdicts].flatMap(([group, verdict]) => {
+      if (verdict.kind === 'equal' || this.#options.host.view(group).role !== 'leader') return [];
+      const sides = verdict.sides.map(({ nodes }) => nodes.join(' and ')).join(' against ');
+      return [
+        {
+          code: 'replicas-differ',
+          group,
+          text: `CRITICAL: replicas of group ${group} hold different states at index ${verdict.index}: ${sides}.`,
+          help:
+            verdict.odd.length > 0
+              ? `A majority agrees, so ${verdict.odd.join(' and ')} is wrong and out of service: keep its files for an analysis, and replace that member.`
+              : 'No majority agrees, so nobody can tell which is right, and all go on serving. Make a backup from each node now (confman backup), compare them, and replace the members that are wrong.',
+        },
+      ];
+    });
+  }
+}

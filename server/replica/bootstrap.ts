@@ -1,0 +1,101 @@
+/** Brings a new node into a cluster, by forming one with others or joining an existing one. */
+import type { PeerTransport } from '../peers/types.ts';
+import { Formation, type InitialMember } from './cluster/formation.ts';
+import type { IdentityStore, NodeIdentity } from './loop/identity.ts';
+import { claimOf, type FindPeers, Joining } from './cluster/joining.ts';
+import type { Logger } from '../node/runtime.ts';
+import type { NodePhase } from './unformed.ts';
+
+export interface BootstrapOptions {
+  readonly self: { readonly name: string; readonly peer: string; readonly url: string };
+  readonly clusterName: string;
+  /** Members that form the cluster, this node included. */
+  readonly initialMembers: readonly InitialMember[];
+  /** Finds the cluster to join; null if this node forms one. */
+  readonly join: FindPeers | null;
+  readonly store: IdentityStore;
+  readonly transport: PeerTransport;
+  readonly logger: Logger;
+  readonly drawId: () => string;
+  readonly pause: (ms: number) => Promise<void>;
+  readonly signal: AbortSignal;
+  /** Called when phase, detail or hello have changed. */
+  readonly changed: () => void;
+}
+
+export class Bootstrap {
+  readonly #options: BootstrapOptions;
+  #formation: Formation | null = null;
+  #phase: NodePhase = 'forming';
+  #detail = '';
+  #claim: string | undefined;
+
+  constructor(options: BootstrapOptions) {
+    this.#options = options;
+  }
+
+  get phase(): NodePhase {
+    return this.#phase;
+  }
+
+  /** Reason for which the node waits, in words; empty if it does not. */
+  get detail(): string {
+    return this.#detail;
+  }
+
+  /** Claim of a joining node. */
+  get claim(): string | undefined {
+    return this.#claim;
+  }
+
+  /** @returns the identity of this node in its cluster; null if it stops first */
+  async run(): Promise<NodeIdentity | null> {
+    const { initialMembers, join, logger, changed } = this.#options;
+    if (join !== null) return this.#join('joining', join);
+    const outcome = await this.#form();
+    if (outcome.kind === 'formed') return outcome.identity;
+    if (outcome.kind === 'stopped') return null;
+    this.#phase = outcome.kind;
+    this.#detail = outcome.detail;
+    logger('error', outcome.kind, { detail: outcome.detail });
+    changed();
+    // Once an administrator adds or replaces it, this node can join as a new member.
+    return this.#join(outcome.kind, () => Promise.resolve(initialMembers));
+  }
+
+  /** Answers the formation requests of other nodes. Null for any other method, and if this node does not form a cluster. */
+  handle(method: string, body: Uint8Array): Uint8Array | null {
+    return this.#formation?.handle(method, body) ?? null;
+  }
+
+  async #form(): ReturnType<Formation['run']> {
+    const { self, clusterName, initialMembers, store, transport, logger, drawId, pause, signal } = this.#options;
+    transport.setPeers(initialMembers.filter(({ name }) => name !== self.name).map(({ name, peer }) => ({ name, address: peer })));
+    this.#formation = new Formation({ self, clusterName, list: initialMembers, store, transport, logger, drawId, pause, signal });
+    const outcome = await this.#formation.run();
+    this.#formation = null;
+    return outcome;
+  }
+
+  async #join(phase: NodePhase, find: FindPeers): Promise<NodeIdentity | null> {
+    const { self, store, transport, logger, drawId, pause, signal, changed } = this.#options;
+    this.#phase = phase;
+    if (store.load().stage !== 'empty') {
+      // The other nodes may have formed the cluster of this draft already.
+      this.#detail ||= 'This data directory holds the draft of a cluster that it was to form: empty it to join another one.';
+      logger('error', 'joining-refused', { detail: this.#detail });
+      changed();
+      return null;
+    }
+    this.#claim = claimOf(store, drawId);
+    // New handshakes carry the changed hello.
+    transport.reconnect();
+    changed();
+    const says = (detail: string): void => {
+      logger(phase === 'joining' ? 'warn' : 'info', 'joining-waits', { detail });
+      if (phase === 'joining') this.#detail = detail;
+      changed();
+    };
+    return new Joining({ self, find, store, transport, logger, drawId, pause, signal, says }).run();
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Keeps the members of all groups equal to those of the main group. The node that gets a change makes it in every group. If that fails in
+ * one of them, because the node went away or the group had no leader, the group's leader corrects it here.
+ */
+import type { MemberInfo } from '../../state/member-info.ts';
+import type { GroupList, ListedGroup } from '../loop/group-manager.ts';
+import { isJoint } from '../../raft/confchange.ts';
+import { describeChange, type GroupChange, type MemberChanges } from './member-changes.ts';
+import type { ReplicaHost } from '../loop/host.ts';
+import type { Logger, Runtime } from '../../node/runtime.ts';
+
+export interface MemberSyncOptions {
+  readonly host: ReplicaHost;
+  readonly runtime: Runtime;
+  readonly changes: MemberChanges;
+  readonly mainGroup: string;
+  /** Returns the groups besides the main one, as the applied registry lists them. */
+  readonly groups: () => GroupList['groups'];
+  /** Time without contact to the leader after which this node may not know the current members. */
+  readonly staleMs: number;
+  readonly logger: Logger;
+}
+
+const LOOK_MS = 1_000;
+/**
+ * Time for which a difference must last before it is corrected. This node may have applied more of one group than of the other, and must
+ * not undo a running change.
+ */
+const SETTLE_MS = 5_000;
+const CHANGE_MS = 5_000;
+
+/** The next change that brings a group's members closer to the main group's; null if they are equal. */
+export function nextChange(main: readonly MemberInfo[], group: readonly MemberInfo[], names: readonly string[] | null): GroupChange | null {
+  const wanted = main.filter(({ name }) => names === null || names.includes(name));
+  for (const { replaces, ...member } of wanted) {
+    if (group.some(({ id }) => id === member.id)) continue;
+    // The main group has replaced this member's disk, so the old member is removed first.
+    if (group.some(({ name }) => name === member.name)) return { type: 'remove', name: member.name };
+    return { type: 'add', member, replaces: group.find(({ id }) => id === replaces)?.name ?? null };
+  }
+  const gone = group.find(({ id }) => !main.some((member) => member.id === id));
+  return gone === undefined ? null : { type: 'remove', name: gone.name };
+}
+
+export class MemberSync {
+  readonly #options: MemberSyncOptions;
+  /** The present difference of each group, and the time since when it has lasted. */
+  readonly #since = new Map<string, { readonly what: string; readonly ms: number }>();
+  #nextMs = 0;
+  #busy = false;
+
+  constructor(options: MemberSyncOptions) {
+    this.#options = options;
+  }
+
+  /** Called at every tick of the node. */
+  tick(): void {
+    const now = this.#options.runtime.nowMs();
+    if (now < this.#nextMs || this.#busy) return;
+    this.#nextMs = now + LOOK_MS;
+    const main = this.#membersOfNow();
+    if (main === null) return this.#since.clear();
+    for (const listed of this.#options.groups()) this.#look(listed, main, now);
+  }
+
+  /** The current members; null while this node cannot know them. */
+  #membersOfNow(): readonly MemberInfo[] | null {
+    const { host, mainGroup, staleMs } = this.#options;
+    const { condition, contactMs, commitIndex, appliedIndex } = host.view(mainGroup);
+    if (condition !== 'ok' || contactMs === null || contactMs > staleMs || appliedIndex < commitIndex) return null;
+    const replica = host.replica(mainGroup);
+    return replica === null || isJoint(replica.raft.confState) ? null : replica.machine.members();
+  }
+
+  #look({ id, members }: ListedGroup, main: readonly MemberInfo[], now: number): void {
+    const replica = this.#options.host.replica(id);
+    const leads = replica?.serving === true && replica.raft.role === 'leader' && !isJoint(replica.raft.confState);
+    const change = leads ? nextChange(main, replica.machine.members(), members) : null;
+    if (change === null) return void this.#since.delete(id);
+    const what = describeChange(change);
+    const since = this.#since.get(id);
+    if (since?.what !== what) this.#since.set(id, { what, ms: now });
+    else if (now - since.ms >= SETTLE_MS && !this.#busy) void this.#make(id, change);
+  }
+
+  async #make(group: string, change: GroupChange): Promise<void> {
+    const { changes, runtime, logger } = this.#options;
+    const what = describeChange(change);
+    this.#busy = true;
+    try {
+      const { kind } = await changes.change(group, change, null, runtime.nowMs() + CHANGE_MS);
+      logger(kind === 'done' ? 'info' : 'warn', 'members-followed', { group, change: what, outcome: kind });
+    } catch (error) {
+      // The group's own turn reports its failures. The difference is looked at again later.
+      logger('warn', 'members-followed', { group, change: what, outcome: String(error) });
+    } finally {
+      this.#busy = false;
+      this.#since.delete(group);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+import type { LogStore } from '../../log/types.ts';
+import type { RawNode } from '../../raft/raw-node.ts';
+import type { PeerId, Status } from '../../raft/types.ts';
+import type { StateMachine } from '../../state/types.ts';
+
+export interface LogTailLimits {
+  /** Number of entries before the checkpoint that are kept for slow followers. */
+  readonly tailEntries: number;
+  /** Number of further entries that are kept for a follower which is in contact and behind, or is being sent a snapshot. */
+  readonly followerEntriesMax: number;
+}
+
+export const LOG_TAIL_LIMITS: LogTailLimits = { tailEntries: 50_000, followerEntriesMax: 200_000 };
+
+/** The part of a replica that the cutter needs. */
+export interface CompactedReplica {
+  readonly group: string;
+  readonly machine: Pick<StateMachine, 'applied' | 'confState'>;
+  /** Progress of the followers. It is read at every tick, and a `Status` takes longer to make. */
+  readonly raft: Pick<RawNode, 'progress'>;
+  status(): Pick<Status, 'progress' | 'lastIndex'>;
+}
+
+/**
+ * Cuts the log of a group after a completed checkpoint of its state. It keeps a tail, so that slow followers need no snapshot (rule R13).
+ */
+export class LogCompactor {
+  readonly #log: LogStore;
+  readonly #limits: LogTailLimits;
+  readonly #contactMs: number;
+  /**
+   * Time at which each follower was last heard from, by group, for the groups that this node leads. The core forgets active members at
+   * every election timeout. A cut at that moment would keep nothing for a follower that is receiving a snapshot.
+   */
+  readonly #heard = new Map<string, Map<PeerId, number>>();
+
+  /** @param contactMs time for which a follower counts as in contact after it was heard from: several election timeouts */
+  constructor(log: LogStore, limits: LogTailLimits, contactMs: number) {
+    this.#log = log;
+    this.#limits = limits;
+    this.#contactMs = contactMs;
+  }
+
+  /** Forgets a closed group. */
+  forget(group: string): void {
+    this.#heard.delete(group);
+  }
+
+  /** Records which followers are active. Called once per tick and group. */
+  listen({ group, raft: { progress } }: CompactedReplica, nowMs: number): void {
+    if (progress === null) return void this.#heard.delete(group);
+    const known = this.#heard.get(group);
+    const heard = known ?? new Map<PeerId, number>();
+    this.#heard.set(group, heard);
+    for (const id of heard.keys()) if (!progress.has(id)) heard.delete(id);
+    // A new leader has not heard from anybody yet, so all followers count as in contact.
+    for (const [id, { recentActive }] of progress) if (recentActive || known === undefined) heard.set(id, nowMs);
+  }
+
+  /** @param durable applied index of the checkpoint that has just been completed */
+  cut(replica: CompactedReplica, durable: number, nowMs: number, tailEntries: number = this.#limits.tailEntries): void {
+    let keepFrom = durable - tailEntries;
+    const { progress, lastIndex } = replica.status();
+    for (const [id, { state, match, pendingSnapshot }] of progress ?? []) {
+      const heardMs = this.#heard.get(replica.group)?.get(id) ?? -Infinity;
+      // The log after a snapshot in flight is kept. Otherwise the follower would need another snapshot as soon as this one arrives. The
+      // receiver may be too busy to be heard from; if it no longer takes the snapshot, the sender notices.
+      if (state !== 'snapshot' && nowMs - heardMs > this.#contactMs) continue;
+      const needs = state === 'snapshot' ? pendingSnapshot : match;
+      keepFrom = Math.min(keepFrom, Math.max(needs, lastIndex - this.#limits.followerEntriesMax));
+    }
+    const log = this.#log.group(replica.group);
+    // An installed snapshot may be in force while its mark in the log is not durable yet. Until then the log does not belong to this state.
+    const { index, term: appliedTerm } = replica.machine.applied();
+    if (log.term(index) !== appliedTerm) return;
+    if (keepFrom <= log.base().index) return;
+    this.#log.compact(replica.group, keepFrom, replica.machine.confState());
+  }
+}

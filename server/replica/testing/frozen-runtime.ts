@@ -1,0 +1,11 @@
+import type { Runtime } from '../../node/runtime.ts';
+
+/** A runtime in which no time passes and nothing runs by itself. */
+export const frozenRuntime: Runtime = {
+  nowMs: () => 0,
+  wallMs: () => 1000,
+  random: () => 0,
+  soon: () => undefined,
+  defer: () => undefined,
+  after: () => () => undefined,
+};

@@ -1,0 +1,74 @@
+import type { Mutant } from '../mutants.ts';
+import type { LogWorld } from './log-simulation.ts';
+
+/** A mistake in the rules of the shared log. `rule` is a row of server/external-log/README.md. */
+export type LogMutant = Omit<Mutant, 'state' | 'moves'> & {
+  /** Where it is found. */
+  readonly world: LogWorld;
+  /** Seed at which the search begins, for a mistake that few seeds reveal. */
+  readonly firstSeed?: number;
+};
+
+export const LOG_MUTANTS: readonly LogMutant[] = [
+  {
+    name: 'terms that rise by one',
+    rule: 'L2',
+    file: 'server/external-log/store-writer.ts',
+    find: 'head.term + 1 + Math.floor(runtime.random() * TERM_STEP)',
+    put: 'head.term + 1',
+    world: 'losses',
+    alarm: /names two entries|applies another entry/,
+    seedsMax: 40,
+  },
+  {
+    name: 'a record that is formed anew when nobody knows its fate',
+    rule: 'L4',
+    file: 'server/external-log/writer.ts',
+    find: "case 'unknown':\n      return { term, onItsWay: { ...onItsWay, phase: 'ready' } };",
+    put: "case 'unknown':\n      return { term, onItsWay: null };",
+    world: 'losses',
+    alarm: /names two entries|applies another entry/,
+    seedsMax: 40,
+  },
+  {
+    name: 'a reader that looks at indexes only',
+    rule: 'L4',
+    file: 'server/external-log/reader.ts',
+    find: "return named === position.term ? 'take' : 'other-history';",
+    put: "return named >= 0 ? 'take' : 'other-history';",
+    world: 'losses',
+    alarm: /is not what the log leads to|has applied something else|ends: the replica cannot go on/,
+    seedsMax: 40,
+  },
+  {
+    name: 'lost records written again over another history',
+    rule: 'L7',
+    file: 'server/external-log/log-regression.ts',
+    find: 'if (term !== head.term) return',
+    put: 'if (term < 0) return',
+    world: 'losses',
+    alarm: /is not what the log leads to|has applied something else|has not come to the end|no write was acknowledged|cannot go on/,
+    firstSeed: 155,
+    seedsMax: 600,
+  },
+  {
+    name: 'a record on its way that reading does not settle',
+    rule: 'L5',
+    file: 'server/external-log/writer.ts',
+    find: 'return isSameRecord(onItsWay.record, event.record) ? { term, onItsWay: null } : IDLE;',
+    put: 'return writing;',
+    world: 'honest',
+    alarm: /no write was acknowledged|cannot go on|names two entries|stands in the log/,
+    seedsMax: 40,
+  },
+  {
+    name: 'a log that is trimmed behind a snapshot that only its maker vouches for',
+    rule: 'L10',
+    file: 'server/external-log/trimming.ts',
+    find: 'snapshots.at(-2) : vouched;',
+    put: 'snapshots.at(-2) : (vouched ?? snapshots.at(-1));',
+    world: 'wrong-states',
+    alarm: /is not what the log leads to/,
+    seedsMax: 60,
+  },
+];

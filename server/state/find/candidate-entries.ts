@@ -1,0 +1,76 @@
+/** Finds the entries that may contain a text: through the index, and by reading the changes that the index has not seen yet. */
+import type { NameRange } from '../access.ts';
+import type { Connection } from '../database.ts';
+import type { Query } from '../types.ts';
+import type { DisposableIndex } from './disposable-index.ts';
+
+export interface Place {
+  readonly namespace: string;
+  readonly key: string;
+}
+
+export interface CandidateFinder {
+  /**
+   * Places in order, after the one from which the search continues. Some may not contain the text, but none that does is missing. Null if
+   * the index cannot help.
+   */
+  find(query: Query<'search'>, asOf: number | null, ranges: readonly NameRange[]): readonly Place[] | null;
+  /** Number of further portions that a search reads while it has found nothing. */
+  readonly patience: number;
+}
+
+/** Most entries for which the index is used. A more frequent text is found soon without it. */
+const PLACES_MAX = 2_000;
+/** Most changes that the index has not seen, or that came after the queried state. */
+const CHANGES_MAX = 5_000;
+const PATIENCE = 100;
+
+interface Changed extends Place {
+  readonly id: number;
+  readonly deleted: number;
+  readonly positionIndex: number;
+  readonly origin: string | null;
+}
+
+function compare(a: Place, b: Place): number {
+  if (a.namespace !== b.namespace) return a.namespace < b.namespace ? -1 : 1;
+  return Buffer.compare(Buffer.from(a.key), Buffer.from(b.key));
+}
+
+export function prepareCandidates({ sqlite }: Connection, index: DisposableIndex | null): CandidateFinder {
+  if (index === null) return { find: () => null, patience: 0 };
+  const byId = sqlite.prepare('SELECT namespace, key FROM revisions WHERE id = ?');
+  const latest = sqlite.prepare(
+    'SELECT id, namespace, key, deleted, position_index AS positionIndex, origin FROM revisions ORDER BY id DESC LIMIT ?',
+  );
+
+  /** Entries that have changed since the index saw them, or since `asOf`; null if there are too many. */
+  function changedSince(asOf: number | null): readonly Place[] | null {
+    const changed: Place[] = [];
+    for (const row of latest.iterate(CHANGES_MAX + 1) as IterableIterator<Changed>) {
+      // Deletions of a whole namespace may be written after later changes.
+      const isOlder = asOf === null || (row.origin === null && row.deleted === 0 && row.positionIndex <= asOf);
+      if (isOlder && row.id <= (index as DisposableIndex).seenRevision) return changed;
+      changed.push(row);
+    }
+    return changed.length > CHANGES_MAX ? null : changed;
+  }
+
+  return {
+    patience: PATIENCE,
+    find: ({ search, prefix, after }, asOf, ranges) => {
+      const ids = index.revisionsWith(search, PLACES_MAX);
+      if (ids === null) return null;
+      const changed = changedSince(asOf);
+      if (changed === null) return null;
+      const known = ids.flatMap((id) => (byId.get(id) as Place | undefined) ?? []);
+      const places = new Map<string, Place>();
+      for (const place of [...known, ...changed]) {
+        const { namespace, key } = place;
+        const isAsked = key.startsWith(prefix) && ranges.some(({ from, to }) => namespace >= from && (to === null || namespace < to));
+        if (isAsked && (after === null || compare(place, after) > 0)) places.set(`${namespace}\n${key}`, place);
+      }
+      return [...places.values()].toSorted(compare);
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/** Facts about the state that a transaction sees. They are read first, so that they apply to everything that is read after them. */
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import type { Ownership } from '../../shards/ownership.ts';
+import type { Connection } from '../database.ts';
+import { DirectSelect, namesOf } from '../direct-statements.ts';
+import { meta } from '../schema.ts';
+import type { Deletions } from '../deletions.ts';
+import type { KnownDeletions } from './pending-deletions.ts';
+import type { OwnedRanges } from './owned-ranges.ts';
+
+export interface ReadPoint {
+  readonly applied: LogPosition;
+  /** Greatest log index of an expired audit event. */
+  readonly auditFloorIndex: number;
+  /** First index whose state can be rebuilt from the kept revisions. */
+  readonly historyFloorIndex: number;
+  /** Index at which the group's set of namespaces last changed; 0 if it never did. */
+  readonly ownershipIndex: number;
+  /** As `meta.readGuard`. */
+  readonly readGuard: number;
+  /** Number that every entry's last change has at least; 0 below level 3. */
+  readonly changeFloor: number;
+  /** Namespaces that the group keeps. */
+  readonly ownership: Ownership;
+  /** Unfinished deletions of namespaces. */
+  readonly deletions: Deletions;
+}
+
+export function prepareReadPoint({ sqlite, db }: Connection, kept: OwnedRanges, ending: KnownDeletions): () => ReadPoint {
+  const fields = {
+    term: meta.appliedTerm,
+    index: meta.appliedIndex,
+    auditFloorIndex: meta.auditFloorIndex,
+    historyFloorIndex: meta.historyFloorIndex,
+    ownershipIndex: meta.ownershipIndex,
+    readGuard: meta.readGuard,
+    changeFloor: meta.changeFloor,
+    deletionsIndex: meta.deletionsIndex,
+  };
+  const select = new DirectSelect(sqlite, db.select(fields).from(meta), namesOf(fields));
+  return () => {
+    const row = must(select.get({}), 'a state has its meta row');
+    const { term, index, auditFloorIndex, historyFloorIndex, ownershipIndex, readGuard, changeFloor } = row;
+    const [ownership, deletions] = [kept.at(ownershipIndex), ending.at(row.deletionsIndex)];
+    return { applied: { term, index }, auditFloorIndex, historyFloorIndex, ownershipIndex, readGuard, changeFloor, ownership, deletions };
+  };
+}
