@@ -3,7 +3,7 @@
 
 /** @typedef {'quick' | 'long' | 'all'} Suite */
 
-const API = 'server/http/api-suite/node-door.api.test.ts';
+const API = 'server/http/api-suite/node-listener.api.test.ts';
 const PROTECTIONS = 'e2e/faults/protections.test.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { QueryClient } from '@tanstack/react-query';
 import { expect, onTestFinished, test } from 'vitest';
-import { startTestApis } from '../../server/http/testing/test-api.ts';
+import { startTestApis } from '../../server/features/testing/test-api.ts';
 import { createClient } from '../../lib/client/create-client.ts';
 import { policiesQuery } from './queries.ts';
 

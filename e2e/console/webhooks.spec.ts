@@ -1,5 +1,5 @@
 import { createClient } from '../../lib/client/create-client.ts';
-import { WebhookReceiver } from '../../server/http/testing/webhook-receiver.ts';
+import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { expectUsableEverywhere } from '../support/appearance.ts';
 import { uniqueName } from '../support/names.ts';

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
 import { EventReader } from '../../server/http/testing/sse.ts';
-import { WebhookReceiver } from '../../server/http/testing/webhook-receiver.ts';
+import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { until } from '../cluster/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';

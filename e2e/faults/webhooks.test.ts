@@ -1,7 +1,7 @@
 /** Webhooks on real processes: the delivering node is killed during a delivery, on each of the three logs. */
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { WebhookReceiver } from '../../server/http/testing/webhook-receiver.ts';
+import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
 import { createLog } from '../../server/main/offline/create-log.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { EtcdServer, hasEtcd } from '../../server/external-log/testing/etcd-server.ts';

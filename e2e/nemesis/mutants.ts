@@ -18,7 +18,7 @@ export interface ProcessMutant extends Pick<Mutant, 'name' | 'file' | 'find' | '
 export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   {
     name: 'a linearizable read that asks no quorum',
-    file: 'server/services/access/replica-reads.ts',
+    file: 'server/services/routing/replica-reads.ts',
     find: 'const quorumIndex = needsQuorum ? await this.#quorumIndex(place, call, deadlineMs) : 0;',
     put: 'const quorumIndex = 0;',
     kinds: ['hold-apply', 'isolate', 'pause'],
@@ -55,7 +55,7 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   },
   {
     name: 'a watch that goes on one command too late',
-    file: 'server/services/streams/watch.ts',
+    file: 'server/features/watch/watch.ts',
     find: 'changeEvents(services, call, input, stream, positions)',
     put: 'changeEvents(services, call, input, stream, new Map([...positions].map(([of, at]) => [of, { ...at, index: at.index + 1 }])))',
     kinds: ['reset', 'transfer'],
@@ -64,7 +64,7 @@ export const PROCESS_MUTANTS: readonly ProcessMutant[] = [
   },
   {
     name: 'a watch that repeats the command that it goes on behind',
-    file: 'server/services/streams/watch.ts',
+    file: 'server/features/watch/watch.ts',
     find: 'changeEvents(services, call, input, stream, positions)',
     put: 'changeEvents(services, call, input, stream, new Map([...positions].map(([of, at]) => [of, { ...at, index: Math.max(0, at.index - 1) }])))',
     kinds: ['reset', 'transfer'],

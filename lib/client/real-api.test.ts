@@ -1,7 +1,7 @@
 /** Tests the client against the real API, on three replicas of the engine for tests. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import * as z from 'zod';
-import { startTestApis } from '../../server/http/testing/test-api.ts';
+import { startTestApis } from '../../server/features/testing/test-api.ts';
 import { createClient } from './create-client.ts';
 import { undiciFetch } from './node/undici-fetch.ts';
 import { problem } from './testing/scripted-server.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Engine } from '../engine/types.ts';
-import { KeyUses } from './key-uses.ts';
+import { KeyUsage } from './key-usage.ts';
 import { isOwnOrigin } from './origin.ts';
 import { covers, hasRight } from './principal.ts';
 import { hashSecret, mintSecret, sameHash } from './secret.ts';
@@ -107,7 +107,7 @@ test.each([
 
 test('writes down the use of a key once in ten minutes', () => {
   let nowMs = 0;
-  const uses = new KeyUses(() => nowMs);
+  const uses = new KeyUsage(() => nowMs);
   uses.record('a');
   uses.record('a');
   expect(uses.due()).toEqual([{ id: 'a', atMs: 0 }]);

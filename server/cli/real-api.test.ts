@@ -1,6 +1,6 @@
 /** Tests the command line against the real API, on three replicas of the engine for tests. */
 import { afterAll, beforeAll } from 'vitest';
-import { startTestApis } from '../http/testing/test-api.ts';
+import { startTestApis } from '../features/testing/test-api.ts';
 import { runCliSuite } from './testing/cli-suite.ts';
 import { runApplicationsSuite } from './commands/applications/testing/applications-suite.ts';
 import { runBuiltCli } from './testing/built-cli.ts';

@@ -5,7 +5,7 @@ import { shownSecret } from '../auth/authenticate.ts';
 import type { Authentication } from '../auth/authenticate.ts';
 import { hasRight } from '../auth/principal.ts';
 import type { Right } from '../auth/principal.ts';
-import { CLUSTER_GROUP } from '../services/access/place.ts';
+import { CLUSTER_GROUP } from '../services/routing/place.ts';
 import { ServiceError } from '../services/errors.ts';
 import { requireRight } from '../services/guards.ts';
 import type { ApiReply, ApiRequest, SendFailure } from './exchange.ts';
@@ -16,7 +16,7 @@ import { consistencyOf, goneSignal, header } from './request-context.ts';
 import type { Caller } from './request-context.ts';
 import { sendProblem } from './respond.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { narrowedCaller } from '../services/access-keys/recheck.ts';
+import { narrowedCaller } from '../services/reauthorize.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {

@@ -2,7 +2,7 @@
 import type { Call } from '../services/call.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import type { Answer, Body } from './answer.ts';
+import type { Answer, Body } from './response.ts';
 import { relayTo, unreachable } from './relay.ts';
 import { checkParams, consistencyOf, goneSignal, queryOf, restrictedOf, toWriteCall } from './request-context.ts';
 import type { Caller } from './request-context.ts';
@@ -12,7 +12,7 @@ import { sendAnswer, sendProblem, sendRedirect } from './respond.ts';
 import type { AnyRoute, ParameterName, RouteContext } from './route.ts';
 import { parametersOf } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { narrowedCaller, whileAuthorized } from '../services/access-keys/recheck.ts';
+import { narrowedCaller, whileAuthorized } from '../services/reauthorize.ts';
 
 type Handler = (request: ApiRequest, reply: ApiReply) => void;
 

@@ -1,9 +1,9 @@
 /** `If-Match` and `If-None-Match` (RFC 9110, section 13): preconditions of writes, and conditional reads. */
 import { ServiceError } from '../services/errors.ts';
-import { versionPosition } from '../services/access/version-position.ts';
+import { versionPosition } from '../services/routing/version-position.ts';
 import type { Call } from '../services/call.ts';
 import type { Services } from '../services/context.ts';
-import type { EntryPrecondition } from '../services/entries/put-entry.ts';
+import type { EntryPrecondition } from '../features/entries/put-entry.ts';
 import type { ApiRequest } from './exchange.ts';
 
 /** Entity tag of a version. The bare value is another representation and has its own tag. */

@@ -6,13 +6,13 @@ import { decodePrincipal, encodePrincipal } from '../auth/principal.ts';
 import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 import type { Call } from '../services/call.ts';
 import { ServiceError } from '../services/errors.ts';
-import { answerRemote } from '../services/access/remote-answers.ts';
-import { GROUP_METHOD } from '../services/access/remote.ts';
+import { handleRemote } from '../services/routing/remote-handler.ts';
+import { GROUP_METHOD } from '../services/routing/remote.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { CLUSTER_GROUP } from '../services/access/place.ts';
-import { narrowedCaller } from '../services/access-keys/recheck.ts';
-import { CENSUS_METHOD } from '../services/rollouts/instances.ts';
+import { CLUSTER_GROUP } from '../services/routing/place.ts';
+import { narrowedCaller } from '../services/reauthorize.ts';
+import { CENSUS_METHOD } from '../features/rollouts/instances.ts';
 
 /** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */
 export const RELAY_HEADER = 'x-confman-relayed';
@@ -131,7 +131,7 @@ export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: R
   return async ({ method, url, headers, body, principal }) => {
     if (method === CENSUS_METHOD) return api.services.instances.respond(body);
     if (method === GROUP_METHOD)
-      return answerRemote(api.services, { body, principal }, (group, waitedMs, readIndex) =>
+      return handleRemote(api.services, { body, principal }, (group, waitedMs, readIndex) =>
         api.headers.replica(api.services.engine.view(group), waitedMs, readIndex),
       );
     const nonce = randomUUID();

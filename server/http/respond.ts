@@ -2,9 +2,9 @@
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { HEADERS } from '../../lib/contract/headers.ts';
 import type { Call } from '../services/call.ts';
-import { CLUSTER_GROUP } from '../services/access/place.ts';
+import { CLUSTER_GROUP } from '../services/routing/place.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import type { Answer } from './answer.ts';
+import type { Answer } from './response.ts';
 import { encodeEvents, encodeLines, pumpStream } from './event-stream.ts';
 import { PROBLEM_TYPE, problemOf, toServiceError } from './problem-body.ts';
 import type { Caller } from './request-context.ts';

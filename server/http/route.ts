@@ -3,7 +3,7 @@ import type * as z from 'zod';
 import type { Right } from '../auth/principal.ts';
 import type { Call, WriteCall } from '../services/call.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
-import type { Answer } from './answer.ts';
+import type { Answer } from './response.ts';
 import type { ApiRuntime, ApiSettings } from './runtime.ts';
 
 export type ParameterName = 'namespace' | 'key' | 'group' | 'id' | 'prefix' | 'name' | 'number';

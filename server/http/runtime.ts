@@ -4,18 +4,18 @@ import type { OidcSettings } from '../auth/oidc-settings.ts';
 import type { Authenticator } from '../auth/authenticate.ts';
 import type { Principal } from '../auth/principal.ts';
 import type { SignInLimit } from '../auth/sign-in-limit.ts';
-import type { SignInNotes } from '../auth/sign-in-notes.ts';
+import type { SignInBuffer } from '../auth/sign-in-buffer.ts';
 import type { ApiMetrics } from '../metrics/api-metrics.ts';
 import type { ServiceSettings } from '../services/settings.ts';
 import type { Services } from '../services/context.ts';
-import type { SessionTools } from '../services/access-keys/session.ts';
-import type { PeopleTools } from '../services/people/sign-in.ts';
-import type { PathWaits } from '../services/paths/path-waits.ts';
+import type { SessionTools } from '../features/identity/session.ts';
+import type { PeopleTools } from '../features/identity/oidc-sign-in.ts';
+import type { PathWaits } from '../features/consul/path-waits.ts';
 import type { Readers } from '../services/streams/readers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
-import type { LateKeys } from './late-key.ts';
+import type { KeyCatchUp } from './key-catch-up.ts';
 import type { VersionHeaders } from './version-headers.ts';
-import type { PasswordSignIn } from '../services/users/password-sign-in.ts';
+import type { PasswordSignIn } from '../features/identity/password-sign-in.ts';
 
 export interface ApiSettings extends ServiceSettings {
   /** Base URL at which clients reach this node. */
@@ -40,12 +40,12 @@ export interface ApiRuntime {
   readonly services: Services;
   readonly settings: ApiSettings;
   readonly authenticator: Authenticator;
-  readonly lateKeys: LateKeys;
+  readonly lateKeys: KeyCatchUp;
   readonly sessions: SessionTools;
   readonly people: PeopleTools;
   readonly passwords: PasswordSignIn;
   /** Sign-ins that have yet to be written to the audit. */
-  readonly signIns: SignInNotes;
+  readonly signIns: SignInBuffer;
   /** Keys that joining nodes prove their knowledge of the cluster secret with, and the limit for failed proofs. */
   readonly joinKeys: readonly Uint8Array[];
   readonly joinLimit: SignInLimit;

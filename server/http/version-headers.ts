@@ -4,7 +4,7 @@ import { REGISTRY_GROUP, formatVersion } from '../../lib/contract/token.ts';
 import type { Engine, GroupView } from '../engine/types.ts';
 import { historyOf } from '../consistency/token-check.ts';
 import type { GroupFacts } from '../services/errors.ts';
-import type { ShardMap } from '../services/access/shard-map.ts';
+import type { ShardMap } from '../services/routing/shard-map.ts';
 
 /** Names and values in turn, as `writeHead` accepts them. Building an object with so many names would take several times as long. */
 export type HeaderList = string[];

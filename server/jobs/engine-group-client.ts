@@ -4,8 +4,8 @@ import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../en
 import type { CommandBody, Query, QueryName, ReadAnswer } from '../state/types.ts';
 import type { Call } from '../services/call.ts';
 import { GroupMoved, LeaderRedirect, ServiceError } from '../services/errors.ts';
-import { wholeGroup } from '../services/access/place.ts';
-import type { RemoteGroups } from '../services/access/remote.ts';
+import { wholeGroup } from '../services/routing/place.ts';
+import type { RemoteGroups } from '../services/routing/remote.ts';
 import type { GroupClient } from './group-client.ts';
 
 const PROPOSE_MS = 5_000;

@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type pino from 'pino';
 import type { NodeSettings } from '../config/node-settings.ts';
 import type { Engine } from '../engine/types.ts';
-import { createApi } from '../http/create-api.ts';
+import { createApi } from '../features/create-api.ts';
 import type { ApiSettings } from '../http/runtime.ts';
 import { certificateExpiries } from './certificate-expiries.ts';
 

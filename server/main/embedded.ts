@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
 import { generatedSecret } from '../config/generated-secret.ts';
 import { loadNodeSettings } from '../config/load-node-settings.ts';
-import { createRelayHandler } from '../http/create-api.ts';
+import { createRelayHandler } from '../features/create-api.ts';
 import { nodeApi } from './api.ts';
 import { createEngineClient } from './create-engine-client.ts';
 import { offeredKey, showFirstKey } from './first-key.ts';

@@ -1,14 +1,14 @@
 /** Everything that services work with. */
-import type { Access } from './access/access.ts';
+import type { Routing } from './routing/routing.ts';
 import type { Principal } from '../auth/principal.ts';
 import type { ServiceSettings, Sources } from './settings.ts';
 import type { TypeGuess } from './values/type-guess.ts';
 import type { ValueValidator } from './values/validator.ts';
 import type { RuleTable } from '../auth/rule-table.ts';
-import type { Instances } from './rollouts/instances.ts';
-import type { Selections } from './rollouts/selections.ts';
+import type { Instances } from '../features/rollouts/instances.ts';
+import type { Selections } from '../features/rollouts/selections.ts';
 
-export interface Services extends Access {
+export interface Services extends Routing {
   readonly settings: ServiceSettings;
   readonly sources: Sources;
   readonly accessRules: RuleTable;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { reachesLevel, type Rising } from './levels.ts';
+import { reachesLevel, type LevelSources } from './levels.ts';
 
 const CALL = {
   consistency: { token: [], mode: null, maxWaitMs: 2000, onTimeout: 'fail', node: null },
@@ -7,7 +7,7 @@ const CALL = {
 } as const;
 
 /** A group at level 1 whose third entry raises it to level 3. There is one entry per half second, up to index `last`. */
-function young(versions: readonly (string | null)[], last: number): Rising & { tick: () => number } {
+function young(versions: readonly (string | null)[], last: number): LevelSources & { tick: () => number } {
   let now = 0;
   let applied = 0;
   return {

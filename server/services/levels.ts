@@ -5,7 +5,7 @@ import type { Call } from './call.ts';
 import type { Sources } from './settings.ts';
 
 /** The parts of `Services` that show whether a level is about to rise. */
-export interface Rising {
+export interface LevelSources {
   readonly engine: {
     view(group: string): { readonly level: number; readonly appliedIndex: number };
     status(): Promise<{ readonly nodes: readonly { readonly version: string | null }[] }>;
@@ -16,7 +16,7 @@ export interface Rising {
   readonly version: string;
 }
 
-async function runsAnother(engine: Rising['engine'], version: string): Promise<boolean> {
+async function runsAnother(engine: LevelSources['engine'], version: string): Promise<boolean> {
   const { nodes } = await engine.status();
   return nodes.some((node) => node.version !== null && node.version !== version);
 }
@@ -28,7 +28,7 @@ async function runsAnother(engine: Rising['engine'], version: string): Promise<b
  * @returns whether the group has the level
  */
 export async function reachesLevel(
-  { engine, sources, version }: Rising,
+  { engine, sources, version }: LevelSources,
   call: Pick<Call, 'consistency' | 'gone'>,
   group: string,
   level: number,

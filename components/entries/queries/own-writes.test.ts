@@ -1,7 +1,7 @@
 import { dehydrate, QueryClient } from '@tanstack/react-query';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApis } from '../../../server/http/testing/test-api.ts';
+import { startTestApis } from '../../../server/features/testing/test-api.ts';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { wholeQuery } from './compare.ts';
 import { entriesQuery, entryQuery } from './entries.ts';

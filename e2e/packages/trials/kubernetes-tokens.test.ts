@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { apiFixture, ask } from '../../../server/http/testing/api-fixture.ts';
+import { apiFixture, ask } from '../../../server/features/testing/api-fixture.ts';
 import { ControlPlane, hasKubernetes } from './control-plane.ts';
 
 const [issuer, audience] = ['https://kubernetes.default.svc', 'https://config.example.com'];

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
 import { TestWorkspace } from './test-io.ts';
 import { apiKey, TestNode } from './test-node.ts';
-import type { TestApiOptions } from '../../http/testing/test-api.ts';
+import type { TestApiOptions } from '../../features/testing/test-api.ts';
 import type { Ended, TestProcess } from './test-io.ts';
 
 export class CliFixture {

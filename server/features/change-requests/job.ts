@@ -5,14 +5,14 @@
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/access/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
-import { Approvals } from '../../services/change-requests/approvals.ts';
-import { placeOf } from '../../services/change-requests/read.ts';
-import { driverCall, publishBody, stepBody, submit } from '../../services/change-requests/submit.ts';
-import { startBody } from '../../services/rollouts/control.ts';
+import { Approvals } from './approvals.ts';
+import { placeOf } from './read.ts';
+import { driverCall, publishBody, stepBody, submit } from './submit.ts';
+import { startBody } from '../rollouts/control.ts';
 
 const PAGE_ROWS = 100;
 /** Interval at which a group without a replica on this node is polled. */

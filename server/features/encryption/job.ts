@@ -8,9 +8,9 @@ import type { Engine } from '../../engine/types.ts';
 import { isMoving } from '../../shards/changes.ts';
 import type { AnswerOf, EncryptionState } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
-import { drivePurge } from '../../services/purge/drive.ts';
-import { hasScrubbed, isReachable } from '../../services/encryption/status.ts';
-import { WebhookRewriter } from '../../services/encryption/webhooks.ts';
+import { drivePurge } from './purge-job.ts';
+import { hasScrubbed, isReachable } from './status.ts';
+import { WebhookRewriter } from '../webhooks/reencrypt.ts';
 import { fullNodes } from '../../../lib/contract/cluster-health.ts';
 import { missingKeyIds } from '../../encryption/keyring.ts';
 

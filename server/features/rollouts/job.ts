@@ -3,14 +3,14 @@ import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
-import { CLUSTER_GROUP } from '../../services/access/place.ts';
-import { driverCall, publishBody, stepBody, submit } from '../../services/change-requests/submit.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
-import { type Decision, decide, stop } from '../../services/rollouts/decide.ts';
-import { HealthMonitor } from '../../services/rollouts/health.ts';
-import type { KnownRollout } from '../../services/rollouts/selections.ts';
+import { type Decision, decide, stop } from './decide.ts';
+import { HealthMonitor } from './health.ts';
+import type { KnownRollout } from './selections.ts';
 
 const OBSERVE_MS = 1_000;
 

@@ -4,7 +4,7 @@
 import type { Registry } from '../../shards/registry.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { MoveAttempt, type MoveProgress, type MoveTimers, cleanUpGroup } from './move-attempt.ts';
-import { tellGroup } from '../../services/rules/tell-groups.ts';
+import { sendEpoch } from '../../services/rules/propagate-epoch.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { retire } from './retire.ts';
 
@@ -79,7 +79,7 @@ export class ShardJob {
       if (state === 'retired' || (this.#told.get(id) ?? 0) >= epoch) continue;
       if (!ports.leads()) return false;
       try {
-        if (await tellGroup(ports, id, epoch, guard !== undefined)) this.#told.set(id, epoch);
+        if (await sendEpoch(ports, id, epoch, guard !== undefined)) this.#told.set(id, epoch);
         else isTold = false;
       } catch (error) {
         isTold = false;

@@ -1,8 +1,8 @@
 /** Keeps one sender per webhook while this node leads `default`. It never waits for a sender, so a slow receiver delays no other. */
-import { CLUSTER_GROUP } from '../../services/access/place.ts';
-import { WEBHOOK_DOCUMENTS } from '../../services/webhooks/model.ts';
-import { type Revision, Sender, type SenderOptions } from '../../services/webhooks/sender.ts';
-import { readableOf } from '../../services/webhooks/storage.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { WEBHOOK_DOCUMENTS } from './model.ts';
+import { type Revision, Sender, type SenderOptions } from './sender.ts';
+import { readableOf } from './storage.ts';
 
 export class WebhookJob {
   readonly #options: SenderOptions;

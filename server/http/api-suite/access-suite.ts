@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { entryPath, namespacePath } from '../../../lib/contract/api-paths.ts';
 import type { AnyRoute } from '../route.ts';
-import { routeTable } from '../routes/table.ts';
+import { routeTable } from '../../features/route-table.ts';
 import { fresh, expectProblem } from '../testing/suite-api.ts';
 import type { SuiteAnswer, SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
 

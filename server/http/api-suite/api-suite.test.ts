@@ -1,6 +1,6 @@
 /** Runs what a log can break of the API suite on three replicas of the test engine. Its requests go to the leader. */
 import { afterAll, beforeAll } from 'vitest';
-import { startTestApis } from '../testing/test-api.ts';
+import { startTestApis } from '../../features/testing/test-api.ts';
 import { runApiSuite } from './run-api-suite.ts';
 
 const apis = startTestApis({ nodes: ['n1', 'n2', 'n3'], lab: true, runsJobs: true });

@@ -9,7 +9,7 @@ import { generateApi } from 'swagger-typescript-api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { fresh } from '../testing/suite-api.ts';
 import type { SuiteApi, SuiteTarget } from '../testing/suite-api.ts';
-import { undocumented } from '../testing/documented.ts';
+import { openapiViolations } from '../../features/api-reference/testing/openapi-violations.ts';
 
 const COMPILER = join(import.meta.dirname, '../../../node_modules/.bin/tsc');
 const OPTIONS = '--strict --target es2022 --module nodenext --lib es2023,dom,dom.iterable --types --ignoreConfig --outDir out'.split(' ');
@@ -110,7 +110,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await refused(api.signInWithPassword({ username: 'generated', password: 'not set yet' }));
   await api.updateUser('generated', { groups: ['leads'] });
   await api.revokeInvitation('generated');
-  await api.listLeftovers('generated');
+  await api.listOwnedResources('generated');
   await refused(api.changePassword({ password: 'none', newPassword: 'none' }));
   await api.removeUser('generated');
   await refused(api.removeAccess('nobody'));
@@ -199,7 +199,7 @@ export function generatedClientSuite(api: SuiteApi, target: SuiteTarget): void {
         const { pathname } = new URL(url as string);
         called.push(`${init?.method} ${pathname}`);
         if (answer.headers.get('content-type')?.includes('json') === true)
-          expect(undocumented(init?.method ?? '', pathname, answer.status, await answer.clone().json())).toEqual([]);
+          expect(openapiViolations(init?.method ?? '', pathname, answer.status, await answer.clone().json())).toEqual([]);
         return answer;
       });
 

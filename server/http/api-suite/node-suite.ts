@@ -1,6 +1,6 @@
 /** What a node says of itself: probes, metrics, the state of the cluster, and the description of the API. */
 import { describe, expect, test } from 'vitest';
-import { routeTable } from '../routes/table.ts';
+import { routeTable } from '../../features/route-table.ts';
 import { expectProblem } from '../testing/suite-api.ts';
 import type { SuiteApi } from '../testing/suite-api.ts';
 

@@ -4,7 +4,7 @@ import { hasRight } from '../../auth/principal.ts';
 import { fresh } from '../testing/suite-api.ts';
 import type { SuiteApi } from '../testing/suite-api.ts';
 import type { AnyRoute } from '../route.ts';
-import { routeTable } from '../routes/table.ts';
+import { routeTable } from '../../features/route-table.ts';
 
 const PARAMETERS: Readonly<Record<string, string>> = { namespace: 'a', key: 'k', group: 'default', id: 'nobody' };
 /** All routes but those of the laboratory, which would inject faults. */

@@ -4,8 +4,8 @@ import { expect } from 'vitest';
 import type * as z from 'zod';
 import { Problem } from '../../../lib/contract/schemas/problem.ts';
 import type { AnyRoute } from '../route.ts';
-import { routeTable } from '../routes/table.ts';
-import { undocumented } from './documented.ts';
+import { routeTable } from '../../features/route-table.ts';
+import { openapiViolations } from '../../features/api-reference/testing/openapi-violations.ts';
 
 /** A cluster that the suite judges. */
 export interface SuiteTarget {
@@ -57,7 +57,7 @@ function schemaOf(method: string, path: string, status: number): z.ZodType | nul
 
 /** Expects that an answer has all declared fields with their types, and no others. */
 function checkDeclared(method: string, path: string, status: number, json: unknown): void {
-  expect(undocumented(method, path, status, json), `${method} ${path} ${status} in the OpenAPI document`).toEqual([]);
+  expect(openapiViolations(method, path, status, json), `${method} ${path} ${status} in the OpenAPI document`).toEqual([]);
   const schema = schemaOf(method, path, status);
   if (schema === null) return;
   const parsed = schema.safeParse(json);

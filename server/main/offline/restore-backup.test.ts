@@ -6,8 +6,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type BackupHeader, encodeHead, encodeTail } from '../../backup/format.ts';
 import { loadNodeSettings } from '../../config/load-node-settings.ts';
 import { idOfKey } from '../../encryption/keyring.ts';
-import { EncryptionBed, NEW_KEY, OLD_KEY } from '../../http/testing/encryption-bed.ts';
-import { entry } from '../../http/testing/shards-bed.ts';
+import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../../features/encryption/testing/encryption-fixture.ts';
+import { entry } from '../../features/shards/testing/shards-fixture.ts';
 import { Backups } from '../../node/snapshots/backups.ts';
 import type { BackupSnapshot } from '../../node/snapshots/file-state-storage.ts';
 import { statePath, writeStatePointer } from '../../node/snapshots/state-pointer.ts';
@@ -26,7 +26,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-function copyOf({ bed }: EncryptionBed, group: string): BackupSnapshot {
+function copyOf({ bed }: EncryptionFixture, group: string): BackupSnapshot {
   const [path, bytes] = [join(dir, group), bed.apis.cluster.engine('n1').serialize(group)];
   writeFileSync(path, bytes);
   return { ...verifyAndHash(path), path, sha256: createHash('sha256').update(bytes).digest('hex') };
@@ -40,7 +40,7 @@ function writeBackup(header: BackupHeader): BackupHeader {
 }
 
 /** Writes the file `backup`. @param before runs before each group is copied */
-async function backUp(bed: EncryptionBed, before?: (group: string) => Promise<void>): Promise<BackupHeader> {
+async function backUp(bed: EncryptionFixture, before?: (group: string) => Promise<void>): Promise<BackupHeader> {
   const engine = bed.bed.apis.cluster.engine('n1');
   const begun = await new Backups({
     node: 'n1',
@@ -70,7 +70,7 @@ async function restore(...keys: readonly Buffer[]): Promise<Restored> {
 }
 
 test('a backup names the keys that are in use, through activation and rotation', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.scatter('one', 'two', 'three');
   expect(await backUp(bed)).not.toHaveProperty('keyIds');
   await restore();
@@ -84,7 +84,7 @@ test('a backup names the keys that are in use, through activation and rotation',
 });
 
 test('a key is found if only an idempotency record uses it', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.write('plain');
   await bed.activate(OLD_KEY);
   await bed.bed.api.put(entry('shop'), { value: 'secret' }, { headers: { 'idempotency-key': 'once' } });
@@ -96,7 +96,7 @@ test('a key is found if only an idempotency record uses it', async () => {
 });
 
 test('a restore does not begin without all keys, and names the missing ones', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.activate(OLD_KEY);
   await bed.write('one');
   await bed.activate(NEW_KEY);
@@ -112,7 +112,7 @@ test.each([
   ['has only received a write', false],
   ['has been rewritten', true],
 ])('a backup names a key that is activated while it is made, if another group %s', async (_, isRewritten) => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.scatter('one', 'two', 'three');
   for (const key of [OLD_KEY, NEW_KEY]) {
     const { keyIds } = await backUp(bed, async (group) => {
@@ -124,7 +124,7 @@ test.each([
   }
 });
 
-async function setPolicy({ bed }: EncryptionBed, path: string, policy: object): Promise<void> {
+async function setPolicy({ bed }: EncryptionFixture, path: string, policy: object): Promise<void> {
   const response = await bed.api.put(`/api/v1/namespaces/${encodeURIComponent(path)}/policy`, policy);
   expect(response.status, response.text).toBeLessThan(300);
 }
@@ -137,7 +137,7 @@ function restoredPolicies(): Record<string, unknown> {
 }
 
 test('a restriction that is lifted during a backup is put back only where the backup has a key that needs it', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.scatter('one', 'two', 'three');
   await bed.bed.api.put(entry('shop', 'public'), { value: 'v' });
   await setPolicy(bed, 'shop', { restricted: ['k', 'public', 'unused'] });
@@ -152,7 +152,7 @@ test('a restriction that is lifted during a backup is put back only where the ba
 });
 
 test('the recovery of a survivor whose group is behind default puts the restriction back too', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.scatter('one', 'two', 'three');
   await setPolicy(bed, 'shop', { restricted: ['k'] });
   const header = await backUp(bed, async (group) => (group === 'default' ? setPolicy(bed, 'shop', {}) : undefined));
@@ -169,7 +169,7 @@ test('the recovery of a survivor whose group is behind default puts the restrict
 });
 
 test('a restriction that another one has replaced during a backup stays lifted', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.scatter('one', 'two', 'three');
   await setPolicy(bed, 'shop', { restricted: ['k'] });
   await backUp(bed, async (group) => (group === 'default' ? setPolicy(bed, 'shop', { restricted: ['**'] }) : undefined));
@@ -178,7 +178,7 @@ test('a restriction that another one has replaced during a backup stays lifted',
 });
 
 test('the restore of a backup whose default is older than another group names the namespaces at risk', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.scatter('one', 'two', 'three');
   const header = await backUp(bed);
   await setPolicy(bed, 'shop/prod', { restricted: ['k'] });
@@ -192,7 +192,7 @@ test('the restore of a backup whose default is older than another group names th
 });
 
 test('a restore names a finished purge that the snapshot of a group has missed', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   await bed.scatter('one', 'two', 'three');
   await bed.purge([1]);
   await backUp(bed, async (group) => void (group === 'default' && (await bed.purge([2]))));
@@ -200,7 +200,7 @@ test('a restore names a finished purge that the snapshot of a group has missed',
 });
 
 test('a restore lists the keys that give access, those of administrators first', async () => {
-  const bed = await EncryptionBed.start();
+  const bed = await EncryptionFixture.start();
   const { api } = bed.bed;
   await api.post('/api/v1/keys', { name: 'deploy', role: 'editor' });
   await api.delete(`/api/v1/keys/${String((await api.post('/api/v1/keys', { name: 'gone', role: 'admin' })).json['id'])}`);

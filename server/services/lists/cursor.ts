@@ -13,7 +13,7 @@ import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import { ServiceError } from '../errors.ts';
 import type { ReadFacts } from '../errors.ts';
-import type { ShardMap } from '../access/shard-map.ts';
+import type { ShardMap } from '../routing/shard-map.ts';
 
 const FORMAT = 1;
 

@@ -4,19 +4,19 @@
  */
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { DocumentKind, DocumentRow } from '../../state/types.ts';
-import { linearizable } from '../access/linearizable.ts';
-import { CLUSTER_GROUP } from '../access/place.ts';
-import { refusalOf } from '../access/refusals.ts';
-import { writeCommand, writeDeadline } from '../access/write.ts';
+import { linearizable } from '../routing/linearizable.ts';
+import { CLUSTER_GROUP } from '../routing/place.ts';
+import { refusalOf } from '../write/refusals.ts';
+import { writeCommand, writeDeadline } from '../write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { reachesLevel } from '../levels.ts';
 import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
-import { tellGroups } from './tell-groups.ts';
+import { broadcastEpoch } from './propagate-epoch.ts';
 
 /** Most attempts at a change that changes of other documents keep overtaking. */
-const JUDGED_MAX = 8;
+const ATTEMPTS_MAX = 8;
 
 /** @throws ServiceError `level-too-low` while a member runs a program without documents */
 export async function requireDocuments(
@@ -70,7 +70,7 @@ export interface DocumentChanged {
 }
 
 /** @returns the groups that did not confirm the epoch in time; the leader of `default` keeps telling them */
-export async function tellEpoch(
+export async function propagateEpoch(
   { engine, remote, sources, map }: Services,
   call: Call,
   epoch: number,
@@ -79,7 +79,7 @@ export async function tellEpoch(
 ): Promise<readonly string[]> {
   if (map.groups.length === 1) return [];
   const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
-  return tellGroups(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.tickMs()), restricts);
+  return broadcastEpoch(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.tickMs()), restricts);
 }
 
 /**
@@ -103,11 +103,11 @@ export async function changeDocument(
     const written = await writeCommand(services, call, { namespace: null, body, frees: false }, deadlineMs);
     const { data } = written;
     if (data.kind === 'document') {
-      const pending = await tellEpoch(services, call, data.epoch, deadlineMs, change.restricts);
+      const pending = await propagateEpoch(services, call, data.epoch, deadlineMs, change.restricts);
       return { ...written, data: { revision: data.revision, pending } };
     }
     if (data.kind !== 'refused') throw new TypeError(`the change of a document was answered with ${data.kind}`);
-    if (data.code !== 'rules-changed' || attempt === JUDGED_MAX)
+    if (data.code !== 'rules-changed' || attempt === ATTEMPTS_MAX)
       throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
   }
 }

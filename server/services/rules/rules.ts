@@ -18,7 +18,7 @@ import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { ROOT_NAMESPACE, namespacesAbove } from '../../../lib/contract/paths.ts';
 import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
-import { stoppingError } from '../access/read-faults.ts';
+import { stoppingError } from '../routing/read-errors.ts';
 import { type RolloutInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
 

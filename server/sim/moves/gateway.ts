@@ -1,11 +1,11 @@
 /** One life of a node as clients meet it, and the driver of moves that lives in it: the services' own routing, reading and driving. */
 import type { ConsensusNode } from '../../replica/consensus-node.ts';
-import { type Access, accessTo } from '../../services/access/access.ts';
+import { type Routing, createRouting } from '../../services/routing/routing.ts';
 import type { MoveProgress } from '../../features/shards/move-attempt.ts';
 import { ShardJob } from '../../features/shards/job.ts';
 import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
-import type { RemoteGroups } from '../../services/access/remote.ts';
-import type { ShardMap } from '../../services/access/shard-map.ts';
+import type { RemoteGroups } from '../../services/routing/remote.ts';
+import type { ShardMap } from '../../services/routing/shard-map.ts';
 import type { SimNode } from '../sim-node.ts';
 import { SimEngine } from './sim-engine.ts';
 
@@ -20,12 +20,12 @@ export interface GatewayEvents {
 export class Gateway {
   readonly engine: SimEngine;
   readonly map: ShardMap;
-  readonly reads: Access['reads'];
+  readonly reads: Routing['reads'];
 
   constructor(node: SimNode, life: ConsensusNode, { progress, failed }: GatewayEvents) {
     const tickMs = (): number => node.nowMs();
     this.engine = new SimEngine(node, life);
-    const access = accessTo(this.engine.whole, { defaultConsistency: 'eventual', waitersMax: 100 }, tickMs);
+    const access = createRouting(this.engine.whole, { defaultConsistency: 'eventual', waitersMax: 100 }, tickMs);
     this.map = access.map;
     this.reads = access.reads;
     // Every node comes to have a replica of every group in these worlds; until it has, its driver does not reach it.

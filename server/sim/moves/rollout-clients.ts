@@ -7,7 +7,7 @@ import { completePlan, isActive } from '../../../lib/contract/rollouts.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { type Timers, decide } from '../../services/rollouts/decide.ts';
+import { type Timers, decide } from '../../features/rollouts/decide.ts';
 import type { CommandBody, RolloutRow, StateReader, Step } from '../../state/types.ts';
 import type { Gateway } from './gateway.ts';
 import type { MoverContext } from './mover-client.ts';

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createClient } from '../../../../lib/client/create-client.ts';
 import { Line } from '../../../../lib/client/testing/breakable-connection.ts';
-import { shardsBed } from '../../../http/testing/shards-bed.ts';
+import { shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { runBuiltCli } from '../../testing/built-cli.ts';
 import { captureIo, TestWorkspace } from '../../testing/test-io.ts';
 import type { ConfmanClient } from '../../../../lib/client/create-client.ts';
 import type { Ended } from '../../testing/test-io.ts';
 
-const nodes = shardsBed();
+const nodes = shardsFixture();
 const running: Promise<Ended>[] = [];
 /** Keeps a shell running until its test ends. */
 const idle = 'until test -e stop; do sleep 0.1; done';

@@ -1,17 +1,17 @@
 /** Superseding together with rollouts, encryption, moves and rolling upgrades. */
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { EncryptionBed, OLD_KEY } from '../../../http/testing/encryption-bed.ts';
-import { Reviewed } from '../../../http/testing/review-bed.ts';
-import { rolloutBed } from '../../../http/testing/rollout-bed.ts';
-import { ShardsBed } from '../../../http/testing/shards-bed.ts';
+import { EncryptionFixture, OLD_KEY } from '../../../features/encryption/testing/encryption-fixture.ts';
+import { TestNamespace } from '../../../features/change-requests/testing/review-fixture.ts';
+import { rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
+import { ShardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 
-const prepared = rolloutBed();
+const prepared = rolloutFixture();
 const MANY = Array.from({ length: 130 }, (_, at) => `k${at}=1\n`).join('');
-const beds = new Map<Reviewed, TestWorkspace>();
+const beds = new Map<TestNamespace, TestWorkspace>();
 afterAll(() => beds.forEach((bed) => bed.remove()));
 
-async function apply(n: Reviewed, stdin: string, options: string): Promise<Ended> {
+async function apply(n: TestNamespace, stdin: string, options: string): Promise<Ended> {
   const bed = beds.get(n) ?? new TestWorkspace();
   beds.set(n, bed);
   const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('root').key };
@@ -37,7 +37,7 @@ test('a rerun leaves a rollout running, the next commit takes its place, and a r
 });
 
 test('encrypted parts keep their order, and are recognised, after a move to another group', async () => {
-  const n = await EncryptionBed.start();
+  const n = await EncryptionFixture.start();
   await n.activate(OLD_KEY);
   await n.settle();
   await apply(n, MANY, '--propose');
@@ -50,11 +50,11 @@ test('encrypted parts keep their order, and are recognised, after a move to anot
 });
 
 test('during a rolling upgrade, requests are superseded, and parts are opened with a warning', async () => {
-  const bed = await ShardsBed.start({ nodes: ['n1'] });
+  const bed = await ShardsFixture.start({ nodes: ['n1'] });
   onTestFinished(async () => bed.apis.close());
   const body = { type: 'raise-level', level: 5 } as const;
   bed.apis.cluster.append({ level: 1, actor: { keyId: '', name: '' }, requestId: '', idempotency: null, body });
-  const n = new Reviewed(bed, new Map([['root', bed.apis.adminKey]]), 'shop');
+  const n = new TestNamespace(bed, new Map([['root', bed.apis.adminKey]]), 'shop');
   await apply(n, 'a=1', '--propose');
   expect((await apply(n, 'a=1', '--propose')).stdout).toContain('#1: change request is still open');
   const { stdout, stderr } = await apply(n, MANY, '--propose');

@@ -1,18 +1,18 @@
 import { afterAll, expect, test } from 'vitest';
-import { type Reviewed, reviewBed } from '../../../http/testing/review-bed.ts';
+import { type TestNamespace, reviewFixture } from '../../../features/change-requests/testing/review-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 
-const reviewed = reviewBed({ nodes: ['n1'] });
+const reviewed = reviewFixture({ nodes: ['n1'] });
 const bed = new TestWorkspace();
 afterAll(() => bed.remove());
 
 /** Runs a command line as a user. `NS` stands for the namespace. */
-async function cli(n: Reviewed, who: string, line: string): Promise<Ended> {
+async function cli(n: TestNamespace, who: string, line: string): Promise<Ended> {
   const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as(who).key, EDITOR: 'printf new >' };
   return bed.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'k=new\n' });
 }
 
-async function ok(n: Reviewed, who: string, line: string): Promise<string> {
+async function ok(n: TestNamespace, who: string, line: string): Promise<string> {
   const { code, stdout, stderr } = await cli(n, who, line);
   expect(code, `${line}: ${stderr}`).toBe(0);
   return stdout;

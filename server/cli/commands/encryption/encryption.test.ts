@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { readKeyFile } from '../../../encryption/key-file.ts';
 import { idOfKey } from '../../../encryption/keyring.ts';
-import { EncryptionBed, NEW_KEY, OLD_KEY } from '../../../http/testing/encryption-bed.ts';
+import { EncryptionFixture, NEW_KEY, OLD_KEY } from '../../../features/encryption/testing/encryption-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 
 const bed = new TestWorkspace();
 afterAll(() => bed.remove());
 
-async function cli(n: EncryptionBed, line: string): Promise<Ended> {
+async function cli(n: EncryptionFixture, line: string): Promise<Ended> {
   return bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.bed.apis.adminKey } });
 }
 
@@ -69,7 +69,7 @@ test('keygen leaves a file of another kind unchanged', async () => {
 });
 
 test('enabling needs a confirmation, and a rotation needs the key on every node', async () => {
-  const n = await EncryptionBed.start();
+  const n = await EncryptionFixture.start();
   const [old, next] = [idOfKey(OLD_KEY), idOfKey(NEW_KEY)];
   expect((await cli(n, `encryption activate ${old}`)).stderr).toContain('needs --yes');
   expect((await cli(n, 'encryption status')).stdout).toContain('Encryption: off');
@@ -85,7 +85,7 @@ test('enabling needs a confirmation, and a rotation needs the key on every node'
 });
 
 test('purge previews, asks and erases, and no command shows the value as empty', async () => {
-  const n = await EncryptionBed.start();
+  const n = await EncryptionFixture.start();
   await n.write('leaked', 'other', 'leaked', 'safe');
   await cli(n, 'put shop k leaked --propose');
   const { stdout } = await cli(n, 'purge shop k 1 --dry-run');
@@ -108,7 +108,7 @@ test('purge previews, asks and erases, and no command shows the value as empty',
 });
 
 test('a key that a node has only in memory is not activated', async () => {
-  const n = await EncryptionBed.start();
+  const n = await EncryptionFixture.start();
   for (const engine of n.bed.apis.cluster.engines) {
     const status = await engine.status();
     const nodes = status.nodes.map((node) => ({

@@ -3,9 +3,9 @@ import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { EncryptionBed } from '../../../http/testing/encryption-bed.ts';
-import { put } from '../../../http/testing/review-bed.ts';
-import { groupRule, signInUser } from '../../../http/testing/test-users.ts';
+import { EncryptionFixture } from '../../../features/encryption/testing/encryption-fixture.ts';
+import { put } from '../../../features/change-requests/testing/review-fixture.ts';
+import { groupRule, signInUser } from '../../../features/identity/testing/test-users.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 
 // The CLI remembers version tokens, so each cluster needs a home of its own.
@@ -15,12 +15,12 @@ beforeEach(() => {
   return () => bed.remove();
 });
 
-async function cli(n: EncryptionBed, line: string, key = n.bed.apis.adminKey): Promise<Ended> {
+async function cli(n: EncryptionFixture, line: string, key = n.bed.apis.adminKey): Promise<Ended> {
   return bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: key } });
 }
 
 test("a purge discards other users' drafts on request, also of a user without access, and leaves other requests alone", async () => {
-  const n = await EncryptionBed.start();
+  const n = await EncryptionFixture.start();
   const { api, apis } = n.bed;
   await n.write('leaked', 'safe');
   for (const group of ['team', 'former']) await api.put(`/api/v1/access-rules/${group}`, groupRule(group, 'editor'));
@@ -50,7 +50,7 @@ test("a purge discards other users' drafts on request, also of a user without ac
 });
 
 test('a purge tells the draft of a removed user from that of a new user with the same name', async () => {
-  const n = await EncryptionBed.start();
+  const n = await EncryptionFixture.start();
   const { api, apis } = n.bed;
   await n.write('leaked', 'safe');
   await api.put('/api/v1/access-rules/team', groupRule('team', 'editor'));
@@ -61,7 +61,7 @@ test('a purge tells the draft of a removed user from that of a new user with the
 });
 
 test('redact previews, needs a confirmation, says what it has erased, and never prints the text', async () => {
-  const n = await EncryptionBed.start();
+  const n = await EncryptionFixture.start();
   await cli(n, 'put shop k v -m was:hunter2');
   writeFileSync(join(bed.cwd, 'leaked'), 'hunter2\r\n');
   expect((await cli(n, 'redact')).code).toBe(2);

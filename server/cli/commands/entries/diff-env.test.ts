@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../lib/client/create-client.ts';
-import { startTestApis } from '../../../http/testing/test-api.ts';
+import { startTestApis } from '../../../features/testing/test-api.ts';
 import { TestWorkspace } from '../../testing/test-io.ts';
 
 test('masks and skips detected secrets, and promotes a missing environment-specific key', async () => {

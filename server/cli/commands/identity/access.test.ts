@@ -2,11 +2,11 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { AccessBed, HOUR_MS, PASSWORD, bearer } from '../../../http/testing/access-bed.ts';
+import { IdentityFixture, HOUR_MS, PASSWORD, bearer } from '../../../features/identity/testing/identity-fixture.ts';
 import { type Ended, TestWorkspace, type TestProcess } from '../../testing/test-io.ts';
 
 async function start() {
-  const [api, bed] = [await AccessBed.start(), new TestWorkspace()];
+  const [api, bed] = [await IdentityFixture.start(), new TestWorkspace()];
   onTestFinished(() => bed.remove());
   const run =
     (env: Readonly<Record<string, string>>) =>

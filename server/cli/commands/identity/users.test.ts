@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { AccessBed, PASSWORD } from '../../../http/testing/access-bed.ts';
+import { IdentityFixture, PASSWORD } from '../../../features/identity/testing/identity-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 
 test('users add, list, reset and rm, access remove-user, and a backup-only key', async () => {
-  const [api, bed] = [await AccessBed.start(), new TestWorkspace()];
+  const [api, bed] = [await IdentityFixture.start(), new TestWorkspace()];
   onTestFinished(() => bed.remove());
   const confman = async (line: string, key = api.apis.adminKey): Promise<Ended> =>
     bed.run(line.split(' '), { env: { CONFMAN_ENDPOINT: api.urls[0] ?? '', CONFMAN_KEY: key } });

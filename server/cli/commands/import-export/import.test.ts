@@ -1,7 +1,7 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { problem } from '../../../../lib/client/testing/scripted-server.ts';
-import { startTestApis } from '../../../http/testing/test-api.ts';
+import { startTestApis } from '../../../features/testing/test-api.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 
 const cli = new CliFixture({ settings: { valueBytesMax: 100 } });

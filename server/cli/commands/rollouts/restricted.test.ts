@@ -1,19 +1,19 @@
 /** An editor without the reveal permission may replace a restricted value, so no command that does so may read it back. */
 import { afterAll, expect, test } from 'vitest';
 import { until } from '../../../../e2e/cluster/until.ts';
-import { type RolloutBed, rolloutBed } from '../../../http/testing/rollout-bed.ts';
+import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 
-const prepared = rolloutBed();
+const prepared = rolloutFixture();
 const bed = new TestWorkspace();
 afterAll(() => bed.remove());
 
-async function cli({ n }: RolloutBed, line: string): Promise<Ended> {
+async function cli({ n }: RolloutFixture, line: string): Promise<Ended> {
   const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('ann').key };
   return bed.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'a=new\npin=Hunter-3\n' });
 }
 
-async function restricted(): Promise<RolloutBed> {
+async function restricted(): Promise<RolloutFixture> {
   const r = await prepared({ restricted: ['pin'] });
   await r.n.bed.api.put(`${r.n.path}/config/pin`, { value: 'Hunter-1' });
   expect((await cli(r, 'get NS pin')).code).toBe(6);

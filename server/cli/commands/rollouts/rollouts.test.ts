@@ -1,15 +1,15 @@
 import { afterAll, expect, test } from 'vitest';
-import { type RolloutBed, rolloutBed } from '../../../http/testing/rollout-bed.ts';
+import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { type Wanted, begin, step } from '../applications/run/supervisor.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 import { Progress } from './progress.ts';
 
-const prepared = rolloutBed();
+const prepared = rolloutFixture();
 const bed = new TestWorkspace();
 afterAll(() => bed.remove());
 
 /** Runs a command line as an editor. `NS` stands for the namespace. */
-async function cli({ n }: RolloutBed, line: string): Promise<Ended> {
+async function cli({ n }: RolloutFixture, line: string): Promise<Ended> {
   const env = { CONFMAN_ENDPOINT: n.bed.urls.join(), CONFMAN_KEY: n.as('ann').key };
   return bed.run(line.replaceAll('NS', n.name).split(' '), { env, stdin: 'a=new\n' });
 }

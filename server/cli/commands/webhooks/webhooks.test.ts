@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { until } from '../../../../e2e/cluster/until.ts';
-import { WebhookReceiver } from '../../../http/testing/webhook-receiver.ts';
+import { WebhookReceiver } from '../../../features/webhooks/testing/webhook-receiver.ts';
 import { CliFixture } from '../../testing/cli-fixture.ts';
 
 const cli = new CliFixture({ runsJobs: true, settings: { webhookAllow: ['127.0.0.1'] } });

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { vi } from 'vitest';
 import type { Asked } from '../../../../../lib/client/testing/scripted-server.ts';
 import type { ChangeRequest, RequestSummary } from '../../../../../lib/contract/schemas/change-requests.ts';
-import { groupRule, signInUser } from '../../../../http/testing/test-users.ts';
+import { groupRule, signInUser } from '../../../../features/identity/testing/test-users.ts';
 import { CliFixture } from '../../../testing/cli-fixture.ts';
 import type { Ended, TestProcess } from '../../../testing/test-io.ts';
 import { apiKey } from '../../../testing/test-node.ts';

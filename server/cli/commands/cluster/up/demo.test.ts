@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../../lib/client/create-client.ts';
-import { startTestApis } from '../../../../http/testing/test-api.ts';
+import { startTestApis } from '../../../../features/testing/test-api.ts';
 import { loadDemo } from './demo.ts';
 
 test('loads the demo into an empty cluster, and never overwrites data', async () => {

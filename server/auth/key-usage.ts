@@ -1,0 +1,37 @@
+/** Collects when API keys were last used. The times are written together now and then, so that no use needs its own write. */
+
+/** Minimum time between two written uses of a key. */
+const WRITTEN_AGAIN_AFTER_MS = 10 * 60_000;
+const USES_MAX = 1_000;
+
+export interface KeyUse {
+  readonly id: string;
+  readonly atMs: number;
+}
+
+export class KeyUsage {
+  readonly #nowMs: () => number;
+  readonly #fresh = new Map<string, number>();
+  readonly #written = new Map<string, number>();
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  record(id: string): void {
+    if (this.#fresh.size < USES_MAX || this.#fresh.has(id)) this.#fresh.set(id, this.#nowMs());
+  }
+
+  /** Uses that should be written now. Each is returned once. */
+  due(): readonly KeyUse[] {
+    const nowMs = this.#nowMs();
+    const due: KeyUse[] = [];
+    for (const [id, atMs] of this.#fresh) {
+      if (nowMs - (this.#written.get(id) ?? -Infinity) < WRITTEN_AGAIN_AFTER_MS) continue;
+      due.push({ id, atMs });
+      this.#fresh.delete(id);
+      this.#written.set(id, nowMs);
+    }
+    return due;
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Collects the sign-ins with API keys and the failed ones for the audit. They are written together now and then, because they are no
+ * commands themselves.
+ */
+import type { CommandBody } from '../state/types.ts';
+import type { Principal } from './principal.ts';
+
+export type SignInsCommand = Extract<CommandBody, { type: 'tell-sign-ins' }>;
+
+/** Time between two reports of failed sign-ins, so that somebody who guesses secrets cannot fill the audit. */
+const REFUSALS_EVERY_MS = 10 * 60_000;
+/** Most keys in one command. Each of them becomes an event. */
+const KEYS_MAX = 200;
+const REASONS_MAX = 40;
+
+export class SignInBuffer {
+  readonly #node: string;
+  readonly #tickMs: () => number;
+  readonly #byKey = new Map<string, { readonly id: string; readonly name: string; times: number }>();
+  readonly #refused = new Map<string, number>();
+  #refusalsToldMs: number;
+
+  constructor(node: string, tickMs: () => number) {
+    this.#node = node;
+    this.#tickMs = tickMs;
+    this.#refusalsToldMs = tickMs();
+  }
+
+  signedIn({ keyId: id, name }: Pick<Principal, 'keyId' | 'name'>): void {
+    const known = this.#byKey.get(id);
+    if (known !== undefined) known.times += 1;
+    else if (this.#byKey.size < KEYS_MAX) this.#byKey.set(id, { id, name, times: 1 });
+  }
+
+  /** @param reason one of a fixed list, never text from a stranger */
+  refused(reason: string): void {
+    const times = this.#refused.get(reason) ?? 0;
+    if (times > 0 || this.#refused.size < REASONS_MAX) this.#refused.set(reason, times + 1);
+  }
+
+  /** Returns the command with everything that is due now; null if nothing is. Each sign-in is returned once. */
+  due(): SignInsCommand | null {
+    const nowMs = this.#tickMs();
+    const withRefusals = this.#refused.size > 0 && nowMs - this.#refusalsToldMs >= REFUSALS_EVERY_MS;
+    if (!withRefusals && this.#byKey.size === 0) return null;
+    const refused = withRefusals ? [...this.#refused].map(([reason, times]) => ({ reason, times })) : [];
+    const body = { type: 'tell-sign-ins', node: this.#node, byKey: [...this.#byKey.values()], refused } as const;
+    this.#byKey.clear();
+    if (withRefusals) {
+      this.#refused.clear();
+      this.#refusalsToldMs = nowMs;
+    }
+    return body;
+  }
+}

@@ -1,0 +1,71 @@
+/** Routes of audit events. */
+import * as audit from '../../../lib/contract/schemas/audit.ts';
+import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { namespaceFault } from '../../../lib/contract/names.ts';
+import { exportAudit, listAudit } from './audit.ts';
+import type { AuditFilter } from './audit.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { readAnswer } from '../../http/response.ts';
+import type { Answer } from '../../http/response.ts';
+import { weightOf } from '../../http/negotiation.ts';
+import { route } from '../../http/route.ts';
+import type { RouteContext } from '../../http/route.ts';
+
+const NDJSON = 'application/x-ndjson';
+
+function filterOf(query: queries.NamespaceAuditQuery, namespace: string | null): AuditFilter {
+  const { subtree, key, actor, action, search, from, to } = query;
+  return { namespace, subtree, key, actor, action, search, fromMs: from, toMs: to };
+}
+
+async function answerAudit(
+  { api, call, request }: RouteContext<queries.NamespaceAuditQuery, null>,
+  query: queries.NamespaceAuditQuery,
+  namespace: string | null,
+): Promise<Answer> {
+  const fault = namespace === null ? null : namespaceFault(namespace);
+  if (fault !== null) throw new ServiceError('invalid-name', fault, { errors: [{ parameter: 'namespace', detail: fault }] });
+  const filter = filterOf(query, namespace);
+  const accept = request.headers.accept ?? '*/*';
+  if (weightOf(accept, NDJSON) > weightOf(accept, 'application/json')) {
+    const read = await exportAudit(api.services, call, filter);
+    return { status: 200, body: { kind: 'lines', lines: read.data }, headers: null, read, wrote: null };
+  }
+  const { limit, cursor } = query;
+  return readAnswer(await listAudit(api.services, call, { ...filter, limit, cursor }));
+}
+
+const ANSWERS = {
+  200: { description: 'A page of events, newest first; the whole filtered set as NDJSON', schema: audit.AuditList, media: [NDJSON] },
+};
+const HEADERS = { Accept: 'application/x-ndjson exports the filtered set' };
+
+export const auditRoutes = [
+  route<queries.AuditQuery>({
+    id: 'listAudit',
+    method: 'GET',
+    path: '/api/v1/audit',
+    right: 'read',
+    kind: 'read',
+    summary: 'List audit events',
+    description:
+      'Who changed what, as far as the caller may see. `namespace` includes those below it unless `subtree=false`. `Accept: application/x-ndjson` exports all matches.',
+    query: queries.AuditQuery,
+    headers: HEADERS,
+    answers: ANSWERS,
+    handle: async (context) => answerAudit(context, context.query, context.query.namespace),
+  }),
+  route<queries.NamespaceAuditQuery>({
+    id: 'listNamespaceAudit',
+    method: 'GET',
+    path: '/api/v1/namespaces/:namespace/audit',
+    right: 'read',
+    kind: 'read',
+    summary: 'List the audit events of a namespace',
+    description: 'Includes the namespaces below it unless `subtree=false`.',
+    query: queries.NamespaceAuditQuery,
+    headers: HEADERS,
+    answers: ANSWERS,
+    handle: async (context) => answerAudit(context, context.query, context.params.namespace),
+  }),
+];

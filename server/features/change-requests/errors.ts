@@ -1,0 +1,25 @@
+/** Errors that several operations on change requests share. */
+import { ServiceError } from '../../services/errors.ts';
+
+const KEYS_NAMED_MAX = 5;
+
+export interface RequestName {
+  readonly namespace: string;
+  readonly number: number;
+}
+
+type Facts = ConstructorParameters<typeof ServiceError>[3];
+
+export function notFound({ namespace, number }: RequestName, facts?: Facts): ServiceError {
+  return new ServiceError('request-not-found', `there is no change request ${number} in ${namespace}`, {}, facts);
+}
+
+export function outOfDateText(keys: readonly string[]): string {
+  const more = keys.length > KEYS_NAMED_MAX ? ` and ${keys.length - KEYS_NAMED_MAX} more` : '';
+  return `${keys.slice(0, KEYS_NAMED_MAX).join(', ')}${more} changed in the meantime`;
+}
+
+export function outOfDate(keys: readonly string[], facts?: Facts): ServiceError {
+  const errors = keys.map((key) => ({ key, detail: 'it is not at the base revision' }));
+  return new ServiceError('out-of-date', `${outOfDateText(keys)}: base the change request on the current revisions`, { errors }, facts);
+}

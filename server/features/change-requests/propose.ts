@@ -1,0 +1,163 @@
+/** Creates, edits and reverts change requests. Every change is stored with its type and its base revision. */
+import { PIPELINE_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { NewChangeRequest, ProposedOperation, RequestEdit } from '../../../lib/contract/schemas/change-requests.ts';
+import { type RequestOrigin, TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
+import type { AnswerOf, ProposedChange } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import { versionPosition } from '../../services/routing/version-position.ts';
+import type { WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { validatePut } from '../entries/validate-put.ts';
+import { checkBytes, checkKeys } from '../entries/write-batch.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { requireLevelAt } from '../../services/rules/documents.ts';
+import { Approvals } from './approvals.ts';
+import { type RequestName, outOfDate } from './errors.ts';
+import { hasPipelineLevel } from './level.ts';
+import { findRequest } from './read.ts';
+import { type Submitted, stepBody, submit } from './submit.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+
+type LiveEntry = AnswerOf<'entryHeads'>[number];
+
+const NO_VALUE = { type: null, value: null, description: null } as const;
+
+/** Whether the entry is at the base that an operation names; null if it names none. */
+async function isAtBase(
+  services: Services,
+  call: WriteCall,
+  operation: ProposedOperation,
+  at: number,
+  live: LiveEntry | undefined,
+): Promise<boolean | null> {
+  const checks: boolean[] = [];
+  if (operation.revision !== undefined) checks.push(operation.revision === (live?.revision ?? 0));
+  if (operation.op === 'put' && operation.ifNoneMatch !== undefined) checks.push(live === undefined);
+  if (operation.ifMatch !== undefined) {
+    const { group, term, index } = await versionPosition(services, call, operation.ifMatch, { pointer: `/operations/${at}/ifMatch` });
+    checks.push(live?.at.term === term && live.at.index === index && live.at.group === group);
+  }
+  return checks.length === 0 ? null : checks.every(Boolean);
+}
+
+/** @param existing the changes that the request has so far */
+async function changesOf(
+  services: Services,
+  call: WriteCall,
+  namespace: string,
+  operations: NonNullable<RequestEdit['operations']>,
+  existing: readonly ProposedChange[],
+): Promise<readonly ProposedChange[]> {
+  checkKeys(operations);
+  if (operations.length > 1) checkBytes(operations);
+  const read = await services.reads.read(
+    namespace,
+    { type: 'entryHeads', namespace, keys: operations.map(({ key }) => key) },
+    linearizable(call),
+  );
+  const changes: ProposedChange[] = [];
+  const stale: string[] = [];
+  for (const [at, operation] of operations.entries()) {
+    const { op, key } = operation;
+    if (op === 'drop') {
+      changes.push({ ...NO_VALUE, op, key, revision: 0 });
+      continue;
+    }
+    const live = read.data.find((one) => one.key === key);
+    const before = existing.find((one) => one.key === key);
+    const isCurrent = await isAtBase(services, call, operation, at, live);
+    // An edit moves a change to a newer base only if it names that base.
+    const revision = (isCurrent === null ? (before ?? live) : live)?.revision ?? 0;
+    if (isCurrent === false && (before === undefined || operation.revision !== before.revision)) stale.push(key);
+    else
+      changes.push(
+        await changeOf(services, call, namespace, operation, at, {
+          revision: operation.revision ?? revision,
+          type: before?.type ?? live?.type ?? null,
+        }),
+      );
+  }
+  if (stale.length > 0) throw outOfDate(stale, { read });
+  return changes;
+}
+
+async function changeOf(
+  services: Services,
+  call: WriteCall,
+  namespace: string,
+  operation: ProposedOperation,
+  at: number,
+  base: Pick<ProposedChange, 'revision' | 'type'>,
+): Promise<ProposedChange> {
+  const { op, key } = operation;
+  const { revision } = base;
+  if (op !== 'put') {
+    if (revision === 0) throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, { operation: at });
+    return { ...NO_VALUE, op, key, revision, description: op === 'describe' ? operation.description : null };
+  }
+  const put = { key, value: operation.value, type: operation.type ?? base.type ?? 'text' };
+  await validatePut(services, call, namespace, put, `/operations/${at}/value`, false);
+  return { op, ...put, revision, description: operation.description ?? null };
+}
+
+/** Earlier releases of `apply` name no origin, but make each operation conditional as in a batch. Then the origin is unknown. */
+function originOf({ origin, operations }: NewChangeRequest): RequestOrigin | undefined {
+  const isConditional = operations.every((operation) => operation.ifMatch !== undefined || 'ifNoneMatch' in operation);
+  return origin ?? (isConditional ? undefined : 'manual');
+}
+
+export async function createRequest(services: Services, call: WriteCall, namespace: string, body: NewChangeRequest): Submitted {
+  requireNamespace(call.principal, 'write', namespace);
+  await requireLevelAt(services, call, namespace, body.part === undefined ? REVIEW_LEVEL : PIPELINE_LEVEL);
+  if (services.settings.strictNamespaces) {
+    const read = await services.reads.read(namespace, { type: 'namespace', namespace }, linearizable(call));
+    if (read.data === null) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
+  }
+  const { title, description = '', draft = false, operations } = body;
+  const changes = await changesOf(services, call, namespace, operations, []);
+  const aliases = new Approvals(services).aliasesOf(call.principal);
+  const origin = hasPipelineLevel(services, namespace) ? originOf(body) : undefined;
+  const part = body.part === undefined ? undefined : { ...body.part, follows: body.part.follows ?? null };
+  const step = { kind: 'create', title, description, draft, reverts: null, aliases, changes, origin, part } as const;
+  return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
+}
+
+export async function editRequest(services: Services, call: WriteCall, name: RequestName, body: RequestEdit): Submitted {
+  requireNamespace(call.principal, 'write', name.namespace);
+  const { iteration, title = null, description = null, operations = [] } = body;
+  const opens = body.draft === false;
+  if (title === null && description === null && !opens && operations.length === 0)
+    throw new ServiceError('invalid-body', 'an edit needs operations, a title, a description or "draft": false');
+  const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'omit'), name, 'changes');
+  const changes = await changesOf(services, call, name.namespace, operations, data.changes);
+  const aliases = approvals.aliasesOf(call.principal);
+  return submit(services, call, stepBody(name, iteration, { kind: 'edit', title, description, opens, aliases, changes }), 'write');
+}
+
+/** The new request is based on what the old one published. If an entry has changed since, it is out of date instead of undoing that too. */
+export async function revertRequest(services: Services, call: WriteCall, name: RequestName): Submitted {
+  const { namespace, number } = name;
+  requireNamespace(call.principal, 'write', namespace);
+  const { data, approvals } = await findRequest(services, withRestricted(linearizable(call), 'compare'), name, 'all');
+  const { published } = data;
+  if (published === null) throw new ServiceError('request-state', `change request ${number} is not published: there is nothing to revert`);
+  const changes = data.changes.flatMap(({ key, revision: replaced, base, restricted }, at): ProposedChange[] => {
+    const revision = published.revisions[at] ?? 0;
+    if (revision === replaced) return [];
+    if (replaced === 0) return [{ ...NO_VALUE, op: 'delete', key, revision }];
+    if (restricted === true) throw services.readAudit.refuse(call, 'reverting', namespace, key);
+    if (base === null)
+      throw new ServiceError(
+        'revision-not-found',
+        `revision ${replaced} of ${key} has expired or was purged, or the old values are too large for one request`,
+      );
+    return [{ op: 'put', key, revision, ...base, description: null }];
+  });
+  if (changes.length === 0)
+    throw new ServiceError('nothing-to-change', `change request ${number} changed only descriptions, which have no history`);
+  const title = Array.from(`Revert "${data.title}"`).slice(0, TITLE_CHARS_MAX).join('');
+  const aliases = approvals.aliasesOf(call.principal);
+  const step = { kind: 'create', title, description: `Reverts #${number}.`, draft: false, reverts: number, aliases, changes } as const;
+  return submit(services, call, stepBody({ namespace, number: 0 }, 0, step), 'write');
+}

@@ -1,0 +1,153 @@
+/** Reads and lists change requests. */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { RequestState } from '../../../lib/contract/change-requests.ts';
+import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import type { AnswerOf, Query, RequestPlace, RequestRow } from '../../state/types.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace, requireRight } from '../../services/guards.ts';
+import { decodeCursor, encodeVectorCursor, isRevision, isText, reachingCursor } from '../../services/lists/cursor.ts';
+import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { timeOf } from '../../services/rows.ts';
+import { Approvals } from './approvals.ts';
+import { type RequestName, notFound } from './errors.ts';
+import { summaryOf, toActor } from './summary.ts';
+import { checkSchemas } from './validate.ts';
+
+/** Rows that a list reads from each group at a time, and how often it does so for one page. */
+const [SCAN_ROWS, SCANS_MAX] = [200, 25];
+
+export type FoundRequest = NonNullable<AnswerOf<'changeRequest'>>;
+
+/** The rules, as fresh as the call requires. @throws ServiceError `forbidden` if the caller sees no requests of the namespace */
+export async function approvalsFor(services: Services, call: Call, namespace: string | null): Promise<Approvals> {
+  if (namespace === null) requireRight(call.principal, 'read');
+  else requireNamespace(call.principal, 'read', namespace);
+  await services.reads.ofCluster({ type: 'guard' }, call);
+  const approvals = new Approvals(services);
+  if (namespace === null || approvals.maySeeAny(call.principal, namespace)) return approvals;
+  throw new ServiceError('forbidden', `only editors, administrators and approvers of ${namespace} see its change requests`);
+}
+
+/** Whether a query might go to a node of the previous release. There are no requests while such a node is a member. */
+function mayAskOlderNode({ engine, map, remote }: Services): boolean {
+  return engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL && map.groups.some((group) => !remote.isHere(group));
+}
+
+/** A request that the caller may see. */
+export async function findRequest(
+  services: Services,
+  call: Call,
+  name: RequestName,
+  detail: Query<'changeRequest'>['detail'],
+): Promise<ReadResult<FoundRequest> & { readonly approvals: Approvals }> {
+  const { namespace, number } = name;
+  const approvals = await approvalsFor(services, call, namespace);
+  if (mayAskOlderNode(services)) throw notFound(name);
+  const read = await services.reads.scan(namespace, { type: 'changeRequest', namespace, number, detail }, call);
+  if (read.data === null || !approvals.maySee(call.principal, read.data)) throw notFound(name, { read });
+  return { ...read, data: read.data, approvals };
+}
+
+/** Returns the errors that keep a request from being published, and its status if there are any. */
+async function violationsOf(
+  services: Services,
+  { namespace, state, changes }: FoundRequest,
+): Promise<Pick<ChangeRequest, 'schemaErrors'> & { readonly status?: string }> {
+  try {
+    if (state === 'open' || state === 'draft') await checkSchemas(services, namespace, changes, 'changes');
+    return { schemaErrors: [] };
+  } catch (error) {
+    if (error instanceof ServiceError && error.code === 'required-key')
+      return { schemaErrors: [{ detail: error.message }], status: 'It deletes a required key: edit the request.' };
+    if (!(error instanceof ServiceError) || (error.code !== 'schema-mismatch' && error.code !== 'schema-too-slow')) throw error;
+    return {
+      schemaErrors: error.extras.errors ?? [{ detail: error.message }],
+      status: 'A value does not match its schema: edit the request.',
+    };
+  }
+}
+
+export async function getRequest(services: Services, call: Call, name: RequestName): Promise<ReadResult<ChangeRequest>> {
+  const { data: row, approvals, ...read } = await findRequest(services, call, name, 'all');
+  const summary = summaryOf(services, approvals, call.principal, row);
+  const { schemaErrors, status = summary.status } = await violationsOf(services, row);
+  const steps = row.steps.map(({ step, kind, iteration, actorId, actor, timeMs, subject, text }) => ({
+    step,
+    kind,
+    iteration,
+    actor: toActor({ id: actorId, name: actor }),
+    time: timeOf(timeMs),
+    subject,
+    text,
+  }));
+  return { ...read, data: { ...summary, status, description: row.description, changes: [...row.changes], steps, schemaErrors } };
+}
+
+export function placeOf({ createdMs, namespace, number }: RequestRow): RequestPlace {
+  return [createdMs, namespace, number];
+}
+
+function isPlace(value: unknown): value is RequestPlace {
+  return Array.isArray(value) && value.length === 3 && isRevision(value[0]) && isText(value[1]) && isRevision(value[2]);
+}
+
+function newestFirst(a: RequestRow, b: RequestRow): number {
+  return b.createdMs - a.createdMs || Number(a.namespace < b.namespace) - Number(a.namespace > b.namespace) || b.number - a.number;
+}
+
+interface Scan {
+  readonly parts: readonly ReadResult<unknown>[];
+  readonly rows: readonly RequestRow[];
+  readonly more: boolean;
+}
+
+export async function scanRequests(services: Services, call: Call, query: Query<'changeRequests'>): Promise<Scan> {
+  if (mayAskOlderNode(services)) return { parts: [await services.reads.ofCluster({ type: 'guard' }, call)], rows: [], more: false };
+  if (query.namespace !== null) {
+    const read = await services.reads.scan(query.namespace, query, call);
+    return { parts: [read], ...read.data };
+  }
+  const parts = await fanOut<'changeRequests'>(services, call, () => query);
+  const rows = parts.flatMap(({ data }) => data.rows).toSorted(newestFirst);
+  return { parts, rows: rows.slice(0, query.rowsMax), more: rows.length > query.rowsMax || parts.some(({ data }) => data.more) };
+}
+
+export interface ListInput {
+  readonly namespace: string | null;
+  readonly state: RequestState | null;
+  readonly waitingFor: 'me' | null;
+  readonly limit: number;
+  readonly cursor: string | null;
+}
+
+export async function listRequests(services: Services, call: Call, input: ListInput): Promise<ReadResult<RequestList>> {
+  const { namespace, state, waitingFor, limit } = input;
+  const { principal } = call;
+  const approvals = await approvalsFor(services, call, namespace);
+  const question = ['change-requests', namespace, state, waitingFor, principal.scope];
+  const cursor = input.cursor === null ? null : decodeCursor(services.engine, question, input.cursor, isPlace);
+  const among = waitingFor !== null || state === 'open' || state === 'draft' ? 'active' : 'all';
+  const items: RequestSummary[] = [];
+  let before = cursor?.position ?? null;
+  for (let scans = 1; ; scans += 1) {
+    const query: Query<'changeRequests'> = { type: 'changeRequests', namespace, scope: principal.scope, among, before, rowsMax: SCAN_ROWS };
+    const { parts, rows, more } = await scanRequests(services, reachingCursor(call, cursor), query);
+    const page = (hasNext: boolean): ReadResult<RequestList> => ({
+      ...factsOf(parts),
+      data: { items, nextCursor: hasNext ? encodeVectorCursor(services.engine, question, parts, before) : null },
+    });
+    for (const row of rows) {
+      const summary =
+        (state === null || row.state === state) && approvals.maySee(principal, row) ? summaryOf(services, approvals, principal, row) : null;
+      if (summary !== null && (waitingFor === null || summary.waitingForMe)) {
+        if (items.length === limit) return page(true);
+        items.push(summary);
+      }
+      before = placeOf(row);
+    }
+    if (!more || scans === SCANS_MAX) return page(more);
+  }
+}

@@ -1,0 +1,90 @@
+/** Reviews, comments on, publishes and closes change requests. Rights are checked here; state and iteration by the state machine. */
+import { actorKind } from '../../../lib/contract/names.ts';
+import type {
+  RequestAction,
+  RequestComment,
+  RequestDismissal,
+  RequestPublication,
+  RequestReview,
+} from '../../../lib/contract/schemas/change-requests.ts';
+import type { Principal, Right } from '../../auth/principal.ts';
+import type { RequestRow, Step } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import type { WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import type { Approvals } from './approvals.ts';
+import type { RequestName } from './errors.ts';
+import { findRequest } from './read.ts';
+import { type Submitted, publishBody, stepBody, submit } from './submit.ts';
+import { startRollout } from '../rollouts/control.ts';
+
+/** Adds a step for which a right to the namespace is enough. */
+export async function addStep(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  { iteration }: RequestAction,
+  step: Step,
+  right: Right,
+): Submitted {
+  requireNamespace(call.principal, right, name.namespace);
+  const { data } = await findRequest(services, linearizable(call), name, 'head');
+  return submit(services, call, stepBody(name, iteration ?? data.iteration, step), right);
+}
+
+export async function commentOnRequest(services: Services, call: WriteCall, name: RequestName, body: RequestComment): Submitted {
+  return addStep(services, call, name, body, { kind: 'comment', key: body.key ?? null, text: body.text }, 'read');
+}
+
+export async function dismissReview(services: Services, call: WriteCall, name: RequestName, body: RequestDismissal): Submitted {
+  return addStep(services, call, name, body, { kind: 'dismiss', reviewer: body.reviewer, text: body.reason }, 'admin');
+}
+
+function requireApprover(approvals: Approvals, principal: Principal, row: RequestRow): void {
+  if (approvals.mayReview(principal, row)) return;
+  throw new ServiceError(
+    'forbidden',
+    actorKind(principal.keyId) === 'person'
+      ? `you are not an approver of ${row.namespace}: its policies name who is`
+      : 'API keys and workloads cannot review: sign in as a user, or use a personal access token',
+  );
+}
+
+export async function reviewRequest(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  { iteration, verdict, text = '' }: RequestReview,
+): Submitted {
+  const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
+  if (verdict !== 'withdraw') requireApprover(approvals, call.principal, data);
+  return submit(services, call, stepBody(name, iteration, { kind: verdict, text }), 'read');
+}
+
+export async function acknowledgeEmergency(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  { iteration }: RequestAction,
+): Submitted {
+  const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
+  requireApprover(approvals, call.principal, data);
+  return submit(services, call, stepBody(name, iteration ?? data.iteration, { kind: 'acknowledge', text: '' }), 'read');
+}
+
+export async function publishRequest(services: Services, call: WriteCall, name: RequestName, body: RequestPublication): Submitted {
+  if (body.rollout !== undefined) return startRollout(services, call, name, body);
+  const { iteration, whenApproved = false, emergency = null } = body;
+  const right = emergency === null ? 'write' : 'admin';
+  requireNamespace(call.principal, right, name.namespace);
+  const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
+  const waits = whenApproved && data.state === 'open' && approvals.mustWait(data);
+  return submit(
+    services,
+    call,
+    waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '' }) : publishBody(services, name, iteration, emergency),
+    right,
+  );
+}

@@ -1,0 +1,69 @@
+/** Proposes a command on a change request, and turns its result into a response. */
+import type { RequestReceipt } from '../../../lib/contract/schemas/change-requests.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import type { Right } from '../../auth/principal.ts';
+import type { Participant, PublishBody, Step, StepBody } from '../../state/types.ts';
+import { refusalOf } from '../../services/write/refusals.ts';
+import { writeCommand } from '../../services/write/write-command.ts';
+import type { WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { type RequestName, outOfDate } from './errors.ts';
+import { systemCall } from '../../jobs/engine-group-client.ts';
+
+export type Submitted = Promise<WriteResult<RequestReceipt>>;
+
+/** Steps that are accepted even when storage is full. */
+const STOPPING: ReadonlySet<Step['kind']> = new Set(['close', 'supersede', 'cancel-auto-publish', 'rollout-control', 'rollout-report']);
+
+/** A call that the driving node makes in the name of `actor`, whose permission and confirmation were checked earlier. */
+export function driverCall(stopping: AbortSignal, actor: Participant | null, confirmed: string): WriteCall {
+  const call = systemCall(stopping);
+  return {
+    ...call,
+    // An editor cannot reveal, so errors that are recorded in the request describe no restricted value.
+    principal:
+      actor === null ? call.principal : { ...call.principal, keyId: actor.id, name: actor.name, grants: [{ role: 'editor', scope: null }] },
+    write: { idempotencyKey: null, resource: 'auto-publish', bodyHash: '', forward: 'always', clock: null, confirmed },
+  };
+}
+
+export function stepBody({ namespace, number }: RequestName, iteration: number, step: Step): StepBody {
+  return { type: 'step-change', namespace, number, iteration, after: null, step };
+}
+
+/** The validation step fills in the approvals. */
+export function publishBody(
+  { settings }: Services,
+  { namespace, number }: RequestName,
+  iteration: number,
+  emergency: string | null,
+): PublishBody {
+  return {
+    type: 'publish-change',
+    namespace,
+    number,
+    iteration,
+    after: null,
+    approvals: [],
+    emergency,
+    createNamespace: !settings.strictNamespaces,
+  };
+}
+
+/** @param right what the caller must still have if the rules change meanwhile */
+export async function submit(services: Services, call: WriteCall, body: StepBody | PublishBody, right: Right): Submitted {
+  const { namespace } = body;
+  const frees = body.type === 'step-change' && STOPPING.has(body.step.kind);
+  const written = await writeCommand(services, call, { namespace, body, frees, right });
+  const { data } = written;
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });
+  if (data.kind === 'request-refused')
+    throw data.keys === undefined
+      ? new ServiceError(data.code, data.detail, {}, { decidedAt: written })
+      : outOfDate(data.keys, { decidedAt: written });
+  if (data.kind !== 'request') throw new TypeError(`${body.type} resulted in ${data.kind}`);
+  const { number, iteration, state, publishedAt } = data;
+  const { group, ...position } = (body.type === 'publish-change' ? publishedAt : null) ?? { group: written.group, ...written.position };
+  return { ...written, group, position, data: { namespace, number, iteration, state, version: formatVersion(group, position) } };
+}

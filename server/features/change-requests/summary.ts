@@ -1,0 +1,112 @@
+/** Describes a change request to a caller: what it still needs, and what the caller can do with it. */
+import { actorKind } from '../../../lib/contract/names.ts';
+import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { type Principal, mayIn } from '../../auth/principal.ts';
+import type { Participant, RequestRow } from '../../state/types.ts';
+import type { Services } from '../../services/context.ts';
+import { timeOf } from '../../services/rows.ts';
+import { type Approvals, type ApprovalStatus, isApprover } from './approvals.ts';
+import { outOfDateText } from './errors.ts';
+import { isActive } from '../../../lib/contract/rollouts.ts';
+
+type Action = RequestSummary['allowed'][number];
+
+export function toActor({ id, name }: Participant): RequestSummary['author'] {
+  return { id, name, kind: actorKind(id) };
+}
+
+function isFlagged({ published }: RequestRow): boolean {
+  return published !== null && published.emergency !== null && published.acknowledgedBy === null;
+}
+
+function statusOf(row: RequestRow, { missing }: ApprovalStatus): string {
+  if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
+  if (row.state === 'closed') return 'Closed without being published.';
+  if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
+  if (row.rollout?.state === 'running') return `Rolling out: stage ${row.rollout.stage} of ${row.rollout.plan.stages.length}.`;
+  if (row.rollout?.state === 'paused') return 'The rollout is paused.';
+  if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
+  if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
+  if (missing.length === 0 && row.rollout?.state === 'rolled-back') return 'The last rollout was rolled back, and nothing was published.';
+  const order = row.waitsFor === undefined ? '' : ` It can be published only after #${row.waitsFor}.`;
+  if (missing.length > 0) return `Not approved yet: ${missing.join('; ')}.${order}`;
+  return order === '' ? 'Ready to publish.' : `Approved.${order}`;
+}
+
+function allowedOf({ rules }: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): Action[] {
+  const { namespace, state } = row;
+  const { keyId, grants } = principal;
+  const [writes, administers] = [mayIn(grants, 'write', namespace), mayIn(grants, 'admin', namespace)];
+  const reviews = approvals.mayReview(principal, row);
+  const isOpen = state === 'open';
+  const edits = writes && (isOpen || state === 'draft');
+  const allowed: Readonly<Record<Action, boolean>> = {
+    edit: edits,
+    comment: true,
+    review: isOpen && reviews && !row.writers.some(({ id }) => id === keyId),
+    dismiss: isOpen && administers && row.reviews.some(({ verdict }) => verdict === 'request-changes'),
+    publish: isOpen && writes && !isActive(row.rollout?.state),
+    emergency: isOpen && administers && rules.review(namespace, row.keys).emergency,
+    acknowledge: isFlagged(row) && reviews && row.published?.by.id !== keyId,
+    close: edits,
+    reopen: writes && state === 'closed' && row.superseded !== true,
+    revert: writes && state === 'published',
+  };
+  return (Object.keys(allowed) as Action[]).filter((action) => allowed[action]);
+}
+
+/** A request waits for its author if it can be published or needs an edit, and otherwise for the users whose approval would help. */
+function waitsFor(
+  approvals: Approvals,
+  { keyId }: Principal,
+  row: RequestRow,
+  standing: ApprovalStatus,
+  allowed: readonly Action[],
+): boolean {
+  if (row.state !== 'open') return allowed.includes('acknowledge');
+  if (row.rollout?.state === 'running') return false;
+  const needsEdit = row.outOfDate.length > 0 || row.reviews.some(({ verdict }) => verdict === 'request-changes');
+  if (needsEdit || standing.missing.length === 0) return approvals.isOwn(keyId, row) && (needsEdit || row.waitsFor === undefined);
+  if (!allowed.includes('review') || approvals.reviewsOf(row).some(({ id }) => id === keyId)) return false;
+  return standing.requirements.some((one) => one.given < one.required && isApprover(approvals.user(keyId), one.approvers, row.namespace));
+}
+
+function emergencyOf({ published }: RequestRow): RequestSummary['emergency'] {
+  if (published === null || published.emergency === null) return null;
+  return { reason: published.emergency, acknowledgedBy: published.acknowledgedBy === null ? null : toActor(published.acknowledgedBy) };
+}
+
+export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): RequestSummary {
+  const { namespace, number, iteration, state, title, changeCount, commentCount, published, reverts } = row;
+  const standing = state === 'open' || state === 'draft' ? approvals.standingOf(row) : { requirements: [], counted: [], missing: [] };
+  const allowed = allowedOf(services, approvals, principal, row);
+  return {
+    namespace,
+    number,
+    iteration,
+    state,
+    title,
+    author: toActor(row.author),
+    createdAt: timeOf(row.createdMs),
+    updatedAt: timeOf(row.updatedMs),
+    changeCount,
+    commentCount,
+    reviews: approvals.reviewsOf(row).map((review) => ({ reviewer: toActor(review), verdict: review.verdict })),
+    requirements: standing.requirements,
+    approved: state === 'open' && standing.missing.length === 0,
+    outOfDate: [...row.outOfDate],
+    status: statusOf(row, standing),
+    whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
+    ...(row.rollout === undefined ? {} : { rollout: { id: row.rollout.id, state: row.rollout.state } }),
+    publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
+    emergency: emergencyOf(row),
+    reverts,
+    ...(row.origin === undefined ? {} : { origin: row.origin }),
+    ...(row.part === undefined ? {} : { part: { ...row.part, waitsFor: row.waitsFor ?? null } }),
+    ...(row.superseded === undefined ? {} : { superseded: row.superseded }),
+    mine: approvals.isAuthor(principal, row),
+    waitingForMe: waitsFor(approvals, principal, row, standing, allowed),
+    allowed,
+  };
+}

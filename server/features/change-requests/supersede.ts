@@ -1,0 +1,51 @@
+/** Closes a request that a later run of its pipeline has made obsolete. */
+import type { RequestReceipt, RequestSupersession } from '../../../lib/contract/schemas/change-requests.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import type { ReadResult, WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+import type { RequestName } from './errors.ts';
+import { hasPipelineLevel } from './level.ts';
+import { type FoundRequest, findRequest } from './read.ts';
+import { type Submitted, stepBody, submit } from './submit.ts';
+
+function proposesExactly({ changes, outOfDate }: FoundRequest, operations: RequestSupersession['unless'] = []): boolean {
+  const wanted = new Map(operations.map((operation) => [operation.key, operation]));
+  if (outOfDate.length > 0 || wanted.size !== changes.length) return false;
+  return changes.every(({ op, key, type, value, description }) => {
+    const operation = wanted.get(key);
+    if (operation?.op !== op) return false;
+    if (operation.op === 'delete') return true;
+    const isSameValue = operation.op === 'describe' || (operation.value === value && (operation.type ?? type) === type);
+    return isSameValue && (operation.description ?? null) === description;
+  });
+}
+
+/**
+ * The comparison includes restricted values, which a pipeline may write but not read. It cannot be used to try guesses: both outcomes are
+ * the same command, so only its result tells them apart, and after a wrong guess nothing is compared any more.
+ */
+export async function supersedeRequest(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  { iteration, reason, unless }: RequestSupersession,
+): Promise<Awaited<Submitted> | ReadResult<RequestReceipt>> {
+  const { namespace, number } = name;
+  requireNamespace(call.principal, 'write', namespace);
+  const isFinal = hasPipelineLevel(services, namespace);
+  const head = await findRequest(services, linearizable(call), name, 'head');
+  if (!head.approvals.isAuthor(call.principal, head.data))
+    throw new ServiceError('forbidden', `only its author can supersede change request ${number}: close it instead`);
+  // Any other request can be reopened, which would allow another guess.
+  const restricted = isFinal && head.data.origin === 'apply' ? 'unchecked' : 'omit';
+  const { data, ...read } = await findRequest(services, withRestricted(linearizable(call), restricted), name, 'changes');
+  const keeps = data.state === 'open' && data.iteration === iteration && proposesExactly(data, unless);
+  if (isFinal) return submit(services, call, stepBody(name, iteration, { kind: 'supersede', text: reason, keeps }), 'write');
+  if (data.state === 'open' && !keeps) return submit(services, call, stepBody(name, iteration, { kind: 'close', text: reason }), 'write');
+  const version = formatVersion(read.group, read.applied);
+  return { ...read, data: { namespace, number, iteration: data.iteration, state: data.state, version } };
+}

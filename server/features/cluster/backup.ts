@@ -1,0 +1,112 @@
+/** Backups of the whole cluster, made from this node's replicas. */
+import type { NodeRow } from '../../../lib/contract/cluster.ts';
+import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
+import type { Backup } from '../../engine/types.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { CLUSTER_GROUP, tokenOfRead } from '../../services/routing/place.ts';
+import { maxWaitOf } from '../../services/routing/replica-reads.ts';
+import { isReachable } from '../encryption/status.ts';
+import { ClientGone, ServiceError } from '../../services/errors.ts';
+import { requireCluster } from '../../services/guards.ts';
+
+const BUSY_RETRY_MS = 5_000;
+
+/**
+ * Starts a backup that holds every group as it was at one applied index. By default it is linearizable: it holds every write that was
+ * acknowledged before the backup was asked for. In `eventual` mode it holds what this node has, even without a quorum.
+ *
+ * @param signal aborts when the backup is no longer wanted
+ */
+export async function startBackup(services: Services, call: Call, signal: AbortSignal): Promise<ReadResult<Backup>> {
+  if (call.principal.backupOnly !== true) requireCluster(call.principal);
+  const { engine, places, replicas, waits } = services;
+  const { mode, onTimeout } = call.consistency;
+  const consistency = {
+    ...call.consistency,
+    mode: mode ?? 'linearizable',
+    // Backups are never relayed: they can be of any size.
+    onTimeout: onTimeout === 'forward' ? 'fail' : onTimeout,
+  } as const;
+  // Applied indexes never fall, so the copies hold at least what the following reads have seen.
+  const asked: Call = { ...call, consistency };
+  await places.ready(tokenOfRead(asked), asked, waits.nowMs() + maxWaitOf(asked));
+  const seen = async (group: string): Promise<ReadResult<unknown>> =>
+    replicas
+      .read(places.ofGroup(group, tokenOfRead(asked)), { type: 'keyById', id: call.principal.keyId }, asked)
+      .catch((error: unknown) => {
+        throw error instanceof ServiceError && error.code === 'read-index-timeout' ? withWayOut(error, engine.nodeId) : error;
+      });
+  const first = await seen(CLUSTER_GROUP);
+  for (const group of engine.groups()) if (group !== CLUSTER_GROUP) await seen(group);
+  const outcome = await engine.backup(signal);
+  switch (outcome.kind) {
+    case 'ready':
+      break;
+    case 'busy':
+      throw new ServiceError('backup-running', `${engine.nodeId} is already making a backup: one at a time per node`, {
+        node: engine.nodeId,
+        retryAfterMs: BUSY_RETRY_MS,
+      });
+    case 'no-space':
+      throw new ServiceError(
+        'storage-full',
+        `a backup needs a temporary copy of the state: ${outcome.neededBytes} bytes have to be free on ${engine.nodeId}, but only ${outcome.freeBytes} are; free some space, or ask another node`,
+        { node: engine.nodeId },
+      );
+    case 'not-ready':
+      throw new ServiceError(
+        'node-not-ready',
+        `${engine.nodeId} has no replica in service (${engine.view(CLUSTER_GROUP).condition}): ask another node`,
+        {
+          node: engine.nodeId,
+          retryAfterMs: BUSY_RETRY_MS,
+        },
+      );
+    case 'failed':
+      throw new ServiceError('node-not-ready', `${engine.nodeId} could not take a snapshot of ${outcome.detail}`, {
+        node: engine.nodeId,
+        retryAfterMs: BUSY_RETRY_MS,
+      });
+    case 'moving':
+      throw new ServiceError(
+        'move-in-progress',
+        'namespaces are moving from one group to another: a backup made now could hold neither copy of them; try again when the move is done',
+        { node: engine.nodeId, retryAfterMs: BUSY_RETRY_MS },
+      );
+    case 'incomplete':
+      throw new ServiceError(
+        'node-not-ready',
+        `${engine.nodeId} has no state of ${outcome.missing.join(', ')} that could be copied: ask a node that has all groups`,
+        { node: engine.nodeId, retryAfterMs: BUSY_RETRY_MS },
+      );
+    case 'aborted':
+      throw new ClientGone();
+  }
+  const { backup } = outcome;
+  services.rules.epoch();
+  if (services.rules.restrictions.length > 0) services.readAudit.backup(call);
+  const applied = backup.groups.find(({ group }) => group === CLUSTER_GROUP)?.applied ?? first.applied;
+  return { ...first, applied, data: backup };
+}
+
+/** Returns the keys of a backup that no reachable node has in its key file. */
+export async function keysAtRisk({ engine }: Services, backup: Backup): Promise<readonly string[]> {
+  if (backup.keyIds.length === 0) return [];
+  const { nodes } = await engine.status().catch(async (error: unknown) => {
+    await backup.close();
+    throw error;
+  });
+  const isInFile = (node: NodeRow, id: string): boolean =>
+    node.encryption?.keyIds.includes(id) === true && !keysOnlyInMemory(node).includes(id);
+  return backup.keyIds.filter((id) => !nodes.some((node) => isReachable(node) && isInFile(node, id)));
+}
+
+/** Adds to the problem of a missing quorum which backup can be made all the same, and what that one may lack. */
+function withWayOut({ code, message, extras }: ServiceError, node: string): ServiceError {
+  return new ServiceError(
+    code,
+    `${message}; a backup with X-Confman-Consistency: eventual needs none: it holds what ${node} has, and may lack the newest writes`,
+    extras,
+  );
+}

@@ -1,0 +1,54 @@
+/** Routes about members of the cluster. */
+import * as cluster from '../../../lib/contract/schemas/cluster.ts';
+import { addMember, removeMember, answerJoin } from './members.ts';
+import { plainAnswer, wroteAnswer } from '../../http/response.ts';
+import { route } from '../../http/route.ts';
+
+export const memberRoutes = [
+  route<Record<string, never>, cluster.AddMemberRequest>({
+    id: 'addMember',
+    method: 'POST',
+    path: '/api/v1/cluster/members',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Add or replace a member',
+    description:
+      'The node joins as a learner and becomes a voter when it has caught up. `replaces` with its own id gives it a new disk. Responds after the commit; a retry during catch-up is 200.',
+    body: cluster.AddMemberRequest,
+    answers: {
+      201: { description: 'Added: start it with --join', schema: cluster.AddMemberAnswer },
+      200: { description: 'It had already been added with the same addresses, and has not caught up yet', schema: cluster.AddMemberAnswer },
+    },
+    handle: async ({ api, write, body }) => {
+      const added = await addMember(api.services, write(), { body });
+      return wroteAnswer(added, added.repeated ? 200 : 201);
+    },
+  }),
+  route({
+    id: 'removeMember',
+    method: 'DELETE',
+    path: '/api/v1/cluster/members/:id',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Remove a member permanently',
+    description: 'Responds after the commit. The process of the member stops by itself.',
+    answers: { 200: { description: 'Removed', schema: cluster.RemoveMemberAnswer } },
+    handle: async ({ api, write, params }) => wroteAnswer(await removeMember(api.services, write(), { id: params.id })),
+  }),
+  route<Record<string, never>, cluster.JoinRequest>({
+    id: 'join',
+    method: 'POST',
+    path: '/api/v1/cluster/join',
+    // The caller has no API key, and proves instead that it knows the cluster secret.
+    right: 'open',
+    kind: 'node',
+    summary: 'Get the peer addresses',
+    description: 'For a joining node, in exchange for a proof of the cluster secret.',
+    body: cluster.JoinRequest,
+    answers: { 200: { description: 'The peers', schema: cluster.JoinAnswer } },
+    handle: ({ api, body, request }) =>
+      plainAnswer(answerJoin(api.services, { joinKeys: api.joinKeys, limit: api.joinLimit }, body, request.ip), 200, {
+        'cache-control': 'no-store',
+      }),
+  }),
+];

@@ -1,0 +1,133 @@
+/** Adds and removes members, and tells a joining node where to find them. */
+import { unreachable } from '../../../lib/kernel/assert.ts';
+import type {
+  AddMemberAnswer,
+  AddMemberRequest,
+  JoinAnswer,
+  JoinRequest,
+  RemoveMemberAnswer,
+} from '../../../lib/contract/schemas/cluster.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { answerProof, isProof, questionProof } from '../../auth/join-proof.ts';
+import type { SignInLimit } from '../../auth/sign-in-limit.ts';
+import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
+import type { WriteCall, WriteResult } from '../../services/call.ts';
+import { clusterWriteEpoch } from '../../services/reauthorize.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { type Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireCluster } from '../../services/guards.ts';
+import { placeOfWrite, writeDeadline } from '../../services/write/write-command.ts';
+
+type Done = Extract<MemberChangeOutcome, { kind: 'done' }>;
+
+/** An added member. `repeated`: an earlier request had added it in the same way. */
+export interface AddedMember extends WriteResult<AddMemberAnswer> {
+  readonly repeated: boolean;
+}
+
+export async function addMember(services: Services, call: WriteCall, { body }: { readonly body: AddMemberRequest }): Promise<AddedMember> {
+  requireCluster(call.principal);
+  const { id, peer, url, replaces = null } = body;
+  const done = await changed(services, call, { type: 'add', name: id, peer, url, replaces });
+  const { incarnation } = done.member;
+  const data: AddMemberAnswer = {
+    id,
+    peer,
+    url,
+    incarnation,
+    replaces,
+    role: 'learner',
+    version: formatVersion(CLUSTER_GROUP, done.position),
+  };
+  return { ...resultOf(done, data), repeated: done.repeated };
+}
+
+export async function removeMember(
+  services: Services,
+  call: WriteCall,
+  { id }: { readonly id: string },
+): Promise<WriteResult<RemoveMemberAnswer>> {
+  requireCluster(call.principal);
+  const done = await changed(services, call, { type: 'remove', name: id });
+  return resultOf(done, { id, incarnation: done.member.incarnation, version: formatVersion(CLUSTER_GROUP, done.position) });
+}
+
+function resultOf<T>({ position }: Done, data: T): WriteResult<T> {
+  return { data, group: CLUSTER_GROUP, position, replayed: false, clock: null, clockIgnored: false };
+}
+
+/** A membership change carries no epoch of the rules, so this node has to catch up before it trusts the caller's permissions. */
+async function requireStillAuthorized(services: Services, call: WriteCall): Promise<void> {
+  try {
+    await services.reads.ofCluster({ type: 'guard' }, linearizable(call));
+  } catch (error) {
+    throw error instanceof ServiceError && error.code === 'read-index-timeout' ? noLeader() : error;
+  }
+  clusterWriteEpoch(services, call);
+}
+
+const noLeader = (): ServiceError =>
+  new ServiceError('no-leader', 'no leader was found in time; the change was certainly not proposed', { leader: null, retryAfterMs: 500 });
+
+async function changed(services: Services, call: WriteCall, change: MemberChange): Promise<Done> {
+  const { engine, replicas, sources } = services;
+  const deadlineMs = writeDeadline(services, call);
+  await replicas.beforeWrite(await placeOfWrite(services, null, call, deadlineMs), call, deadlineMs);
+  await requireStillAuthorized(services, call);
+  const { keyId, name } = call.principal;
+  const by = { actor: { keyId, name }, requestId: call.requestId };
+  const outcome = await engine.changeMembers(change, by, { timeoutMs: Math.max(1, deadlineMs - sources.tickMs()) });
+  switch (outcome.kind) {
+    case 'done':
+      return outcome;
+    case 'refused':
+      if (outcome.code === 'not-ready') throw new ServiceError('node-not-ready', outcome.detail, { retryAfterMs: 500 });
+      throw new ServiceError(outcome.code, outcome.detail, outcome.code === 'member-change-pending' ? { retryAfterMs: 500 } : {});
+    case 'no-leader':
+      throw noLeader();
+    case 'unknown':
+      throw new ServiceError(
+        'write-outcome-unknown',
+        'the change was not confirmed in time and may still take place: look at the members before you try again',
+        { retryAfterMs: 500 },
+      );
+    default:
+      return unreachable(outcome);
+  }
+}
+
+export interface JoinTools {
+  /** Key derived from the cluster secret, with which joining nodes prove that they know it. */
+  readonly joinKeys: readonly Uint8Array[];
+  readonly limit: SignInLimit;
+}
+
+/**
+ * Peer addresses of the members, for a node that proves to know the cluster secret.
+ *
+ * @throws ServiceError `wrong-cluster-secret`, `rate-limited`, or `node-not-ready` if this node is no member itself
+ */
+export function answerJoin(services: Services, tools: JoinTools, body: JoinRequest, address: string): JoinAnswer {
+  const { engine, sources } = services;
+  const nowMs = sources.nowMs();
+  const waitMs = tools.limit.waitMs(address, nowMs);
+  if (waitMs > 0) throw new ServiceError('rate-limited', 'too many wrong proofs: wait before the next one', { retryAfterMs: waitMs });
+  const key = tools.joinKeys.find((one) => isProof(body.proof, questionProof(one, body)));
+  if (key === undefined) {
+    tools.limit.failed(address, nowMs);
+    throw new ServiceError(
+      'wrong-cluster-secret',
+      `${body.id} does not know the secret of this cluster: give it the cluster-secret of the other nodes`,
+    );
+  }
+  const cluster = engine.identity(CLUSTER_GROUP)?.clusterId ?? null;
+  const members = engine.members();
+  if (cluster === null || members.length === 0)
+    throw new ServiceError('node-not-ready', `${engine.nodeId} is not a member of a cluster itself yet: ask another node`, {
+      retryAfterMs: 1000,
+    });
+  const answer = { cluster, peers: members.map(({ node, peer }) => ({ id: node, peer })) };
+  return { ...answer, proof: answerProof(key, body.nonce, answer) };
+}

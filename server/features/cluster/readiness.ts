@@ -1,0 +1,47 @@
+/** Whether this node can take requests. */
+import type { Readiness } from '../../../lib/contract/schemas/cluster.ts';
+import type { Services } from '../../services/context.ts';
+import { missingKeyIds } from '../../encryption/keyring.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+
+export async function readiness({ engine, settings }: Services): Promise<Readiness> {
+  const lag = Math.max(0, ...engine.groups().map((group) => lagOf(engine.view(group))));
+  const checks = (await engine.health()).map(({ name, ok, detail }) => {
+    const behind = name === 'applied' && lag > settings.readyLagEntriesMax;
+    return behind
+      ? { name, ok: false, detail: `${lag} committed entries are not applied yet; ready at ${settings.readyLagEntriesMax}` }
+      : { name, ok, detail };
+  });
+  return summary(engine, checks);
+}
+
+/** Checks that reads depend on. Reads need neither a leader, nor an external log, nor free disk space. */
+const READ_CHECKS: ReadonlySet<string> = new Set(['replica', 'member', 'applied']);
+
+/** Whether this node can serve reads from its replica, which may be stale. */
+export async function readability({ engine }: Services): Promise<Readiness> {
+  const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
+  return summary(
+    engine,
+    checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
+  );
+}
+
+/** In an encrypted cluster, a node needs the keys for reads and writes alike. */
+function keyChecks(engine: Services['engine']): Readiness['checks'] {
+  const state = engine.view(CLUSTER_GROUP).condition === 'ok' ? engine.read(CLUSTER_GROUP, { type: 'encryption' }).data : null;
+  if (state === null || state.keyId === null) return [];
+  const missing = missingKeyIds(state, engine.keyring.ids());
+  const detail = missing.length === 0 ? 'has all keys in use' : `encryption-key-file lacks the key ${missing.join(', ')}`;
+  return [{ name: 'encryption', ok: missing.length === 0, detail }];
+}
+
+function summary(engine: Services['engine'], health: Readiness['checks']): Readiness {
+  const checks = [...health, ...keyChecks(engine)];
+  const failing = checks.filter((check) => !check.ok).map((check) => check.name);
+  return { status: failing.length === 0 ? 'ready' : 'not-ready', node: engine.nodeId, checks, failing };
+}
+
+function lagOf(view: { readonly commitIndex: number; readonly appliedIndex: number }): number {
+  return view.commitIndex - view.appliedIndex;
+}

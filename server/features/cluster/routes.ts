@@ -1,0 +1,160 @@
+/** Routes about the cluster and this node. */
+import * as z from 'zod';
+import * as cluster from '../../../lib/contract/schemas/cluster.ts';
+import { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
+import { JournalQuery } from '../../../lib/contract/schemas/queries.ts';
+import { clusterStatus, labState, replicaJournal, setLab, transferLeader } from './cluster.ts';
+import { readability, readiness } from './readiness.ts';
+import { plainAnswer } from '../../http/response.ts';
+import { route } from '../../http/route.ts';
+
+export const clusterRoutes = [
+  route({
+    id: 'clusterStatus',
+    method: 'GET',
+    path: '/api/v1/cluster',
+    right: 'read',
+    kind: 'node',
+    summary: 'Get the cluster status',
+    description: 'Health, nodes, groups and replicas as this node sees them.',
+    answers: { 200: { description: 'The cluster', schema: cluster.ClusterStatus } },
+    handle: async ({ api, call }) => plainAnswer(await clusterStatus(api.services, call)),
+  }),
+  route<Record<string, never>, cluster.TransferLeaderRequest>({
+    id: 'transferLeader',
+    method: 'POST',
+    path: '/api/v1/cluster/groups/:group/leader',
+    right: 'admin',
+    kind: 'node',
+    summary: 'Transfer leadership',
+    description: 'Makes another voter the leader of a group.',
+    body: cluster.TransferLeaderRequest,
+    answers: { 200: { description: 'The node leads', schema: cluster.TransferLeaderAnswer } },
+    handle: async ({ api, call, params, body }) =>
+      plainAnswer(await transferLeader(api.services, call, { group: params.group, node: body.node })),
+  }),
+  route<JournalQuery>({
+    id: 'replicaJournal',
+    method: 'GET',
+    path: '/api/v1/cluster/groups/:group/journal',
+    right: 'read',
+    kind: 'node',
+    summary: 'Get the journal of a replica',
+    description:
+      'Elections, leaders, configurations and snapshots since the node started. With `index`: how long ago that entry was received, durable, committed and applied.',
+    query: JournalQuery,
+    answers: { 200: { description: 'Events since the node started, the newest 200', schema: ReplicaJournal } },
+    handle: async ({ api, call, params, query }) =>
+      plainAnswer(await replicaJournal(api.services, call, { group: params.group, index: query.index })),
+  }),
+  route({
+    id: 'openapi',
+    method: 'GET',
+    path: '/api/v1/openapi.json',
+    right: 'read',
+    kind: 'node',
+    summary: 'Get the OpenAPI document',
+    description: 'OpenAPI 3.1, generated from the schemas that validate requests.',
+    answers: { 200: { description: 'The document', schema: z.looseObject({ openapi: z.string() }) } },
+    handle: ({ api }) => ({
+      status: 200,
+      body: { kind: 'text', text: api.openapi(), contentType: 'application/json; charset=utf-8' },
+      headers: null,
+      read: null,
+      wrote: null,
+    }),
+  }),
+];
+
+/** Routes of fault injection. They exist only on nodes that were started as a laboratory. */
+export const labRoutes = [
+  route({
+    id: 'labState',
+    method: 'GET',
+    path: '/api/v1/lab',
+    right: 'admin',
+    kind: 'node',
+    summary: 'Get the injected faults',
+    description: 'Exists only with `CONFMAN_LAB=1`.',
+    answers: { 200: { description: 'The faults', schema: cluster.LabState } },
+    handle: async ({ api, call }) => plainAnswer(await labState(api.services, call)),
+  }),
+  route<Record<string, never>, cluster.LabRequest>({
+    id: 'setLab',
+    method: 'POST',
+    path: '/api/v1/lab',
+    right: 'admin',
+    kind: 'node',
+    summary: 'Inject faults',
+    description: 'Holds apply, drops peers or shifts the clock of this node. Exists only with `CONFMAN_LAB=1`.',
+    body: cluster.LabRequest,
+    answers: { 200: { description: 'The faults from now on', schema: cluster.LabState } },
+    handle: async ({ api, call, body }) => plainAnswer(await setLab(api.services, call, { body })),
+  }),
+];
+
+export const probeRoutes = [
+  route({
+    id: 'health',
+    method: 'GET',
+    path: '/health',
+    right: 'open',
+    kind: 'node',
+    summary: 'Check liveness',
+    description: 'Succeeds whenever the process responds.',
+    answers: { 200: { description: 'It does', schema: cluster.Health } },
+    handle: ({ api }) =>
+      plainAnswer({ status: 'ok', node: api.services.engine.nodeId, version: api.services.version }, 200, { 'cache-control': 'no-store' }),
+  }),
+  route({
+    id: 'readiness',
+    method: 'GET',
+    path: '/health/ready',
+    right: 'open',
+    kind: 'node',
+    summary: 'Check readiness',
+    description: 'Fails with the reasons if this node is not fully in service.',
+    answers: { 200: { description: 'Ready', schema: cluster.Readiness }, 503: { description: 'Not ready', schema: cluster.Readiness } },
+    handle: async ({ api }) => {
+      const ready = await readiness(api.services);
+      return plainAnswer(ready, ready.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
+    },
+  }),
+  route({
+    id: 'readability',
+    method: 'GET',
+    path: '/health/readable',
+    right: 'open',
+    kind: 'node',
+    summary: 'Check whether this node can serve reads',
+    description: 'For load balancers: succeeds during a loss of quorum or an outage of the external log too.',
+    answers: {
+      200: { description: 'It can, also without a quorum or free disk space', schema: cluster.Readiness },
+      503: { description: 'It has no usable replica', schema: cluster.Readiness },
+    },
+    handle: async ({ api }) => {
+      const readable = await readability(api.services);
+      return plainAnswer(readable, readable.status === 'ready' ? 200 : 503, { 'cache-control': 'no-store' });
+    },
+  }),
+  route({
+    id: 'metrics',
+    method: 'GET',
+    path: '/metrics',
+    right: 'read',
+    kind: 'node',
+    summary: 'Get metrics',
+    description: 'In the text format of Prometheus.',
+    answers: { 200: { description: 'Metrics', media: ['text/plain'] } },
+    handle: async ({ api }) => {
+      const text = `${await api.metrics.text()}${await api.services.engine.metrics()}`;
+      return {
+        status: 200,
+        body: { kind: 'text', text, contentType: 'text/plain; version=0.0.4; charset=utf-8' },
+        headers: null,
+        read: null,
+        wrote: null,
+      };
+    },
+  }),
+];

@@ -1,0 +1,75 @@
+/**
+ * Blocking queries of Consul's protocol: reads that wait for a greater index. No client misses a change or sees the index fall, whichever
+ * node it asks.
+ */
+import type { ConsistencyMode } from '../../../lib/contract/model.ts';
+import { formatVersion, parseToken } from '../../../lib/contract/token.ts';
+import type { Token } from '../../../lib/contract/token.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import type { ReadFacts } from '../../services/errors.ts';
+import type { Polling } from '../../services/streams/readers.ts';
+import type { PathWaits } from './path-waits.ts';
+import { type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
+
+/** Largest random part by which a wait is extended, so that clients which began together are not all answered at once. */
+const SPREAD = 1 / 16;
+
+/** The index that clients see. It is never 0, because a client that sends 0 does not wait. */
+export function shownIndex({ index }: PathFound): number {
+  return Math.max(1, index);
+}
+
+/**
+ * Answers at once if the index is greater than the caller's, otherwise after the next change or at the deadline.
+ *
+ * An index below the caller's means that this node is behind, so a linearizable read follows. If that is below as well, the caller has seen
+ * another history, and gets the answer as it is.
+ *
+ * @param reader records each state that has nothing new for the caller
+ */
+export async function blockingRead(
+  services: Services,
+  waits: PathWaits,
+  call: Call,
+  question: PathQuestion,
+  { index, waitMs }: { readonly index: number; readonly waitMs: number },
+  reader: Pick<Polling, 'has'>,
+): Promise<ReadResult<readonly PathFound[]>> {
+  const { sources, map } = services;
+  const deadlineMs = sources.tickMs() + waitMs + waitMs * SPREAD * Math.random();
+  const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
+  const wait = await waits.begin(subject);
+  const ends = services.waits.signal(call.gone());
+  try {
+    for (let isSure = false; ;) {
+      // With several groups the index is a sum, which does not show which of them is behind.
+      const mode: ConsistencyMode = isSure || map.groups.length > 1 ? 'linearizable' : 'eventual';
+      const read = await readPaths(services, inMode(call, mode), [question]);
+      const seen = Math.min(...read.data.map(shownIndex));
+      if (seen > index || (seen < index && mode === 'linearizable')) return read;
+      if (seen < index) {
+        isSure = true;
+        continue;
+      }
+      reader.has(stateOf(read));
+      const restMs = deadlineMs - sources.tickMs();
+      if (restMs <= 0) return read;
+      await wait.next(restMs, ends.signal);
+      services.waits.throwIfEnded(call.gone());
+      isSure = false;
+    }
+  } finally {
+    ends.release();
+    wait.end();
+  }
+}
+
+/** The state of every group that was read. */
+export function stateOf({ group, applied, also = [] }: ReadFacts): Token {
+  return parseToken([{ group, applied }, ...also].map((part) => formatVersion(part.group, part.applied)).join(','));
+}
+
+export function inMode<C extends Call>(call: C, mode: ConsistencyMode): C {
+  return { ...call, consistency: { ...call.consistency, mode } };
+}

@@ -1,0 +1,141 @@
+/** Reads entries by path in all groups: one entry, or all below a prefix, with the index that Consul's clients wait for. */
+import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { type EntryName, candidatesOf, pathOf } from '../../../lib/contract/paths.ts';
+import { mayIn } from '../../auth/principal.ts';
+import type { AnswerOf, PathAnswer, PathAsk, PathRow, Query } from '../../state/types.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireRight } from '../../services/guards.ts';
+import { reachesLevel } from '../../services/levels.ts';
+import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { narrowedCaller } from '../../services/reauthorize.ts';
+
+/** Most bytes of entries in one answer. A longer list is refused, never cut. */
+export const PATHS_BYTES_MAX = 64 * 1024 * 1024;
+
+/** A question about one path, or about all paths that begin with a prefix. */
+export type PathQuestion =
+  | { readonly kind: 'entry'; readonly path: string }
+  | { readonly kind: 'entries'; readonly prefix: string; readonly values: boolean };
+
+export interface PathEntry extends PathRow {
+  readonly path: string;
+  /** Group that the entry was read from. */
+  readonly owner: string;
+}
+
+export interface PathFound {
+  /** Entries in the order of their paths' bytes, each path once. */
+  readonly entries: readonly PathEntry[];
+  /** Index that rises with every change below the path, deletions included; 0 if there never was one. */
+  readonly index: number;
+}
+
+/** @throws ServiceError `level-too-low` until every node numbers changes */
+async function requirePaths(services: Services, call: Call): Promise<void> {
+  const { engine, map } = services;
+  const behind = map.groups.filter((group) => engine.groups().includes(group) && engine.view(group).level < PEOPLE_LEVEL);
+  if (behind.length === 0) return;
+  const reached = await Promise.all(behind.map(async (group) => reachesLevel(services, call, group, PEOPLE_LEVEL)));
+  if (reached.every(Boolean)) return;
+  throw new ServiceError(
+    'level-too-low',
+    'paths get the numbers of their changes once every node runs this version: finish the upgrade first',
+  );
+}
+
+/** Answers all questions from one state of each group. */
+export async function readPaths(
+  services: Services,
+  call: Call,
+  questions: readonly PathQuestion[],
+): Promise<ReadResult<readonly PathFound[]>> {
+  requireRight(call.principal, 'read');
+  await requirePaths(services, call);
+  const names = questions.map((question) => (question.kind === 'entry' ? readableNames(call, question.path) : []));
+  const asks = questions.map((question, at): PathAsk =>
+    question.kind === 'entry' ? { names: names[at] ?? [] } : { prefix: question.prefix, values: question.values },
+  );
+  const parts = await ask(services, call, { type: 'paths', asks, scope: call.principal.scope, bytesMax: PATHS_BYTES_MAX });
+  const principal = narrowedCaller(services, call);
+  if (principal !== null) return readPaths(services, { ...call, principal }, questions);
+  const facts = factsOf(parts);
+  if (parts.some(({ data }) => data.isTooLarge))
+    throw new ServiceError(
+      'body-too-large',
+      `these entries have more than ${PATHS_BYTES_MAX} bytes: ask for less at a time`,
+      {},
+      { read: facts },
+    );
+  const isSum = services.map.epoch > 0;
+  const data = questions.map((question, at) => {
+    const answers = parts.map((part) => ({ owner: part.group, answer: part.data.answers[at] ?? { rows: [], indexes: [] } }));
+    return question.kind === 'entry' ? firstFound(answers, names[at] ?? []) : allFound(answers, isSum);
+  });
+  return { ...facts, data };
+}
+
+/** Asks every group at the same time. In a cluster of one group, short questions are answered on this thread. */
+async function ask(services: Services, call: Call, query: Query<'paths'>): Promise<readonly ReadResult<AnswerOf<'paths'>>[]> {
+  const isShort = query.asks.every((each) => 'names' in each);
+  if (services.map.groups.length === 1 && isShort) return [await services.reads.ofCluster(query, call)];
+  return fanOut(services, call, () => query);
+}
+
+function readableNames(call: Call, path: string): readonly EntryName[] {
+  const names = candidatesOf(path);
+  const readable = names.filter(({ namespace }) => mayIn(call.principal.grants, 'read', namespace));
+  if (names.length > 0 && readable.length === 0)
+    throw new ServiceError(
+      'forbidden',
+      `the key ${JSON.stringify(call.principal.name)} may not read ${JSON.stringify(path.slice(0, 100))}`,
+    );
+  return readable;
+}
+
+interface GroupAnswer {
+  readonly owner: string;
+  readonly answer: PathAnswer;
+}
+
+/**
+ * The entry of a path. If several groups have one, the one in the longest namespace counts, and `cas` compares with that entry's own
+ * number.
+ */
+function firstFound(answers: readonly GroupAnswer[], names: readonly EntryName[]): PathFound {
+  const found = answers.flatMap(({ owner, answer }) => answer.rows.map((row) => entryOf(owner, row)));
+  const [first] = found.toSorted((a, b) => placeIn(names, a) - placeIn(names, b));
+  if (first === undefined) return { entries: [], index: indexOf(answers, answers.length > 1) };
+  const ofOwner = answers.filter(({ owner }) => owner === first.owner);
+  return { entries: [first], index: indexOf(ofOwner, false) };
+}
+
+function placeIn(names: readonly EntryName[], { namespace }: EntryName): number {
+  return names.findIndex((name) => name.namespace === namespace);
+}
+
+function allFound(answers: readonly GroupAnswer[], isSum: boolean): PathFound {
+  const entries = answers.flatMap(({ owner, answer }) => answer.rows.map((row) => entryOf(owner, row)));
+  const inOrder = entries
+    .map((entry) => ({ entry, bytes: Buffer.from(entry.path) }))
+    .toSorted((a, b) => Buffer.compare(a.bytes, b.bytes) || b.entry.namespace.length - a.entry.namespace.length)
+    .map(({ entry }) => entry);
+  return { entries: inOrder.filter(({ path }, at) => at === 0 || path !== inOrder[at - 1]?.path), index: indexOf(answers, isSum) };
+}
+
+function entryOf(owner: string, row: PathRow): PathEntry {
+  return { ...row, path: pathOf(row), owner };
+}
+
+/**
+ * Combines the indexes of all answers. Groups have no common order, so over several of them the index is the sum of their namespaces'
+ * numbers: it rises with every change, and does not fall when a namespace moves.
+ *
+ * @param isSum whether to add the numbers, even after all groups but one have ended. Otherwise the index would fall, and later repeat
+ * numbers that clients have seen
+ */
+function indexOf(answers: readonly GroupAnswer[], isSum: boolean): number {
+  const indexes = answers.flatMap(({ answer }) => answer.indexes.map(({ index }) => index));
+  return isSum ? indexes.reduce((sum, index) => sum + index, 0) : Math.max(0, ...indexes);
+}

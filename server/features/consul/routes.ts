@@ -1,0 +1,215 @@
+/**
+ * The key-value part of Consul's protocol on the node's public port, as Consul's own clients, Traefik, Spring Cloud and consul-template use
+ * it. `lib/contract/paths.ts` maps its paths to namespaces and keys.
+ */
+import { hash } from 'node:crypto';
+import type { FastifyInstance } from 'fastify';
+import { foldedPaths, pathFault, readablePath } from '../../../lib/contract/paths.ts';
+import type { WriteCall } from '../../services/call.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { type ReadFacts, ServiceError } from '../../services/errors.ts';
+import { blockingRead, inMode, shownIndex, stateOf } from './blocking-read.ts';
+import { type PathEntry, type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
+import { transact } from './transact.ts';
+import { type PathWritten, deletePath, deleteTree, putPath } from './write-paths.ts';
+import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
+import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
+import { goneSignal } from '../../http/request-context.ts';
+import { readerName } from '../watch/reader-routes.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
+import { type ConsulAnswer, type IndexFacts, sendConsul, sendConsulFailure } from './response.ts';
+import { ConsulFault, type ReadParameters, readParameters, writeParameters } from './parameters.ts';
+import { CONSUL_PREFIX, splitOnce } from './target.ts';
+import { parseTransaction } from './transaction.ts';
+import { decodeText, entryJson } from './value.ts';
+
+const NOTHING: PathFound = { entries: [], index: 0 };
+const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'] as const;
+
+interface ConsulRequest {
+  readonly api: ApiRuntime;
+  readonly method: string;
+  /** Path after `/v1/kv/`, decoded. */
+  readonly path: string;
+  readonly query: URLSearchParams;
+  readonly body: Buffer;
+  readonly call: WriteCall;
+  /** Name of the waiting client in the list of readers. */
+  readonly reader: string;
+}
+
+export function addConsulRoutes(app: FastifyInstance, api: ApiRuntime): void {
+  const sendFailure = (request: ApiRequest, reply: ApiReply, failure: unknown): void => sendConsulFailure(api, request, reply, failure);
+  void app.register((scope, _options, done) => {
+    // The body is the value, whatever its content type: curl sends it as a form.
+    scope.removeAllContentTypeParsers();
+    scope.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, parsed) => parsed(null, body));
+    scope.setErrorHandler((error, request, reply) => sendFailure(request, reply, error));
+    scope.route({
+      method: [...METHODS],
+      url: `${CONSUL_PREFIX}*`,
+      bodyLimit: Math.max(api.settings.valueBytesMax, BATCH_BODY_BYTES_MAX),
+      config: { right: 'read', sendFailure },
+      handler: (request, reply) => {
+        void answer(api, request, reply).then(
+          (answered) => sendConsul(api, request, reply, answered),
+          (error: unknown) => sendFailure(request, reply, error),
+        );
+      },
+    });
+    // Clients ask this without a token, to check that the server is there.
+    scope.get(`${CONSUL_PREFIX}status/leader`, { config: { right: 'open', sendFailure } }, (request, reply) => {
+      sendConsul(api, request, reply, { status: 200, body: { json: leaderOf(api) } });
+    });
+    done();
+  });
+}
+
+async function answer(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Promise<ConsulAnswer> {
+  const [target, search] = splitOnce((request.raw.url ?? '').slice(CONSUL_PREFIX.length), '?');
+  const { method } = request;
+  const body = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
+  const call = callOf(request, reply, body, `${method} ${CONSUL_PREFIX}${target}`);
+  const asked = { api, method, query: new URLSearchParams(search), body, call, reader: readerName(request, call) };
+  if (target === 'kv' || target.startsWith('kv/')) return keyValue({ ...asked, path: decoded(target.slice('kv/'.length)) });
+  if (target === 'txn') return transaction({ ...asked, path: '' });
+  if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: selfOf(api) } };
+  throw new ConsulFault(404, 'Confman has the key-value part of Consul only: /v1/kv and /v1/txn');
+}
+
+function callOf(request: ApiRequest, reply: ApiReply, body: Buffer, resource: string): WriteCall {
+  const { caller } = request;
+  if (caller === null) throw new ServiceError('unauthenticated', 'nobody is signed in');
+  return {
+    principal: caller.principal,
+    requestId: request.id,
+    consistency: { token: [], mode: null, maxWaitMs: null, onTimeout: 'fail', node: null },
+    gone: goneSignal(reply),
+    relayed: false,
+    write: { idempotencyKey: null, resource, bodyHash: hash('sha256', body, 'hex'), forward: 'always', clock: null, confirmed: null },
+  };
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw new ConsulFault(400, 'the path has a percent sign that is not followed by two hex digits of UTF-8');
+  }
+}
+
+async function keyValue(asked: ConsulRequest): Promise<ConsulAnswer> {
+  switch (asked.method) {
+    case 'GET':
+      return read(asked);
+    case 'PUT':
+      return put(asked);
+    case 'DELETE':
+      return remove(asked);
+    default:
+      throw new ConsulFault(405, `method ${asked.method} not allowed`);
+  }
+}
+
+async function read({ api, path: given, query, call, reader }: ConsulRequest): Promise<ConsulAnswer> {
+  const parameters = readParameters(query);
+  const path = readablePath(given);
+  const isOne = parameters.form === 'entry' || parameters.form === 'raw';
+  if (isOne && path === '') throw new ConsulFault(400, 'Missing key name');
+  const question: PathQuestion = isOne ? { kind: 'entry', path } : { kind: 'entries', prefix: path, values: parameters.form === 'entries' };
+  const { state, found } = await ask(api, { call, reader }, question, parameters);
+  const facts: IndexFacts = {
+    index: shownIndex(found),
+    read: state,
+    effective: query.has('stale') ? 'stale' : query.has('consistent') ? 'consistent' : 'leader',
+  };
+  const { entries } = found;
+  if (parameters.form === 'keys') {
+    const keys = foldedPaths(
+      entries.map((entry) => entry.path),
+      path,
+      parameters.separator,
+    );
+    return keys.length === 0 && path !== '' ? { status: 404, body: null, facts } : { status: 200, body: { json: keys }, facts };
+  }
+  const [first] = entries;
+  if (first === undefined) return { status: 404, body: null, facts };
+  if (parameters.form === 'raw') return { status: 200, body: { text: first.value ?? '' }, facts };
+  return { status: 200, body: { json: entries.map((entry) => shown(entry)) }, facts };
+}
+
+/** Answers a question about paths, after a wait if the caller sent an index. */
+async function ask(
+  { services, pathWaits, readers }: ApiRuntime,
+  { call, reader }: Pick<ConsulRequest, 'call' | 'reader'>,
+  question: PathQuestion,
+  { index, waitMs, mode }: ReadParameters,
+): Promise<{ readonly state: ReadFacts; readonly found: PathFound }> {
+  if (index === null) {
+    const { data, ...state } = await readPaths(services, inMode(call, mode), [question]);
+    return { state, found: data[0] ?? NOTHING };
+  }
+  const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
+  const polling = readers.poll(reader, subject, index);
+  try {
+    const { data, ...state } = await blockingRead(services, pathWaits, call, question, { index, waitMs }, polling);
+    const found = data[0] ?? NOTHING;
+    polling.told(shownIndex(found), stateOf(state));
+    return { state, found };
+  } finally {
+    polling.end();
+  }
+}
+
+function shown({ path, value, changes }: PathEntry, withValue = true): object {
+  return entryJson({ path, value: value ?? '', created: changes.created, changed: changes.last }, withValue);
+}
+
+async function put({ api, path, query, body, call }: ConsulRequest): Promise<ConsulAnswer> {
+  const { cas } = writeParameters(query);
+  // A key that ends with "/" and has no value is a folder, as user interfaces and exports create them. Confman has no empty folders.
+  if (path.endsWith('/') && path !== '/' && body.length === 0) return { status: 200, body: { json: true } };
+  const fault = pathFault(path);
+  if (fault !== null) throw new ConsulFault(400, fault);
+  return written(await putPath(api.services, call, path, decodeText(body, path), cas));
+}
+
+async function remove({ api, path: given, query, call }: ConsulRequest): Promise<ConsulAnswer> {
+  const { cas, recurse } = writeParameters(query);
+  const path = readablePath(given);
+  if (path === '') throw new ConsulFault(400, recurse ? 'Missing key name: without one this would empty the cluster' : 'Missing key name');
+  return written(recurse ? await deleteTree(api.services, call, path) : await deletePath(api.services, call, path, cas));
+}
+
+function written({ done, wrote }: PathWritten): ConsulAnswer {
+  return { status: 200, body: { json: done }, wrote: wrote ?? undefined };
+}
+
+async function transaction({ api, method, query, body, call }: ConsulRequest): Promise<ConsulAnswer> {
+  if (method !== 'PUT') throw new ConsulFault(405, `method ${method} not allowed`);
+  const { mode } = readParameters(query);
+  const outcome = await transact(api.services, inMode(call, mode), parseTransaction(decodeText(body, 'the transaction')));
+  if (outcome.kind === 'refused')
+    return {
+      status: 409,
+      body: { json: { Results: null, Errors: outcome.faults.map(({ operation, detail }) => ({ OpIndex: operation, What: detail })) } },
+    };
+  const results = outcome.results.map(({ entry, withValue }) => ({
+    KV: 'changes' in entry ? shown(entry, withValue) : entryJson({ path: entry.path, value: '', created: 0, changed: 0 }),
+  }));
+  return { status: 200, body: { json: { Results: results, Errors: null } }, wrote: outcome.wrote ?? undefined };
+}
+
+function leaderOf({ services }: ApiRuntime): string {
+  const { leader } = services.engine.view(CLUSTER_GROUP);
+  return leader === null ? '' : new URL(leader.url).host;
+}
+
+/** Description of this node, which some tools read first. */
+function selfOf({ services, settings }: ApiRuntime): object {
+  const { engine, version } = services;
+  return {
+    Config: { Datacenter: 'dc1', NodeName: engine.nodeId, Server: true, Version: version },
+    Member: { Name: engine.nodeId, Addr: new URL(settings.advertiseUrl).hostname },
+  };
+}

@@ -1,0 +1,135 @@
+/**
+ * Transactions by path. Reads see one state of each group. With a write among them, all operations are one command in one namespace, and
+ * happen together or not at all.
+ */
+import type { EntryName } from '../../../lib/contract/paths.ts';
+import type { WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { type OperationInput, writeEntries } from '../entries/write-entries.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace, requireRight } from '../../services/guards.ts';
+import { inMode } from './blocking-read.ts';
+import { type Effect, type PathFault, type PathOperation, foldOperations } from './fold-operations.ts';
+import { type PathEntry, type PathFound, readPaths } from './read-paths.ts';
+import { homeAt, homeOfValue, unchanged } from './write-paths.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+
+/** One entry in the answer. `withValue`: the operation reads it; writes and checks return no value. */
+export interface PathResult {
+  readonly entry: PathEntry | { readonly path: string; readonly value: null };
+  readonly withValue: boolean;
+}
+
+export type Transacted =
+  | { readonly kind: 'done'; readonly results: readonly PathResult[]; readonly wrote: WriteResult<unknown> | null }
+  | { readonly kind: 'refused'; readonly faults: readonly PathFault[] };
+
+const WRITES: readonly PathOperation['verb'][] = ['set', 'cas', 'delete', 'delete-cas', 'delete-tree'];
+/** Most attempts at a transaction that other writers keep overtaking. */
+const ATTEMPTS_MAX = 5;
+/** Most keys in one command of the log. Only `delete-tree` can exceed it. */
+const KEYS_MAX = 200;
+
+export function writes({ verb }: PathOperation): boolean {
+  return WRITES.includes(verb);
+}
+
+export async function transact(services: Services, call: WriteCall, operations: readonly PathOperation[]): Promise<Transacted> {
+  const reader = operations.some(({ verb }) => verb.startsWith('get')) ? call : withRestricted(call, 'compare');
+  for (let attempt = 1; ; attempt += 1) {
+    const mode = operations.some(writes) ? 'linearizable' : (call.consistency.mode ?? 'linearizable');
+    const { data: found } = await readPaths(services, inMode(reader, mode), operations.map(questionOf));
+    const { faults, effects } = foldOperations(operations, found);
+    if (faults.length > 0) return { kind: 'refused', faults };
+    if (!operations.some(writes)) return { kind: 'done', results: operations.flatMap((one, at) => resultsOf(one, found[at])), wrote: null };
+    try {
+      return await write(services, call, operations, effects);
+    } catch (error) {
+      // An entry has changed since it was read, so the whole transaction is judged again.
+      const isRace = error instanceof ServiceError && (error.code === 'version-conflict' || error.code === 'entry-not-found');
+      if (!isRace || attempt === ATTEMPTS_MAX) throw error;
+    }
+  }
+}
+
+function questionOf({ verb, path }: PathOperation) {
+  return verb === 'get-tree' || verb === 'delete-tree'
+    ? ({ kind: 'entries', prefix: path, values: verb === 'get-tree' } as const)
+    : ({ kind: 'entry', path } as const);
+}
+
+function resultsOf({ verb, path }: PathOperation, found: PathFound | undefined): readonly PathResult[] {
+  const entries = found?.entries ?? [];
+  if (verb === 'get-or-empty' && entries.length === 0) return [{ entry: { path, value: null }, withValue: false }];
+  return entries.map((entry) => ({ entry, withValue: verb === 'get' || verb === 'get-or-empty' || verb === 'get-tree' }));
+}
+
+async function write(
+  services: Services,
+  call: WriteCall,
+  operations: readonly PathOperation[],
+  effects: ReadonlyMap<string, Effect>,
+): Promise<Transacted> {
+  const reading = operations.find(({ verb }) => verb.startsWith('get'));
+  if (reading !== undefined)
+    throw new ServiceError(
+      'invalid-body',
+      `a transaction that writes cannot read as well: send ${reading.verb} of ${JSON.stringify(reading.path)} by itself`,
+    );
+  const names: EntryName[] = [];
+  const wanted: OperationInput[] = [];
+  requireRight(call.principal, 'write');
+  for (const [path, effect] of effects) {
+    // Deleting an entry that does not exist needs no operation.
+    if (effect.stored === null && !effect.guarded && effect.write?.verb !== 'set') continue;
+    const findHome = effect.write !== null && 'value' in effect.write ? homeOfValue : homeAt;
+    const name = effect.stored ?? (await findHome(services, call, path));
+    names.push(name);
+    wanted.push(wantedOf(name.key, effect));
+  }
+  const [first] = names;
+  if (first === undefined || wanted.every(({ op }) => op === 'check')) return done(services, call, operations, null);
+  const { namespace } = first;
+  const other = names.find((name) => name.namespace !== namespace);
+  if (other !== undefined)
+    throw new ServiceError(
+      'invalid-body',
+      `all keys of a transaction that writes lie in one namespace: ${namespace} is one, ${other.namespace} another`,
+    );
+  if (wanted.length > KEYS_MAX)
+    throw new ServiceError('body-too-large', `the transaction covers ${wanted.length} keys, and at most ${KEYS_MAX} can change at once`);
+  requireNamespace(call.principal, 'write', namespace);
+  const wrote = await writeEntries(services, call, namespace, wanted, { message: '', pointerTo: (at) => `/${at}/KV/Value` });
+  return done(services, call, operations, wrote);
+}
+
+function wantedOf(key: string, { stored, write: last, guarded }: Effect): OperationInput {
+  const condition = stored === null ? { ifAbsent: true } : unchanged(stored);
+  // Writing an equal value changes nothing and wakes no client, so it is only checked.
+  if (last === null || (last.verb === 'set' && stored?.value === last.value)) return { op: 'check', key, ...condition };
+  if ('value' in last) return { op: 'put', key, value: last.value, type: null, ...(guarded ? condition : {}) };
+  return { op: stored === null ? 'check' : 'delete', key, ...condition };
+}
+
+/** Entries as the operations have left them. An entry that another client has changed since gets a number that no `cas` matches. */
+async function done(
+  services: Services,
+  call: WriteCall,
+  operations: readonly PathOperation[],
+  wrote: WriteResult<unknown> | null,
+): Promise<Transacted> {
+  const kept = operations.filter(({ verb }) => verb === 'set' || verb === 'cas' || verb === 'check-index');
+  if (kept.length === 0) return { kind: 'done', results: [], wrote };
+  const { data } = await readPaths(services, withRestricted(inMode(call, 'linearizable'), 'omit'), kept.map(questionOf));
+  // Clients match results to operations by position, so a folder or a deleted key gets one too.
+  const results = kept.map(({ path }, at) => {
+    const entry = data[at]?.entries[0];
+    return { entry: entry === undefined ? { path, value: null } : asWritten(entry, wrote), withValue: false };
+  });
+  return { kind: 'done', results, wrote };
+}
+
+function asWritten(entry: PathEntry, wrote: WriteResult<unknown> | null): PathEntry {
+  const isNewer = wrote !== null && entry.owner === wrote.group && entry.position.index > wrote.position.index;
+  return isNewer ? { ...entry, changes: { ...entry.changes, last: entry.changes.last - 1 } } : entry;
+}

@@ -1,0 +1,154 @@
+/** Writes by path. The present entry is read linearizably, and the write is conditional on it if the caller asks for that. */
+import { type EntryName, candidatesOf, homeOf } from '../../../lib/contract/paths.ts';
+import { keyFault } from '../../../lib/contract/names.ts';
+import { isRestricted } from '../../../lib/contract/restricted.ts';
+import type { Precondition } from '../../state/types.ts';
+import type { Call, WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { deleteEntry } from '../entries/delete-entry.ts';
+import { putEntry } from '../entries/put-entry.ts';
+import { writeEntries } from '../entries/write-entries.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { keepRequiredKeys } from '../schemas/required-keys.ts';
+import { requireNamespace, requireRight } from '../../services/guards.ts';
+import { inMode } from './blocking-read.ts';
+import { type PathEntry, readPaths } from './read-paths.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+
+const BATCH_MAX = 128;
+
+/** Outcome of a write by path. */
+export interface PathWritten {
+  /** Whether the write was done. False if the entry was not at the number that the caller named. */
+  readonly done: boolean;
+  /** The write in the log; null if nothing had to be written. */
+  readonly wrote: WriteResult<unknown> | null;
+}
+
+const NOTHING_TO_DO: PathWritten = { done: true, wrote: null };
+const REFUSED: PathWritten = { done: false, wrote: null };
+
+/** Finds the present entry of a path; null if there is none. */
+export async function entryAt(services: Services, call: Call, path: string): Promise<PathEntry | null> {
+  const { data } = await readPaths(services, withRestricted(inMode(call, 'linearizable'), 'compare'), [{ kind: 'entry', path }]);
+  return data[0]?.entries[0] ?? null;
+}
+
+/** Namespace and key for a path that has no entry yet. */
+export async function homeAt(services: Services, call: Call, path: string): Promise<EntryName> {
+  const names = [...new Set(candidatesOf(path).map(({ namespace }) => namespace))];
+  const found = await Promise.all(
+    names.map(async (namespace) => services.reads.read(namespace, { type: 'namespace', namespace }, inMode(call, 'linearizable'))),
+  );
+  const existing = names.filter((_, at) => found[at]?.data !== null);
+  const home = homeOf(path, (namespace) => existing.includes(namespace));
+  if (home === null) throw new ServiceError('invalid-name', keyFault(path) ?? 'this path cannot be a key');
+  return home;
+}
+
+/**
+ * Like `homeAt`, for a value that is about to be stored. The pattern `PIN` of `shop` restricts `PIN` in `shop/qa`, but not `qa/PIN` in
+ * `shop`, so the value must not land there only because its namespace is missing.
+ */
+export async function homeOfValue(services: Services, call: Call, path: string): Promise<EntryName> {
+  const home = await homeAt(services, call, path);
+  requireNamespace(call.principal, 'write', home.namespace);
+  const { restrictions } = services.rules;
+  if (isRestricted(restrictions, home.namespace, home.key)) return home;
+  const safe = candidatesOf(path).find(({ namespace, key }) => key.length < home.key.length && isRestricted(restrictions, namespace, key));
+  if (safe === undefined) return home;
+  throw new ServiceError(
+    'invalid-name',
+    `a policy restricts ${safe.key} in ${safe.namespace}, but the value would be stored unrestricted, as ${home.key} in ${home.namespace}: create the namespace ${safe.namespace} first, or restrict **/${safe.key} too`,
+  );
+}
+
+/** Precondition that the entry is still at this version, so that only one of many writers wins. */
+export function unchanged({ position, group, owner }: PathEntry): Precondition {
+  return { ifMatch: { ...position, group: group ?? owner } };
+}
+
+/**
+ * Stores a value. An equal value writes nothing, so that a nightly import does not wake all waiting clients.
+ *
+ * @param cas number of the last change that the caller has seen; 0 to create only; null to write in any case
+ */
+export async function putPath(services: Services, call: WriteCall, path: string, value: string, cas: number | null): Promise<PathWritten> {
+  const entry = await entryAt(services, call, path);
+  if (cas !== null && cas !== (entry?.changes.last ?? 0)) return REFUSED;
+  if (entry !== null) {
+    requireNamespace(call.principal, 'write', entry.namespace);
+    if (entry.value === value) return NOTHING_TO_DO;
+  }
+  const name = entry ?? (await homeOfValue(services, call, path));
+  const precondition = cas === null ? {} : entry === null ? { ifAbsent: true } : unchanged(entry);
+  return conditionally(async () => putEntry(services, call, { namespace: name.namespace, key: name.key, body: { value }, precondition }));
+}
+
+export async function deletePath(services: Services, call: WriteCall, path: string, cas: number | null): Promise<PathWritten> {
+  requireRight(call.principal, 'write');
+  const entry = await entryAt(services, call, path);
+  if (entry === null) return NOTHING_TO_DO;
+  if (cas !== null && cas !== entry.changes.last) return REFUSED;
+  const { namespace, key } = entry;
+  return conditionally(async () => deleteEntry(services, call, { namespace, key, precondition: cas === null ? {} : unchanged(entry) }));
+}
+
+async function conditionally(write: () => Promise<WriteResult<unknown>>): Promise<PathWritten> {
+  try {
+    return { done: true, wrote: await write() };
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+    // Another client was faster. If it deleted the entry, there is nothing left to delete.
+    if (error.code === 'version-conflict') return REFUSED;
+    if (error.code === 'entry-not-found') return NOTHING_TO_DO;
+    throw error;
+  }
+}
+
+/**
+ * Deletes all entries whose path begins with the prefix, in batches. Each batch is atomic, and the whole can be repeated after a failure.
+ */
+export async function deleteTree(services: Services, call: WriteCall, prefix: string): Promise<PathWritten> {
+  requireRight(call.principal, 'write');
+  let wrote: WriteResult<unknown> | null = null;
+  for (;;) {
+    const { data } = await readPaths(services, inMode(call, 'linearizable'), [{ kind: 'entries', prefix, values: false }]);
+    const entries = data[0]?.entries ?? [];
+    if (entries.length === 0) return { done: true, wrote };
+    // A required key must stop the deletion before its first batch.
+    for (const { namespace, key } of entries) {
+      requireNamespace(call.principal, 'write', namespace);
+      keepRequiredKeys(services, namespace, [{ op: 'delete', key }]);
+    }
+    for (const batch of batchesOf(entries)) {
+      const [{ namespace }] = batch;
+      const written = await conditionally(async () =>
+        writeEntries(
+          services,
+          call,
+          namespace,
+          batch.map(({ key }) => ({ op: 'delete', key })),
+          { message: '', pointerTo: () => '' },
+        ),
+      );
+      wrote = written.wrote ?? wrote;
+    }
+  }
+}
+
+function batchesOf(entries: readonly PathEntry[]): readonly (readonly [PathEntry, ...PathEntry[]])[] {
+  const batches: [PathEntry, ...PathEntry[]][] = [];
+  const open = new Map<string, [PathEntry, ...PathEntry[]]>();
+  for (const entry of entries) {
+    const batch = open.get(entry.namespace);
+    if (batch !== undefined && batch.length < BATCH_MAX) {
+      batch.push(entry);
+      continue;
+    }
+    const begun: [PathEntry, ...PathEntry[]] = [entry];
+    open.set(entry.namespace, begun);
+    batches.push(begun);
+  }
+  return batches;
+}

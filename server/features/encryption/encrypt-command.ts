@@ -1,0 +1,83 @@
+/** Encrypts a validated command on a namespace. `writeCommand` calls this for every such command, so no route has to. */
+import { EncryptionError, formatRequestHash, parseRequestHash, requestHashName } from '../../encryption/envelope.ts';
+import type { Applied, CommandBody, PublishBody } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+
+interface Change {
+  readonly key: string;
+  readonly value?: string | null | undefined;
+  readonly description?: string | null | undefined;
+}
+
+interface Idempotency {
+  readonly scope: string;
+  readonly request: string;
+}
+
+/** A put with a description makes no revision if its value is unchanged. `apply` has no key, so the values are compared here. */
+async function unchangedOf(
+  { reads }: Services,
+  call: Call,
+  { namespace, blind = [] }: Pick<PublishBody, 'namespace' | 'blind'>,
+  changes: readonly Change[],
+): Promise<PublishBody['unchanged']> {
+  const described = changes.filter(
+    ({ key, value, description }) => typeof value === 'string' && typeof description === 'string' && !blind.includes(key),
+  );
+  if (described.length === 0) return undefined;
+  const found = await Promise.all(
+    described.map(async ({ key, value }) => {
+      try {
+        const { data } = await reads.read(namespace, { type: 'entry', namespace, key }, withRestricted(linearizable(call), 'unchecked'));
+        return data !== null && data.value === value ? [{ key, revision: data.revision }] : [];
+      } catch (error) {
+        // A value that cannot be decrypted can still be replaced.
+        if (error instanceof EncryptionError) return [];
+        throw error;
+      }
+    }),
+  );
+  return found.flat();
+}
+
+export async function encryptBody(services: Services, call: Call, keyId: string, body: CommandBody): Promise<CommandBody> {
+  if (!('namespace' in body)) return body;
+  const { namespace } = body;
+  const encrypted = <C extends Change>(change: C): C => {
+    const { key, value } = change;
+    if (typeof value !== 'string') return change;
+    return { ...change, value: '', envelope: services.engine.keyring.encrypt(keyId, { namespace, key }, value).toString('base64') };
+  };
+  // No default: a new command on a namespace does not compile until it is listed here.
+  switch (body.type) {
+    case 'write':
+      return { ...body, operations: body.operations.map(encrypted), unchanged: await unchangedOf(services, call, body, body.operations) };
+    case 'step-change':
+      return 'changes' in body.step ? { ...body, step: { ...body.step, changes: body.step.changes.map(encrypted) } } : body;
+    case 'publish-change': {
+      const query = { type: 'changeRequest', namespace, number: body.number, detail: 'changes' } as const;
+      const { data } = await services.reads.scan(namespace, query, withRestricted(linearizable(call), 'unchecked'));
+      return { ...body, unchanged: await unchangedOf(services, call, body, data?.changes ?? []) };
+    }
+    case 'restore':
+    case 'put-namespace':
+    case 'delete-namespace':
+      return body;
+  }
+}
+
+/** A password could be guessed against the plain hash of the request that wrote it. */
+export function encryptIdempotency({ engine }: Services, keyId: string, { scope, request }: Idempotency): Idempotency {
+  return { scope, request: formatRequestHash(engine.keyring.encrypt(keyId, requestHashName(scope), request)) };
+}
+
+/** Decides a replay that the state machine could not: it is refused if the first request had another body. */
+export function checkReplay({ engine }: Services, { scope, request }: Idempotency, applied: Applied): Applied {
+  const { firstRequest, position, stamp } = applied;
+  if (firstRequest === undefined || engine.keyring.decrypt(requestHashName(scope), parseRequestHash(firstRequest)) === request)
+    return applied;
+  return { position, stamp, result: { kind: 'refused', code: 'idempotency-key-reused' }, replayed: false, resultPosition: position };
+}

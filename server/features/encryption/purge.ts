@@ -1,0 +1,130 @@
+/** Erases the values of old revisions of a key. It needs no review, because no live value changes. */
+import { hash } from 'node:crypto';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { PurgeDryRun, Purged } from '../../../lib/contract/schemas/encryption.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import { EncryptionError } from '../../encryption/envelope.ts';
+import type { AnswerOf, PurgeTarget, RequestHead } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import { Approvals } from '../change-requests/approvals.ts';
+import type { Services } from '../../services/context.ts';
+import { beginInDefault, requireEncryptionLevel } from './begin.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+import { closeDrafts, draftsAmong } from './purge-drafts.ts';
+import { drivePurge } from './purge-job.ts';
+
+const HISTORY_ROWS = 200;
+
+type Plan = Pick<Purged, 'revisions' | 'openRequests' | 'finishedRequests'> & { readonly drafts: readonly RequestHead[] };
+
+export interface PurgeOrder extends PurgeTarget {
+  readonly discardDrafts: boolean;
+}
+
+/** Marks removed authors, whose names may belong to other users by now. */
+function listed(services: Services, drafts: readonly RequestHead[]): Purged['drafts'] {
+  const approvals = new Approvals(services);
+  return drafts.map((draft) => {
+    const { id, name } = draft.author;
+    return { number: draft.number, author: approvals.isOwn(id, draft) ? name : `${name} (removed)` };
+  });
+}
+
+/** A revision that was replaced never becomes live again, so the result still holds when the purge is applied. */
+async function planPurge(services: Services, call: Call, { namespace, key, revisions: named }: PurgeTarget): Promise<ReadResult<Plan>> {
+  requireNamespace(call.principal, 'admin', namespace);
+  await requireEncryptionLevel(services, call);
+  const read = await services.reads.scan(namespace, { type: 'purgeFacts', namespace, key }, linearizable(call));
+  const { newest, isLive, openRequests, finishedRequests } = must(read.data, 'a group that keeps a namespace knows its keys');
+  const revisions = [...new Set(named)].toSorted((a, b) => a - b);
+  const last = revisions.at(-1) ?? 0;
+  const refusal = (code: ServiceError['code'], detail: string): ServiceError => new ServiceError(code, detail, {}, { read });
+  if (last > 0 && newest === 0) throw refusal('entry-not-found', `there is no entry ${key} in ${namespace}, and there never was`);
+  // Expired revisions are accepted: a move may have left a copy, and free pages may still hold them.
+  if (last > newest) throw refusal('revision-not-found', `${key} has no revision ${last}; its newest is ${newest}`);
+  if (isLive && last === newest)
+    throw refusal('revision-current', `revision ${last} is the current value of ${key}: replace or delete it first, then purge it`);
+  const drafts = await draftsAmong(services, call, namespace, openRequests);
+  return { ...read, data: { revisions, openRequests: [...openRequests], finishedRequests: [...finishedRequests], drafts } };
+}
+
+async function sameValueAs(services: Services, call: Call, { namespace, key, revisions }: PurgeTarget): Promise<number[] | null> {
+  const hashes = new Map<number, string>();
+  for (let beforeRevision: number | null = null, more = true; more;) {
+    const page: ReadResult<AnswerOf<'history'>> = await services.reads.scan(
+      namespace,
+      { type: 'history', namespace, key, beforeRevision, rowsMax: HISTORY_ROWS },
+      withRestricted(linearizable(call), 'compare'),
+    );
+    for (const { revision, value, restricted } of page.data.rows) {
+      if (restricted === true) return null;
+      if (value !== null) hashes.set(revision, hash('sha256', value));
+      beforeRevision = revision;
+    }
+    ({ more } = page.data);
+  }
+  const purged = new Set(revisions.map((revision) => hashes.get(revision)));
+  return [...hashes].flatMap(([revision, print]) => (purged.has(print) && !revisions.includes(revision) ? revision : [])).toReversed();
+}
+
+export async function dryRunPurge(services: Services, call: Call, target: PurgeOrder): Promise<ReadResult<PurgeDryRun>> {
+  const plan = await planPurge(services, call, target);
+  const sameValue = await sameValueAs(services, call, target).catch((error: unknown) => {
+    if (error instanceof EncryptionError) return null;
+    throw error;
+  });
+  const { revisions, drafts } = plan.data;
+  const discarded = target.discardDrafts ? drafts.map(({ number }) => number) : [];
+  const openRequests = plan.data.openRequests.filter((number) => !discarded.includes(number));
+  const finishedRequests = [...plan.data.finishedRequests, ...discarded].toSorted((a, b) => a - b);
+  return { ...plan, data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: listed(services, drafts), sameValue } };
+}
+
+async function latestPositions(ports: EngineGroupClient, groups: readonly string[]): Promise<Map<string, LogPosition>> {
+  const reads = await Promise.all(groups.map(async (group) => ({ group, read: await ports.readLatest(group, { type: 'encryption' }) })));
+  return new Map(reads.flatMap(({ group, read }) => (read === null ? [] : [[group, read.applied] as const])));
+}
+
+export async function purge(services: Services, call: WriteCall, order: PurgeOrder, reason: string): Promise<WriteResult<Purged>> {
+  const { engine, remote, sources, waits } = services;
+  const { data: before } = await planPurge(services, call, order);
+  const target = { namespace: order.namespace, key: order.key, revisions: before.revisions };
+  if (call.write.confirmed !== target.namespace)
+    throw new ServiceError(
+      'confirmation-needed',
+      `a purge cannot be undone: it needs ?confirm=${encodeURIComponent(target.namespace)}; nothing was purged`,
+    );
+  const closing = order.discardDrafts ? before.drafts : [];
+  await closeDrafts(services, call, closing, target.key);
+  const plan = closing.length === 0 ? before : (await planPurge(services, call, order)).data;
+  const discarded = closing.filter(({ number }) => plan.finishedRequests.includes(number));
+  const note = `${discarded.length} ${discarded.length === 1 ? 'draft' : 'drafts'} discarded`;
+  const message = discarded.length === 0 ? reason : reason === '' ? note : `${reason} (${note})`;
+  const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
+  const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.restMs(written.deadlineMs))));
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping });
+  const unfinished = (await ports.read(written.group, { type: 'purges' }, written.position.index))?.data;
+  const recorded = unfinished?.find(({ id }) => id === written.position.index);
+  const isFinished = unfinished !== undefined && recorded === undefined;
+  services.map.refresh();
+  const groups = recorded?.groups ?? services.map.groups;
+  const reached = isFinished ? await latestPositions(ports, groups) : new Map<string, LogPosition>();
+  if (recorded !== undefined) await drivePurge(ports, recorded, groups, (group, at) => reached.set(group, at));
+  const pending = isFinished ? [] : groups.filter((group) => !reached.has(group));
+  // The plan of a late retry names requests that have ended since, and those keep their values.
+  const finishedRequests = isFinished && written.replayed ? [] : plan.finishedRequests;
+  const position = reached.get(written.group) ?? written.position;
+  const also = [...reached].flatMap(([group, applied]) => (group === written.group ? [] : { group, applied, waitedMs: 0 }));
+  const version = [formatVersion(written.group, position), ...also.map(({ group, applied }) => formatVersion(group, applied))].join(',');
+  return {
+    ...written,
+    position,
+    also,
+    data: { ...plan, drafts: listed(services, [...discarded, ...plan.drafts]), finishedRequests, version, pending },
+  };
+}

@@ -1,0 +1,97 @@
+/** Three nodes in memory with two encryption keys. Each test gets new ones, and runs the driver of rewrites itself. */
+import { expect, onTestFinished } from 'vitest';
+import type { EncryptionStatus } from '../../../../lib/contract/schemas/encryption.ts';
+import { idOfKey } from '../../../encryption/keyring.ts';
+import { createRouting } from '../../../services/routing/routing.ts';
+import { EncryptionJob } from '../job.ts';
+import { EngineGroupClient } from '../../../jobs/engine-group-client.ts';
+import type { GroupClient } from '../../../jobs/group-client.ts';
+import { connectMemory } from '../../../state/database.ts';
+import { TestNamespace } from '../../change-requests/testing/review-fixture.ts';
+import { ShardsFixture, entry } from '../../shards/testing/shards-fixture.ts';
+import type { SuiteAnswer, SuiteRequest } from '../../../http/testing/suite-api.ts';
+import { TEST_SETTINGS, type TestApiOptions } from '../../testing/test-api.ts';
+
+export const OLD_KEY = Buffer.alloc(32, 1);
+export const NEW_KEY = Buffer.alloc(32, 2);
+
+export class EncryptionFixture extends TestNamespace {
+  static async start(options: TestApiOptions = {}): Promise<EncryptionFixture> {
+    const bed = await ShardsFixture.start(options);
+    onTestFinished(async () => bed.apis.close());
+    bed.apis.cluster.raiseLevel();
+    const started = new EncryptionFixture(bed, new Map([['root', bed.apis.adminKey]]), 'shop');
+    started.distribute([OLD_KEY, NEW_KEY]);
+    return started;
+  }
+
+  distribute(keys: readonly Buffer[]): void {
+    for (const { keyring } of this.bed.apis.cluster.engines) keyring.replace(keys);
+  }
+
+  async activate(key: Buffer, request?: SuiteRequest): Promise<SuiteAnswer> {
+    return this.bed.api.put('/api/v1/cluster/encryption', { keyId: idOfKey(key) }, request);
+  }
+
+  async status(): Promise<EncryptionStatus> {
+    return (await this.bed.api.get('/api/v1/cluster/encryption')).json as EncryptionStatus;
+  }
+
+  /** Writes revisions of the key `k`. */
+  async write(...values: readonly string[]): Promise<void> {
+    for (const value of values) expect((await this.bed.api.put(entry('shop'), { value })).status).toBeLessThan(300);
+  }
+
+  async history(): Promise<readonly Record<string, unknown>[]> {
+    return (await this.bed.api.get(`${entry('shop')}/history`)).json['items'] as readonly Record<string, unknown>[];
+  }
+
+  async purge(revisions: readonly number[], query = 'confirm=shop', request?: SuiteRequest): Promise<SuiteAnswer> {
+    return this.bed.api.post(`${entry('shop')}/purge?${query}`, { revisions }, request);
+  }
+
+  /** Leaves revisions of `k` in `default`, in an archive and in the group `b`, which then keeps the namespace. */
+  async scatter(...values: readonly [string, string, string]): Promise<void> {
+    const { bed } = this;
+    await this.write(values[0]);
+    for (const [at, group] of ['a', 'b'].entries()) {
+      await bed.group(group);
+      await bed.routed('shop', group);
+      await this.write(values[at + 1] ?? '');
+    }
+    expect((await bed.api.delete('/api/v1/cluster/groups/a')).status).toBeLessThan(300);
+    await bed.driver.retire('a');
+  }
+
+  /** Makes one round with a new driver, as after a change of leader. @param before runs between each read and its proposal */
+  async step(before?: (...proposal: Parameters<GroupClient['propose']>) => unknown): Promise<boolean> {
+    const engine = this.bed.apis.cluster.engine('n1');
+    const { remote } = createRouting(engine, TEST_SETTINGS, () => 0);
+    const ports = new EngineGroupClient({ engine, remote, tickMs: () => 0, stopping: new AbortController().signal });
+    const propose = ports.propose.bind(ports);
+    ports.propose = async (group, body) => {
+      await before?.(group, body);
+      return propose(group, body);
+    };
+    return new EncryptionJob(engine, ports).step();
+  }
+
+  async settle(before?: Parameters<EncryptionFixture['step']>[0]): Promise<void> {
+    for (let round = 0; await this.step(before); round += 1) expect(round).toBeLessThan(200);
+    const { engines } = this.bed.apis.cluster;
+    for (const group of engines[0]?.groups() ?? [])
+      expect(new Set(engines.map((engine) => engine.read(group, { type: 'hash' }).data)).size).toBe(1);
+  }
+
+  /** The tables with a row that contains a text, as `group.table`. */
+  tablesWith(text: string): readonly string[] {
+    const engine = this.bed.apis.cluster.engine('n2');
+    return engine.groups().flatMap((group) => {
+      const { sqlite } = connectMemory(engine.serialize(group));
+      const tables = sqlite.prepare<[], string>("SELECT name FROM sqlite_master WHERE type = 'table' ORDER BY name").pluck().all();
+      return tables
+        .filter((table) => sqlite.prepare(`SELECT * FROM ${table}`).raw().all().join().includes(text))
+        .map((table) => `${group}.${table}`);
+    });
+  }
+}

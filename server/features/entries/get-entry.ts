@@ -1,0 +1,56 @@
+/** Reads one entry or one of its revisions. This is the hot path of the whole API. */
+import type { Revision } from '../../../lib/contract/model.ts';
+import type { EntryRow } from '../../state/types.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { toRevision } from '../../services/rows.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+
+export type EntryRead = ReadResult<EntryRow>;
+
+interface EntryName {
+  readonly namespace: string;
+  readonly key: string;
+}
+
+/** Returns the entry itself if that is possible without waiting, and a promise otherwise. */
+export function getEntry(services: Services, call: Call, { namespace, key }: EntryName): EntryRead | Promise<EntryRead> {
+  requireNamespace(call.principal, 'read', namespace);
+  const query = { type: 'entry', namespace, key } as const;
+  const now = services.reads.now(namespace, query, call);
+  if (now !== null) return found(now, key, namespace);
+  return services.reads.read(namespace, query, call).then((read) => found(read, key, namespace));
+}
+
+function found(read: ReadResult<EntryRow | null>, key: string, namespace: string): EntryRead {
+  if (read.data !== null) return read as EntryRead;
+  throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
+}
+
+export async function getRevision(
+  services: Services,
+  call: Call,
+  { namespace, key, revision }: EntryName & { readonly revision: number },
+): Promise<ReadResult<Revision>> {
+  requireNamespace(call.principal, 'read', namespace);
+  const { reads } = services;
+  const read = await reads.read(namespace, { type: 'revision', namespace, key, revision }, call);
+  if (read.data?.purged === true)
+    throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read });
+  if (read.data !== null) return { ...read, data: toRevision(read.group, read.data) };
+  const { data } = await reads.read(
+    namespace,
+    { type: 'history', namespace, key, beforeRevision: null, rowsMax: 1 },
+    withRestricted(call, 'omit'),
+  );
+  if (data.rows.length === 0) throw new ServiceError('entry-not-found', `there is no entry ${key} in ${namespace}`, {}, { read });
+  const kept = data.oldestKept === null ? {} : { oldest: String(data.oldestKept) };
+  throw new ServiceError(
+    'revision-not-found',
+    `${key} has no revision ${revision}; ${data.oldestKept} to ${data.rows[0]?.revision} are kept`,
+    kept,
+    { read },
+  );
+}

@@ -1,0 +1,65 @@
+/** Lists the entries of a namespace in the order of their keys. */
+import type { Call, ReadResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { decodeCursor, encodeCursor, isText, reachingCursor, sameLog } from '../../services/lists/cursor.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import type { AnswerOf, EntryRow } from '../../state/types.ts';
+import { historyExpired, resolvePointInTime } from './point-in-time.ts';
+
+/** Most bytes of values in one page. A page that would exceed it ends earlier. */
+export const PAGE_BYTES_MAX = 4 * 1024 * 1024;
+
+export interface ListEntriesInput {
+  readonly namespace: string;
+  readonly prefix: string;
+  readonly values: boolean;
+  readonly limit: number;
+  readonly cursor: string | null;
+  /** Version or time at which the entries are to be listed; null for now. */
+  readonly at?: string | null | undefined;
+}
+
+export interface EntryPage {
+  readonly rows: readonly EntryRow[];
+  readonly nextCursor: string | null;
+}
+
+export async function listEntries(services: Services, call: Call, input: ListEntriesInput): Promise<ReadResult<EntryPage>> {
+  const { namespace, prefix, values, limit, at = null } = input;
+  requireNamespace(call.principal, 'read', namespace);
+  const { engine, reads } = services;
+  const question = at === null ? ['entries', namespace, prefix, values] : ['entries', namespace, prefix, values, at];
+  const cursor = input.cursor === null ? null : decodeCursor(engine, question, input.cursor, isText);
+  const past = at === null ? null : await resolvePointInTime(services, call, namespace, at);
+  const query = {
+    type: 'entries',
+    namespace,
+    prefix,
+    values,
+    after: cursor?.position ?? null,
+    asOf: past?.index ?? cursor?.asOfIndex ?? null,
+    rowsMax: limit,
+    bytesMax: PAGE_BYTES_MAX,
+  } as const;
+  const read = await reads.scan(namespace, query, reachingCursor(past?.call ?? call, cursor));
+  const { group } = read;
+  sameLog(services.map, read, namespace, cursor);
+  if (past !== null && (read.data.asOfGone || past.group !== group)) throw historyExpired(namespace, String(at), read);
+  checkListed(namespace, read, cursor === null, past !== null);
+  const { rows, more } = read.data;
+  const asOf = cursor === null ? read.applied : { term: Number(cursor.asOf[0]?.term ?? 0), index: cursor.asOfIndex };
+  const last = rows.at(-1);
+  const nextCursor = more && last !== undefined ? encodeCursor(services, group, question, asOf, last.key) : null;
+  return { ...read, data: { rows, nextCursor } };
+}
+
+/** @throws ServiceError if the state of the cursor is gone or the namespace does not exist */
+function checkListed(namespace: string, read: ReadResult<AnswerOf<'entries'>>, isFirst: boolean, isPast: boolean): void {
+  const { rows, asOfGone, namespaceExists } = read.data;
+  if (asOfGone)
+    throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });
+  // A deleted namespace still has entries at times before its deletion.
+  if (!namespaceExists && isFirst && !(isPast && rows.length > 0))
+    throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
+}

@@ -1,0 +1,63 @@
+/** Routes of namespaces. */
+import * as entries from '../../../lib/contract/schemas/entries.ts';
+import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { deleteNamespace } from './delete-namespace.ts';
+import { getNamespace, listNamespaces } from './list-namespaces.ts';
+import { putNamespace } from './put-namespace.ts';
+import { readAnswer, wroteAnswer } from '../../http/response.ts';
+import { route } from '../../http/route.ts';
+
+const NAMESPACE = '/api/v1/namespaces/:namespace';
+
+export const namespaceRoutes = [
+  route<queries.PrefixQuery>({
+    id: 'listNamespaces',
+    method: 'GET',
+    path: '/api/v1/namespaces',
+    right: 'read',
+    kind: 'read',
+    summary: 'List namespaces',
+    description: 'Those that the caller may read, in name order.',
+    query: queries.PrefixQuery,
+    answers: { 200: { description: 'A page of namespaces', schema: entries.NamespaceList } },
+    handle: async ({ api, call, query }) => readAnswer(await listNamespaces(api.services, call, query)),
+  }),
+  route({
+    id: 'getNamespace',
+    method: 'GET',
+    path: NAMESPACE,
+    right: 'read',
+    kind: 'read',
+    summary: 'Get a namespace',
+    description: 'Returns its description, owner and number of entries.',
+    answers: { 200: { description: 'The namespace', schema: entries.Namespace } },
+    handle: async ({ api, call, params }) => readAnswer(await getNamespace(api.services, call, params)),
+  }),
+  route<Record<string, never>, entries.PutNamespaceRequest>({
+    id: 'putNamespace',
+    method: 'PUT',
+    path: NAMESPACE,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Create or update a namespace',
+    description: 'Omitted fields keep their values.',
+    body: entries.PutNamespaceRequest,
+    answers: { 200: { description: 'Changed', schema: entries.Namespace }, 201: { description: 'Created', schema: entries.Namespace } },
+    handle: async ({ api, write, params, body }) => {
+      const result = await putNamespace(api.services, write(), { namespace: params.namespace, body });
+      return wroteAnswer({ ...result, data: result.data.namespace }, result.data.created ? 201 : 200);
+    },
+  }),
+  route<queries.ConfirmQuery>({
+    id: 'deleteNamespace',
+    method: 'DELETE',
+    path: NAMESPACE,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Delete a namespace',
+    description: 'Deletes its entries too; history and audit are retained. A protected namespace needs `confirm` with its name.',
+    query: queries.ConfirmQuery,
+    answers: { 200: { description: 'Deleted', schema: entries.DeleteNamespaceAnswer } },
+    handle: async ({ api, write, params }) => wroteAnswer(await deleteNamespace(api.services, write(), params)),
+  }),
+];

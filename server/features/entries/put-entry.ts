@@ -1,0 +1,62 @@
+/** Creates or changes one entry, or says what that would do (`dryRun`). */
+import type { DryRunAnswer, PutEntryRequest, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
+import type { Change, Precondition } from '../../state/types.ts';
+import type { ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { dryRunEntries } from './dry-run.ts';
+import { stateToEntry } from '../../services/rows.ts';
+import { writeEntries } from './write-entries.ts';
+
+/** Precondition on the entry, as it was before the write. */
+export type EntryPrecondition = Precondition;
+
+export interface PutEntryInput {
+  readonly namespace: string;
+  readonly key: string;
+  readonly body: PutEntryRequest;
+  readonly precondition: Precondition;
+}
+
+const POINTER = '/value';
+
+export async function putEntry(services: Services, call: WriteCall, input: PutEntryInput): Promise<WriteResult<WriteAnswer>> {
+  const { namespace, key, body, precondition } = input;
+  requireNamespace(call.principal, 'write', namespace);
+  const plain = { op: 'put', key, value: body.value, type: body.type ?? null, description: body.description } as const;
+  const wanted = precondition.ifMatch === undefined && precondition.ifAbsent !== true ? plain : { ...plain, ...precondition };
+  const written = await writeEntries(services, call, namespace, [wanted], { message: body.message ?? '', pointerTo: () => POINTER });
+  const { group, position, replayed, clock, clockIgnored } = written;
+  const data = writeAnswer(group, namespace, written.data.changes, written.data.namespaceCreated);
+  return { data, group, position, replayed, clock, clockIgnored };
+}
+
+/** Answer to a write that leaves one entry behind. */
+export function writeAnswer(group: string, namespace: string, changes: readonly Change[], namespaceCreated: boolean): WriteAnswer {
+  const [change] = changes;
+  if (change === undefined || change.op === 'delete') throw new TypeError('a put was answered without its change');
+  return Object.assign(stateToEntry(group, namespace, change.entry), {
+    created: change.created,
+    previousRevision: change.previousRevision,
+    namespaceCreated,
+  });
+}
+
+/** Validates a put, and writes nothing. */
+export async function dryRunPut(services: Services, call: WriteCall, input: PutEntryInput): Promise<ReadResult<DryRunAnswer>> {
+  const { namespace, key, body, precondition } = input;
+  requireNamespace(call.principal, 'write', namespace);
+  const wanted = { op: 'put', key, value: body.value, type: body.type ?? null, ...precondition } as const;
+  const read = await dryRunEntries(services, call, namespace, [wanted], () => POINTER);
+  const [entry = null] = read.data.entries;
+  const data: DryRunAnswer = {
+    dryRun: true,
+    namespace,
+    key,
+    type: body.type ?? entry?.type ?? 'text',
+    created: entry === null,
+    previousRevision: entry?.revision ?? null,
+    namespaceCreated: read.data.namespaceCreated,
+  };
+  return { ...read, data };
+}

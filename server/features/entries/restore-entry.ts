@@ -1,0 +1,58 @@
+/** Writes the value of an old revision as a new revision. This also brings a deleted key back. */
+import type { RestoreRequest, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
+import type { CommandBody, Precondition } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import type { WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { checkWrite } from '../write-checks.ts';
+import { writeAnswer } from './put-entry.ts';
+import { refusalOf } from '../../services/write/refusals.ts';
+import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+import { ServiceError } from '../../services/errors.ts';
+
+export interface RestoreInput {
+  readonly namespace: string;
+  readonly key: string;
+  readonly body: RestoreRequest;
+  readonly precondition: Precondition;
+}
+
+export async function restoreEntry(services: Services, call: WriteCall, input: RestoreInput): Promise<WriteResult<WriteAnswer>> {
+  const { namespace, key, body, precondition } = input;
+  requireNamespace(call.principal, 'write', namespace);
+  const { revision, message = `Restored from revision ${revision}` } = body;
+  const command = { type: 'restore', namespace, key, revision, message, ...precondition } as const;
+  const deadlineMs = writeDeadline(services, call);
+  if (!services.settings.strictNamespaces) await bringNamespaceBack(services, call, input, command, deadlineMs);
+  const written = await writeCommand(services, call, { namespace, body: command, frees: false }, deadlineMs);
+  const { data } = written;
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [key] });
+  if (data.kind !== 'written') throw new TypeError(`a restore was answered with ${data.kind}`);
+  return { ...written, data: writeAnswer(written.group, namespace, data.changes, data.namespaceCreated) };
+}
+
+/** Creates the namespace again if it was deleted together with the entry, as a put of the value would. */
+async function bringNamespaceBack(
+  services: Services,
+  call: WriteCall,
+  { namespace, key, body: { revision }, precondition }: RestoreInput,
+  restore: CommandBody,
+  deadlineMs: number,
+): Promise<void> {
+  const { reads } = services;
+  // A version precondition cannot hold in a deleted namespace: the restore itself will be refused.
+  if (precondition.ifMatch !== undefined) return;
+  const latest = linearizable(call);
+  if ((await reads.read(namespace, { type: 'namespace', namespace }, latest)).data !== null) return;
+  // The namespace is not created for a revision that cannot be restored.
+  const old = await reads.read(namespace, { type: 'revision', namespace, key, revision }, withRestricted(latest, 'omit'));
+  if (old.data?.purged === true)
+    throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read: old });
+  if (old.data === null || old.data.deleted) return;
+  await checkWrite(services, call, { namespace, body: restore, attempt: 1 });
+  const create = { type: 'put-namespace', namespace, description: null, owner: null } as const;
+  const own: WriteCall = { ...call, write: { ...call.write, idempotencyKey: null } };
+  await writeCommand(services, own, { namespace, body: create, frees: false, right: 'write' }, deadlineMs);
+}

@@ -1,0 +1,265 @@
+/** Routes of entries: single ones, lists, history, restores, batches and search. */
+import * as z from 'zod';
+import * as entries from '../../../lib/contract/schemas/entries.ts';
+import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { deleteEntry } from './delete-entry.ts';
+import { entryHistory } from './entry-history.ts';
+import { type EntryRead, getEntry, getRevision } from './get-entry.ts';
+import { listDeleted } from './list-deleted.ts';
+import { listEntries } from './list-entries.ts';
+import { dryRunPut, putEntry } from './put-entry.ts';
+import { restoreEntry } from './restore-entry.ts';
+import { searchEntries } from './search-entries.ts';
+import { dryRunBatch, writeBatch } from './write-batch.ts';
+import { toEntry } from '../../services/rows.ts';
+import { cachedJsonBody, jsonBody, readAnswer, wroteAnswer } from '../../http/response.ts';
+import type { Answer } from '../../http/response.ts';
+import { BATCH_BODY_BYTES_MAX, entryBodyBytesMax } from '../../http/limits.ts';
+import { VALUE_CONTENT_TYPE, representationOf, wantsJson } from '../../http/negotiation.ts';
+import { entityTag, entryPrecondition, isUnchanged } from '../../http/preconditions.ts';
+import { route } from '../../http/route.ts';
+import type { RouteContext } from '../../http/route.ts';
+
+const ENTRY = '/api/v1/namespaces/:namespace/config/:key';
+const WRITE_HEADERS = {
+  'If-Match': 'Only when the entry is at this version, in double quotes',
+  'If-None-Match': '`*`: only when there is no entry',
+};
+
+const ENTRY_OR_REVISION = z.union([entries.Entry, entries.Revision]);
+const WRITE_OR_DRY_RUN = z.union([entries.WriteAnswer, entries.DryRunAnswer]);
+
+/** The entry in the representation that the caller accepts, or 304 if the caller has it already. */
+function entryAnswer(read: EntryRead, accept: string | undefined, ifNoneMatch: string | undefined): Answer {
+  const entry = read.data;
+  if (entry.restricted === true) return readAnswer({ ...read, data: toEntry(read.group, entry) });
+  const representation = wantsJson(accept) ? 'json' : representationOf(accept, entry.type);
+  if (representation === null)
+    throw new ServiceError(
+      'not-acceptable',
+      'an entry comes as application/json, text/plain, or application/yaml where it is YAML',
+      {},
+      { read },
+    );
+  const etag = entityTag(formatVersion(entry.group ?? read.group, entry.position), representation !== 'json');
+  if (isUnchanged(ifNoneMatch, etag)) return { status: 304, body: { kind: 'none' }, headers: { etag }, read, wrote: null };
+  if (representation === 'json')
+    return {
+      status: 200,
+      body: cachedJsonBody(read, () => toEntry(read.group, entry)),
+      headers: { etag },
+      read,
+      wrote: null,
+    };
+  return {
+    status: 200,
+    body: { kind: 'text', text: entry.value ?? '', contentType: VALUE_CONTENT_TYPE[representation] },
+    headers: { etag },
+    read,
+    wrote: null,
+  };
+}
+
+function answerEntry({ api, call, params, query, request }: RouteContext<queries.GetEntryQuery, null>): Answer | Promise<Answer> {
+  const { accept, 'if-none-match': ifNoneMatch } = request.headers;
+  if (query.revision !== null) return answerRevision(api, call, params, query.revision, accept, ifNoneMatch);
+  const read = getEntry(api.services, call, params);
+  return read instanceof Promise ? read.then((late) => entryAnswer(late, accept, ifNoneMatch)) : entryAnswer(read, accept, ifNoneMatch);
+}
+
+async function answerRevision(
+  api: RouteContext<never, never>['api'],
+  call: RouteContext<never, never>['call'],
+  params: RouteContext<never, never>['params'],
+  revision: number,
+  accept: string | undefined,
+  ifNoneMatch: string | undefined,
+): Promise<Answer> {
+  const read = await getRevision(api.services, call, { namespace: params.namespace, key: params.key, revision });
+  const found = read.data;
+  if (found.restricted === true) return readAnswer(read);
+  const representation = representationOf(accept, found.type);
+  if (representation === null) throw new ServiceError('not-acceptable', 'a revision comes as application/json or text/plain', {}, { read });
+  const etag = entityTag(found.version, representation !== 'json');
+  if (isUnchanged(ifNoneMatch, etag)) return { status: 304, body: { kind: 'none' }, headers: { etag }, read, wrote: null };
+  if (representation === 'json') return { status: 200, body: jsonBody(found), headers: { etag }, read, wrote: null };
+  if (found.value === null)
+    throw new ServiceError('revision-not-found', `revision ${revision} deleted ${params.key}: it has no value`, {}, { read });
+  return {
+    status: 200,
+    body: { kind: 'text', text: found.value, contentType: VALUE_CONTENT_TYPE[representation] },
+    headers: { etag },
+    read,
+    wrote: null,
+  };
+}
+
+export const entryRoutes = [
+  route<queries.ListEntriesQuery>({
+    id: 'listEntries',
+    method: 'GET',
+    path: '/api/v1/namespaces/:namespace/config',
+    right: 'read',
+    kind: 'read',
+    summary: 'List entries',
+    description: 'In key order. `at` reads the namespace at an earlier version or time, as far as history is retained.',
+    query: queries.ListEntriesQuery,
+    answers: { 200: { description: 'A page of entries', schema: entries.EntryList } },
+    handle: async ({ api, call, params, query }) => {
+      const read = await listEntries(api.services, call, { namespace: params.namespace, ...query });
+      const { rows, nextCursor } = read.data;
+      const body = cachedJsonBody(read, (): entries.EntryList => ({ items: rows.map((row) => toEntry(read.group, row)), nextCursor }));
+      return { status: 200, body, headers: null, read, wrote: null };
+    },
+  }),
+  route<queries.PrefixQuery>({
+    id: 'listDeleted',
+    method: 'GET',
+    path: '/api/v1/namespaces/:namespace/deleted',
+    right: 'read',
+    kind: 'read',
+    summary: 'List deleted keys',
+    description: 'Each with the revision that deleted it. Works for a deleted namespace too.',
+    query: queries.PrefixQuery,
+    answers: { 200: { description: 'A page of deletions; one that is empty may still have a next', schema: entries.DeletedList } },
+    handle: async ({ api, call, params, query }) =>
+      readAnswer(await listDeleted(api.services, call, { namespace: params.namespace, ...query })),
+  }),
+  route<queries.GetEntryQuery>({
+    id: 'getEntry',
+    method: 'GET',
+    path: ENTRY,
+    right: 'read',
+    kind: 'read',
+    summary: 'Get one entry',
+    description: '`revision` selects an earlier revision, and `Accept: text/plain` the bare value. Supports HEAD and `If-None-Match`.',
+    query: queries.GetEntryQuery,
+    headers: { 'If-None-Match': '304 when the entry is still at this version', Accept: 'text/plain gives the bare value' },
+    answers: {
+      200: {
+        description: 'The entry; with `revision` that Revision',
+        schema: ENTRY_OR_REVISION,
+        media: ['text/plain', 'application/yaml'],
+      },
+      304: { description: 'The caller already has it' },
+    },
+    handle: answerEntry,
+  }),
+  route<queries.DryRunQuery, entries.PutEntryRequest>({
+    id: 'putEntry',
+    method: 'PUT',
+    path: ENTRY,
+    right: 'write',
+    kind: 'write',
+    summary: 'Create or update an entry',
+    description:
+      'Creates the namespace too, unless `strict-namespaces` is set. Without `type`, an entry keeps its type. `dryRun=true` only validates.',
+    query: queries.DryRunQuery,
+    body: entries.PutEntryRequest,
+    bodyBytesMax: (settings) => entryBodyBytesMax(settings.valueBytesMax),
+    headers: WRITE_HEADERS,
+    answers: {
+      200: { description: 'Changed; with `dryRun` a DryRunAnswer', schema: WRITE_OR_DRY_RUN },
+      201: { description: 'Created', schema: entries.WriteAnswer },
+    },
+    handle: async ({ api, call, write, params, query, body, request }) => {
+      const { namespace, key } = params;
+      const input = { namespace, key, body, precondition: await entryPrecondition(api.services, call, request) };
+      if (query.dryRun) return readAnswer(await dryRunPut(api.services, write(), input));
+      const result = await putEntry(api.services, write(), input);
+      return wroteAnswer(result, result.data.created ? 201 : 200, { etag: entityTag(result.data.version, false) });
+    },
+  }),
+  route({
+    id: 'deleteEntry',
+    method: 'DELETE',
+    path: ENTRY,
+    right: 'write',
+    kind: 'write',
+    summary: 'Delete an entry',
+    description: 'Its history is retained, so it can be restored.',
+    headers: WRITE_HEADERS,
+    answers: { 200: { description: 'Deleted', schema: entries.DeleteEntryAnswer } },
+    handle: async ({ api, call, write, params, request }) => {
+      const { namespace, key } = params;
+      if (request.headers['if-none-match'] !== undefined)
+        throw new ServiceError('invalid-parameter', 'If-None-Match: what does not exist cannot be deleted', {
+          errors: [{ parameter: 'If-None-Match', detail: 'not with DELETE' }],
+        });
+      const precondition = await entryPrecondition(api.services, call, request);
+      return wroteAnswer(await deleteEntry(api.services, write(), { namespace, key, precondition }));
+    },
+  }),
+  route<queries.PageQuery>({
+    id: 'entryHistory',
+    method: 'GET',
+    path: `${ENTRY}/history`,
+    right: 'read',
+    kind: 'read',
+    summary: 'List the revisions of a key',
+    description: 'Newest first, including deletions.',
+    query: queries.PageQuery,
+    answers: { 200: { description: 'A page of revisions', schema: entries.History } },
+    handle: async ({ api, call, params, query }) =>
+      readAnswer(await entryHistory(api.services, call, { namespace: params.namespace, key: params.key, ...query })),
+  }),
+  route<Record<string, never>, entries.RestoreRequest>({
+    id: 'restoreEntry',
+    method: 'POST',
+    path: `${ENTRY}/restore`,
+    right: 'write',
+    kind: 'write',
+    summary: 'Roll back an entry',
+    description: 'Writes the value of an earlier revision as a new one. Restores a deleted key too.',
+    body: entries.RestoreRequest,
+    headers: WRITE_HEADERS,
+    answers: { 200: { description: 'Restored', schema: entries.WriteAnswer } },
+    handle: async ({ api, call, write, params, body, request }) => {
+      const { namespace, key } = params;
+      const precondition = await entryPrecondition(api.services, call, request);
+      const result = await restoreEntry(api.services, write(), { namespace, key, body, precondition });
+      return wroteAnswer(result, 200, { etag: entityTag(result.data.version, false) });
+    },
+  }),
+  route<queries.BatchQuery, entries.BatchRequest>({
+    id: 'writeBatch',
+    method: 'POST',
+    path: '/api/v1/namespaces/:namespace/batch',
+    right: 'write',
+    kind: 'write',
+    summary: 'Write a batch',
+    description: 'Applies all operations atomically, under one version token. `dryRun=true` only validates.',
+    query: queries.BatchQuery,
+    body: entries.BatchRequest,
+    bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
+    answers: {
+      200: {
+        description: 'All changes were made; with `dryRun`, all are valid',
+        schema: z.union([entries.BatchAnswer, entries.BatchDryRun]),
+      },
+    },
+    handle: async ({ api, write, params, query, body }) =>
+      query.dryRun
+        ? readAnswer(await dryRunBatch(api.services, write(), { namespace: params.namespace, body }))
+        : wroteAnswer(await writeBatch(api.services, write(), { namespace: params.namespace, body })),
+  }),
+  route<queries.SearchQuery>({
+    id: 'searchEntries',
+    method: 'GET',
+    path: '/api/v1/configs',
+    right: 'read',
+    kind: 'read',
+    summary: 'Search entries',
+    description: 'Finds text in the keys and values of all readable namespaces.',
+    query: queries.SearchQuery,
+    answers: { 200: { description: 'A page of entries; one that is empty may still have a next', schema: entries.SearchPage } },
+    handle: async ({ api, call, query }) => {
+      const { in: places, ...input } = query;
+      return readAnswer(
+        await searchEntries(api.services, call, { ...input, inKey: places.includes('key'), inValue: places.includes('value') }),
+      );
+    },
+  }),
+];

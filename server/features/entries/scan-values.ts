@@ -1,0 +1,73 @@
+/**
+ * One page of a search in encrypted values, which have no index. The groups are read in short slices, one at a time, so that other reads
+ * get the reader thread in between. Only the group that is furthest behind is read, so a page discards at most one slice of each group.
+ */
+import { must } from '../../../lib/kernel/assert.ts';
+import type { Place } from '../../state/find/candidate-entries.ts';
+import type { AnswerOf, EntryRow } from '../../state/types.ts';
+import type { MergedPage, MergeOrder } from '../../services/lists/merge-pages.ts';
+
+/** A count and not a time, so that the end of a page reveals nothing through timing. */
+const SLICES_PER_PAGE = 64;
+
+export interface Slice {
+  readonly group: string;
+  /** Place after which it begins. */
+  readonly start: Place | null;
+  readonly data: AnswerOf<'search'>;
+}
+
+export interface ScannedPage extends MergedPage<EntryRow, Place> {
+  /** Entries between the start of the page and `next`. */
+  readonly scanned: number;
+}
+
+/** A slice of which the first `taken` rows are in the page. */
+interface Head extends Slice {
+  taken: number;
+}
+
+/** @param first a slice of each group */
+export async function scanValues(
+  first: readonly Slice[],
+  { placeOf, compare, rowsMax, bytesMax = Infinity, bytesOf }: MergeOrder<EntryRow, Place>,
+  readSlice: (group: string, after: Place, rowsMax: number) => Promise<AnswerOf<'search'>>,
+): Promise<ScannedPage> {
+  const heads = new Map(first.map((slice): [string, Head] => [slice.group, { ...slice, taken: 0 }]));
+  const rows: { group: string; row: EntryRow }[] = [];
+  let [scanned, bytes, slices] = [0, 0, 0];
+  while (rows.length < rowsMax) {
+    let least: { head: Head; place: Place } | null = null;
+    for (const head of heads.values()) {
+      const place = head.data.rows[head.taken] ?? head.data.next;
+      if (place !== null && (least === null || compare(place, head.group, least.place, least.head.group) < 0)) least = { head, place };
+    }
+    if (least === null) break;
+    const { head, place } = least;
+    const { group } = head;
+    const row = head.data.rows[head.taken];
+    if (row === undefined) {
+      if (slices++ === SLICES_PER_PAGE) break;
+      scanned += scannedIn(head);
+      heads.set(group, { group, start: place, data: await readSlice(group, place, rowsMax - rows.length), taken: 0 });
+    } else {
+      bytes += bytesOf?.(row) ?? 0;
+      if (bytes > bytesMax && rows.length > 0) break;
+      rows.push({ group, row });
+      head.taken += 1;
+    }
+  }
+  const next = new Map<string, Place | null>();
+  for (const head of heads.values()) {
+    const { group, start, data, taken } = head;
+    scanned += scannedIn(head);
+    if (taken < data.rows.length) next.set(group, taken === 0 ? start : placeOf(must(data.rows[taken - 1], 'a row was taken')));
+    else if (data.next !== null) next.set(group, data.next);
+  }
+  return { rows, next, scanned };
+}
+
+/** Entries of a slice that the next page will not read again. */
+function scannedIn({ data: { rows, scanned }, taken }: Head): number {
+  return (taken === rows.length ? scanned?.all : scanned?.upToRow[taken - 1]) ?? 0;
+}

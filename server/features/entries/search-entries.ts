@@ -1,0 +1,136 @@
+/** Searches keys and values in all namespaces that the caller may read. */
+import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
+import type { AnswerOf, EntryRow, Query } from '../../state/types.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ClientGone, ServiceError } from '../../services/errors.ts';
+import { type FanOutResult, factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { fanOutPage } from '../../services/lists/fan-out-page.ts';
+import { decodeGroupCursor, encodeGroupCursor, reachingGroups, sameOwners } from '../../services/lists/group-cursor.ts';
+import { requireRight } from '../../services/guards.ts';
+import { PAGE_BYTES_MAX } from './list-entries.ts';
+import { toEntry } from '../../services/rows.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+import type { MergedPage, MergeOrder } from '../../services/lists/merge-pages.ts';
+import { scanValues } from './scan-values.ts';
+
+/** The cursor of a search in encrypted values ends with its progress. */
+const PROGRESS = /\.(\d{1,15})\.(\d{1,15})$/;
+const NAMESPACES_PER_READ = 200;
+
+export interface SearchInput {
+  /** Text that a key has to begin with. */
+  readonly prefix: string;
+  readonly search: string;
+  readonly inKey: boolean;
+  readonly inValue: boolean;
+  readonly values: boolean;
+  readonly limit: number;
+  readonly cursor: string | null;
+}
+
+interface Place {
+  readonly namespace: string;
+  readonly key: string;
+}
+
+function isPlace(value: unknown): value is Place {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'namespace' in value &&
+    typeof value.namespace === 'string' &&
+    'key' in value &&
+    typeof value.key === 'string'
+  );
+}
+
+/** Compares names by their UTF-8 bytes, the order in which SQLite keeps them. */
+function comparePlaces(a: Place, _groupOfA: string, b: Place): number {
+  if (a.namespace !== b.namespace) return a.namespace < b.namespace ? -1 : 1;
+  return Buffer.compare(Buffer.from(a.key), Buffer.from(b.key));
+}
+
+export async function searchEntries(services: Services, call: Call, input: SearchInput): Promise<ReadResult<SearchPage>> {
+  requireRight(call.principal, 'read');
+  const { prefix, search, inKey, inValue, values, limit } = input;
+  const { scope } = call.principal;
+  const question = ['configs', prefix, search, inKey, inValue, values, scope];
+  const cursor = input.cursor === null ? null : decodeGroupCursor(services, question, input.cursor.replace(PROGRESS, ''), isPlace);
+  // Without a search text this lists all entries, as exports do, and they must not take a missing value for an empty one.
+  const reader = values && search === '' ? call : withRestricted(call, 'omit');
+  const groups = cursor?.places.size ?? services.map.groups.length;
+  const query = { type: 'search', prefix, scope, search, inKey, inValue, bytesMax: PAGE_BYTES_MAX } as const;
+  const startOf = (group: string): Place | null => cursor?.places.get(group)?.at ?? null;
+  const order: MergeOrder<EntryRow, Place> = {
+    placeOf: ({ namespace, key }) => ({ namespace, key }),
+    compare: comparePlaces,
+    rowsMax: limit,
+    bytesMax: PAGE_BYTES_MAX,
+    bytesOf: ({ key, value = '' }) => key.length + value.length,
+  };
+  const { parts, page } = await fanOutPage<'search', EntryRow, Place>(services, reachingGroups(reader, cursor), {
+    groups,
+    queryOf: (group, rowsMax) => {
+      const place = cursor?.places.get(group);
+      if (cursor !== null && place === undefined) return null;
+      return { ...query, groups, after: startOf(group), asOf: place?.asOf ?? null, rowsMax };
+    },
+    pageOf: ({ group, data: { rows, next } }) => ({ group, rows, start: startOf(group), next }),
+    order,
+  });
+  sameOwners(cursor, parts);
+  const read = factsOf(parts);
+  const expired = (): ServiceError =>
+    new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });
+  if (parts.some(({ data }) => data.asOfGone)) throw expired();
+  const listOf = ({ rows, next }: MergedPage<EntryRow, Place>): SearchPage => ({
+    items: rows.map(({ group, row }) => toEntry(group, values ? row : { ...row, value: undefined })),
+    nextCursor: encodeGroupCursor(services, question, cursor, parts, next),
+  });
+  const first = listOf(page);
+  if (parts.every(({ data }) => data.scanned === undefined)) return { ...read, data: first };
+
+  // Further slices are read like further pages: as of the first states, which have already met the caller's consistency.
+  const pinned = first.nextCursor === null ? null : decodeGroupCursor(services, question, first.nextCursor, isPlace);
+  const later = reachingGroups({ ...reader, consistency: { ...reader.consistency, mode: 'eventual' } }, pinned);
+  const slices = parts.map(({ group, data }) => ({ group, data, start: startOf(group) }));
+  const scan = await scanValues(slices, order, async (group, after, rowsMax) => {
+    const asOf = pinned?.places.get(group)?.asOf ?? null;
+    const [slice] = await readGroup<'search'>(services, later, group, { ...query, after, asOf, rowsMax });
+    if (slice === undefined || slice.data.asOfGone) throw expired();
+    sameOwners(pinned, [slice]);
+    return slice.data;
+  });
+  const { items, nextCursor } = listOf(scan);
+  const [, scannedBefore = 0, counted] = PROGRESS.exec(input.cursor ?? '') ?? [];
+  const scanned = Number(scannedBefore) + scan.scanned;
+  const total = nextCursor === null ? scanned : Math.max(scanned, Number(counted ?? (await countEntries(services, later))));
+  return { ...read, data: { items, nextCursor: nextCursor && `${nextCursor}.${scanned}.${total}`, progress: { scanned, total } } };
+}
+
+/** Reads one group, unless the client has gone away. The result is empty if the group was removed. */
+async function readGroup<N extends 'search' | 'namespaces'>(
+  services: Services,
+  call: Call,
+  group: string,
+  query: Query<N>,
+): Promise<FanOutResult<N>> {
+  if (call.gone().aborted) throw new ClientGone();
+  return fanOut(services, call, (each) => (each === group ? query : null), { settled: false });
+}
+
+/** Counts the entries in the caller's scope, as the list of namespaces shows them. */
+async function countEntries(services: Services, call: Call): Promise<number> {
+  const query = { type: 'namespaces', prefix: '', scope: call.principal.scope, rowsMax: NAMESPACES_PER_READ } as const;
+  let total = 0;
+  for (const group of services.map.groups) {
+    let page: AnswerOf<'namespaces'> | undefined;
+    do {
+      const after = page?.rows.at(-1)?.namespace ?? null;
+      page = (await readGroup<'namespaces'>(services, call, group, { ...query, after }))[0]?.data;
+      for (const { entries } of page?.rows ?? []) total += entries;
+    } while (page?.more === true);
+  }
+  return total;
+}

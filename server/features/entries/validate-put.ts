@@ -1,0 +1,94 @@
+/** Judges values before they are proposed: applying a command never parses a value. */
+import type { EntryType } from '../../../lib/contract/model.ts';
+import type { Precondition, PutOperation } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import type { WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import type { ValueFault } from '../../../lib/values/fault.ts';
+
+/** A put as the caller asks for it. Its value has not been judged yet. */
+export interface PutInput extends Precondition {
+  readonly key: string;
+  readonly value: string;
+  readonly type: EntryType | null;
+  readonly description?: string | undefined;
+}
+
+/** JSON Pointer to the value in the request body. */
+export type ValuePointer = string;
+
+/**
+ * Judges a put. A put without a type is judged for the type that the entry has on this replica. If the entry has another type when the
+ * command is applied, the state machine refuses it and the put is judged again.
+ *
+ * @param mayGuess whether the type may be guessed without reading the entry; only for puts that are proposed, where a wrong guess is found
+ * out
+ * @throws ServiceError `value-too-large` or `invalid-value`
+ */
+export async function validatePut(
+  services: Services,
+  call: WriteCall,
+  namespace: string,
+  wanted: PutInput,
+  pointer: ValuePointer,
+  mayGuess: boolean,
+): Promise<PutOperation> {
+  checkSize(services, wanted, pointer);
+  const { key, type, value } = wanted;
+  const put = (validFor: readonly EntryType[]): PutOperation => {
+    const { ifMatch, ifAbsent, description } = wanted;
+    if (ifMatch === undefined && ifAbsent === undefined && description === undefined) return { op: 'put', key, value, type, validFor };
+    return { op: 'put', ...wanted, validFor };
+  };
+  if (type !== null) {
+    await checkValue(services, type, value, key, pointer);
+    return put([type]);
+  }
+  const known = mayGuess && services.types.isText(namespace) ? 'text' : knownType(services, namespace, key);
+  const fault = await services.values.judge(known, value);
+  if (fault === null) return put(known === 'text' ? ['text'] : ['text', known]);
+  // This replica may be behind, so the value is refused only for the type that a linearizable read returns.
+  const { data } = await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call));
+  const current = data ?? 'text';
+  if (current === known) throw invalidValue(known, fault, key, pointer);
+  await checkValue(services, current, value, key, pointer);
+  return put(current === 'text' ? ['text'] : ['text', current]);
+}
+
+/** Judges a put for one more type, which the state machine has found the entry to have. */
+export async function revalidatePut(services: Services, put: PutOperation, type: EntryType, pointer: ValuePointer): Promise<PutOperation> {
+  await checkValue(services, type, put.value, put.key, pointer);
+  return { ...put, validFor: [...put.validFor, type] };
+}
+
+function knownType({ reads, types }: Services, namespace: string, key: string): EntryType {
+  const type = reads.peek(namespace, { type: 'entryType', namespace, key })?.data ?? 'text';
+  types.met(namespace, type);
+  return type;
+}
+
+function checkSize(services: Services, { key, value }: PutInput, pointer: ValuePointer): void {
+  const { valueBytesMax } = services.settings;
+  if (value.length * 3 <= valueBytesMax) return;
+  const bytes = Buffer.byteLength(value);
+  if (bytes <= valueBytesMax) return;
+  throw new ServiceError('value-too-large', `the value of ${key} has ${bytes} bytes: at most ${valueBytesMax} are kept`, {
+    errors: [{ pointer, detail: `at most ${valueBytesMax} bytes` }],
+  });
+}
+
+export async function checkValue(services: Services, type: EntryType, value: string, key: string, pointer: ValuePointer): Promise<void> {
+  const fault = await services.values.judge(type, value);
+  if (fault !== null) throw invalidValue(type, fault, key, pointer);
+}
+
+function invalidValue(type: EntryType, fault: ValueFault, key: string, pointer: ValuePointer): ServiceError {
+  return new ServiceError(
+    'invalid-value',
+    `the value of ${key} is not valid ${type}: line ${fault.line}, column ${fault.column}: ${fault.detail}`,
+    {
+      errors: [{ pointer, detail: fault.detail, line: fault.line, column: fault.column, offset: fault.offset }],
+    },
+  );
+}

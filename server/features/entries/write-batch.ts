@@ -1,0 +1,97 @@
+/** Writes several entries of one namespace in one command: all of them or none. */
+import { BATCH_BYTES_MAX } from '../../../lib/contract/schemas/common.ts';
+import type { BatchAnswer, BatchChange, BatchDryRun, BatchOperation, BatchRequest } from '../../../lib/contract/schemas/entries.ts';
+import type { ProblemDetailError } from '../../../lib/contract/schemas/problem.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import type { Change, Precondition } from '../../state/types.ts';
+import type { ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { versionPosition } from '../../services/routing/version-position.ts';
+import { dryRunEntries } from './dry-run.ts';
+import { writeEntries } from './write-entries.ts';
+import type { OperationInput } from './write-entries.ts';
+
+interface BatchInput {
+  readonly namespace: string;
+  readonly body: BatchRequest;
+}
+
+const pointerTo = (at: number): string => `/operations/${at}/value`;
+
+async function wantedOf(services: Services, call: WriteCall, { namespace, body }: BatchInput): Promise<readonly OperationInput[]> {
+  requireNamespace(call.principal, 'write', namespace);
+  checkKeys(body.operations);
+  checkBytes(body.operations);
+  const wanted: OperationInput[] = [];
+  for (const [at, operation] of body.operations.entries()) wanted.push(await toWanted(services, call, operation, at));
+  return wanted;
+}
+
+/** Validates a batch, and writes nothing. */
+export async function dryRunBatch(services: Services, call: WriteCall, input: BatchInput): Promise<ReadResult<BatchDryRun>> {
+  const { namespace } = input;
+  const read = await dryRunEntries(services, call, namespace, await wantedOf(services, call, input), pointerTo);
+  return { ...read, data: { dryRun: true, namespace, namespaceCreated: read.data.namespaceCreated } };
+}
+
+export async function writeBatch(services: Services, call: WriteCall, input: BatchInput): Promise<WriteResult<BatchAnswer>> {
+  const { namespace, body } = input;
+  const wanted = await wantedOf(services, call, input);
+  const written = await writeEntries(services, call, namespace, wanted, { message: body.message ?? '', pointerTo });
+  const { changes, namespaceCreated } = written.data;
+  const version = formatVersion(written.group, written.position);
+  return { ...written, data: { version, namespace, namespaceCreated, changes: changes.map(toBatchChange) } };
+}
+
+export function checkKeys(operations: readonly { readonly key: string }[]): void {
+  const first = new Map<string, number>();
+  const errors: ProblemDetailError[] = [];
+  for (const [at, { key }] of operations.entries()) {
+    const before = first.get(key);
+    if (before === undefined) first.set(key, at);
+    else errors.push({ pointer: `/operations/${at}/key`, detail: `operation ${before} has the same key` });
+  }
+  if (errors.length > 0)
+    throw new ServiceError('duplicate-key', 'a key may occur only once in a batch, because all of it happens at once', { errors });
+}
+
+export function checkBytes(operations: readonly { readonly key: string; readonly value?: string }[]): void {
+  let bytes = 0;
+  for (const { key, value = '' } of operations) bytes += Buffer.byteLength(key) + Buffer.byteLength(value);
+  if (bytes > BATCH_BYTES_MAX)
+    throw new ServiceError(
+      'body-too-large',
+      `keys and values of this batch have ${bytes} bytes: at most ${BATCH_BYTES_MAX} go into one batch`,
+    );
+}
+
+async function toWanted(services: Services, call: WriteCall, operation: BatchOperation, at: number): Promise<OperationInput> {
+  const { op, key, ifMatch } = operation;
+  const condition: Precondition =
+    ifMatch === undefined ? {} : { ifMatch: await versionPosition(services, call, ifMatch, { pointer: `/operations/${at}/ifMatch` }) };
+  if (op === 'delete') return { op, key, ...condition };
+  if (op === 'describe') return { op, key, description: operation.description, ...condition };
+  const { value, type, description, ifNoneMatch } = operation;
+  if (ifMatch !== undefined && ifNoneMatch !== undefined) {
+    throw new ServiceError('invalid-body', `operation ${at} asks for a version and for no entry at the same time`, {
+      errors: [{ pointer: `/operations/${at}/ifNoneMatch`, detail: 'ifMatch and ifNoneMatch cannot be used together' }],
+    });
+  }
+  return { op, key, value, type: type ?? null, description, ...condition, ...(ifNoneMatch === undefined ? {} : { ifAbsent: true }) };
+}
+
+function toBatchChange(change: Change): BatchChange {
+  if (change.op === 'delete')
+    return {
+      op: 'delete',
+      key: change.key,
+      type: null,
+      created: false,
+      revision: change.revision,
+      previousRevision: change.previousRevision,
+    };
+  const { entry, created, previousRevision } = change;
+  return { op: change.op, key: entry.key, type: entry.type, created, revision: entry.revision, previousRevision };
+}

@@ -1,0 +1,92 @@
+/** Writes entries of one namespace in one command. */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type {
+  Change,
+  CheckOperation,
+  CommandBody,
+  DeleteOperation,
+  DescribeOperation,
+  Operation,
+  PutOperation,
+} from '../../state/types.ts';
+import type { WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { revalidatePut, validatePut } from './validate-put.ts';
+import type { PutInput } from './validate-put.ts';
+import { refusalOf } from '../../services/write/refusals.ts';
+import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
+import { requireLevelAt } from '../../services/rules/documents.ts';
+
+export interface DeleteInput extends Omit<DeleteOperation, 'op'> {
+  readonly op: 'delete';
+}
+
+export type OperationInput = ({ readonly op: 'put' } & PutInput) | DeleteInput | CheckOperation | DescribeOperation;
+
+export interface EntriesWritten {
+  readonly changes: readonly Change[];
+  readonly namespaceCreated: boolean;
+}
+
+/** Most attempts at a command whose puts have to be judged again because the type of an entry has changed. */
+const ATTEMPTS_MAX = 4;
+
+/**
+ * Writes all entries or none.
+ *
+ * @param pointerTo returns the JSON Pointer to the value of an operation, by its number
+ */
+export async function writeEntries(
+  services: Services,
+  call: WriteCall,
+  namespace: string,
+  wanted: readonly OperationInput[],
+  options: { readonly message: string; readonly pointerTo: (operation: number) => string },
+): Promise<WriteResult<EntriesWritten>> {
+  const deadlineMs = writeDeadline(services, call);
+  const { message, pointerTo } = options;
+  const operations = await validateOperations(services, call, namespace, wanted, pointerTo, true);
+  const frees = operations.every(({ op }) => op === 'delete' || op === 'check');
+  const subject = { namespace, keys: operations.map((operation) => operation.key) };
+  for (let attempt = 1; ; attempt += 1) {
+    const body = writeBody(services, namespace, operations, message);
+    const written = await writeCommand(services, call, { namespace, body, frees, pointerTo }, deadlineMs);
+    const { data } = written;
+    if (data.kind === 'written') {
+      const { group, position, replayed, clock, clockIgnored } = written;
+      return { data, group, position, replayed, clock, clockIgnored };
+    }
+    if (data.kind !== 'refused') throw new TypeError(`a write was answered with ${data.kind}`);
+    if (data.code !== 'type-changed' || attempt === ATTEMPTS_MAX) throw await refusalOf(services, call, written, data, subject);
+    services.types.met(namespace, data.type);
+    const put = operations[data.operation] as PutOperation;
+    operations[data.operation] = await revalidatePut(services, put, data.type, pointerTo(data.operation));
+  }
+}
+
+/** Validates the size and the type of each put. `validatePut` explains `mayGuess`. */
+export async function validateOperations(
+  services: Services,
+  call: WriteCall,
+  namespace: string,
+  wanted: readonly OperationInput[],
+  pointerTo: (operation: number) => string,
+  mayGuess: boolean,
+): Promise<Operation[]> {
+  if (wanted.some((one) => 'description' in one && one.description !== undefined))
+    await requireLevelAt(services, call, namespace, REVIEW_LEVEL);
+  const operations: Operation[] = [];
+  for (const [at, operation] of wanted.entries())
+    operations.push(operation.op === 'put' ? await validatePut(services, call, namespace, operation, pointerTo(at), mayGuess) : operation);
+  return operations;
+}
+
+export function writeBody(
+  { settings }: Services,
+  namespace: string,
+  operations: readonly Operation[],
+  message: string,
+): Extract<CommandBody, { type: 'write' }> {
+  const createNamespace = !settings.strictNamespaces && operations.some(({ op }) => op === 'put');
+  return { type: 'write', namespace, operations: [...operations], message, createNamespace };
+}

@@ -1,0 +1,192 @@
+/** Invites, lists, changes, resets and removes users. For cluster administrators. */
+import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { AccessRule } from '../../../lib/contract/schemas/people.ts';
+import type {
+  ChangedUser,
+  Invitation,
+  InviteUserRequest,
+  LocalUser,
+  LocalUserList,
+  RemovedUser,
+  ResetUserRequest,
+} from '../../../lib/contract/schemas/users.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import { namedUsers } from '../../auth/access-rules.ts';
+import { hashSecret, mintSecret } from '../../auth/secret.ts';
+import type { LocalUserRow, UserCommandBody } from '../../state/users/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import { requireMayGrant, requireMayIssue, requireScopeLevel } from './issuing.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { refusalOf } from '../../services/write/refusals.ts';
+import { type Written, writeCommand } from '../../services/write/write-command.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import { checkRuleUnused } from '../change-requests/review-policy.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError, asServiceError } from '../../services/errors.ts';
+import { requireCluster } from '../../services/guards.ts';
+import { copyOf, listAccessRules, putAccessRule } from './access-rules.ts';
+import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
+import { listOwnedResources } from './owned-resources.ts';
+import { grantsOfUser, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
+
+function describeUser(services: Services, row: LocalUserRow): LocalUser {
+  const { person: id, username, name } = row;
+  const [groups, grants] = [JSON.parse(row.groups) as string[], grantsOfUser(services, row).map(copyOf)];
+  return { id, username, name, groups, state: stateOf(row, services.sources.nowMs()), grants };
+}
+
+async function findUser(services: Services, call: Call, username: string): Promise<LocalUser> {
+  const { data } = await services.reads.ofCluster({ type: 'localUser', person: localUserId(username) }, linearizable(call));
+  if (data === null) throw new ServiceError('person-not-found', `there is no local user ${username}`);
+  return describeUser(services, data);
+}
+
+/** Reads details for the response to a write that has succeeded, which a failure of this read must not hide. */
+async function ifReadable<T>(read: Promise<T>): Promise<T | undefined> {
+  return read.catch((error: unknown) => {
+    if (asServiceError(error) === null) throw error;
+    return undefined;
+  });
+}
+
+export async function listUsers(services: Services, call: Call): Promise<ReadResult<LocalUserList>> {
+  requireCluster(call.principal);
+  const read = await services.reads.ofCluster({ type: 'localUsers' }, call, 'scan');
+  const items = read.data.toSorted((a, b) => (a.username < b.username ? -1 : 1)).map((row) => describeUser(services, row));
+  return { ...read, data: { items, enabled: services.accessRules.localUsers } };
+}
+
+/** @param withdraws whether the command begins a new epoch of the rules, which every group has to learn */
+async function write(services: Services, call: WriteCall, body: UserCommandBody, withdraws: boolean): Promise<Written> {
+  await requireDocuments(services, call, REVIEW_LEVEL);
+  const written = await writeCommand(services, call, { namespace: null, body, frees: withdraws });
+  if (written.data.kind === 'refused') throw await refusalOf(services, call, written, written.data, { namespace: '', keys: [] });
+  if (withdraws) await propagateEpoch(services, call, written.position.index, written.deadlineMs);
+  return written;
+}
+
+async function wasRemoved({ engine, reads }: Services, call: Call, person: string): Promise<boolean> {
+  const { data } = await reads.ofCluster({ type: 'person', id: person }, linearizable(call));
+  return data !== null && engine.read(CLUSTER_GROUP, { type: 'localUser', person }).data === null;
+}
+
+/** Issues an invitation: for a new user, or with `reset` in place of a user's password. */
+export async function issueInvitation(
+  services: Services,
+  call: WriteCall,
+  {
+    username,
+    name,
+    groups,
+    reset,
+    origin,
+  }: ResetUserRequest & { readonly username: string; readonly reset: boolean; readonly origin: string },
+): Promise<WriteResult<Invitation>> {
+  requireCluster(call.principal);
+  requireLocalUsers(services);
+  requireMayIssue(services, call.principal, null);
+  const [person, token] = [localUserId(username), mintSecret(services.sources.randomBytes, '')];
+  // Below this level no removal is stored, so a new user would inherit from a removed one.
+  if (!reset && (await wasRemoved(services, call, person))) await requireDocuments(services, call, IDENTITY_LEVEL);
+  const fields = { person, username, name: name ?? null, groups: groups ?? null, tokenHash: hashSecret(token), reset };
+  const written = await write(services, call, { type: 'invite-user', ...fields }, reset);
+  // The token is in the fragment, which reaches no server log.
+  const url = written.replayed ? null : `${origin}/sign-in/invitation#user=${username}&token=${token}`;
+  return { ...written, data: { id: person, username, url, version: formatVersion(CLUSTER_GROUP, written.position) } };
+}
+
+/** Changes the display name or the groups of a user, whose password, sessions and tokens stay. */
+export async function updateUser(
+  services: Services,
+  call: WriteCall,
+  username: string,
+  { name, groups }: ResetUserRequest,
+): Promise<WriteResult<ChangedUser>> {
+  requireCluster(call.principal);
+  await requireDocuments(services, call, IDENTITY_LEVEL);
+  const before = await findUser(services, call, username);
+  const joined = groups?.find((group) => !before.groups.includes(group));
+  if (joined !== undefined) requireMayGrant(services, call.principal, `${username} joins the group ${joined}`);
+  const written = await write(services, call, { type: 'update-user', person: before.id, name: name ?? null, groups: groups ?? null }, true);
+  const user = { ...before, name: name ?? before.name, groups: groups ?? before.groups };
+  const grants = grantsOfUser(services, { username, groups: JSON.stringify(user.groups) }).map(copyOf);
+  return { ...written, data: { ...user, grants, version: formatVersion(CLUSTER_GROUP, written.position) } };
+}
+
+/** Makes the pending invitation of a user expire. The account stays. */
+export async function revokeInvitation(services: Services, call: WriteCall, username: string): Promise<WriteResult<ChangedUser>> {
+  requireCluster(call.principal);
+  await requireDocuments(services, call, IDENTITY_LEVEL);
+  const user = await findUser(services, call, username);
+  if (user.state === 'active')
+    throw new ServiceError('version-conflict', `${username} has already accepted the invitation: reset or remove the user`);
+  const written = await write(services, call, { type: 'revoke-invitation', person: user.id }, false);
+  return { ...written, data: { ...user, state: 'invitation-expired', version: formatVersion(CLUSTER_GROUP, written.position) } };
+}
+
+/** Writes the rule of a user. As the second command of a request, it needs its own idempotency scope. */
+async function putOwnRule(services: Services, call: WriteCall, name: string, body: AccessRule | null): ReturnType<typeof putAccessRule> {
+  const second = { ...call, write: { ...call.write, resource: `${call.write.resource} rule` } };
+  return putAccessRule(services, second, { name, body, expected: null, confirmed: true });
+}
+
+export async function inviteUser(
+  services: Services,
+  call: WriteCall,
+  body: InviteUserRequest,
+  origin: string,
+): Promise<WriteResult<Invitation>> {
+  const { username, role, namespaces, reveal } = body;
+  requireCluster(call.principal);
+  await requireScopeLevel(services, call, namespaces, reveal);
+  const name = `user-${username}`;
+  const taken =
+    role === undefined ? undefined : (await listAccessRules(services, linearizable(call))).data.items.find((one) => one.name === name);
+  if (taken !== undefined && !namedUsers(taken.rule).includes(username))
+    throw new ServiceError(
+      'version-conflict',
+      `the access rule ${name} exists for somebody else: invite without a role, and add a rule yourself`,
+    );
+  // Saving this rule again would make the new user an approver in place of the removed one.
+  if (taken?.removedUser !== undefined) checkRuleUnused(services, name);
+  const invited = await issueInvitation(services, call, { ...body, reset: false, origin });
+  const grants = (): Invitation['grants'] => grantsOfUser(services, { username, groups: JSON.stringify(body.groups ?? []) }).map(copyOf);
+  if (role === undefined) return { ...invited, data: { ...invited.data, grants: grants() } };
+  try {
+    const ruled = await putOwnRule(services, call, name, {
+      issuer: LOCAL_ISSUER,
+      when: [{ claim: 'sub', is: username }],
+      role,
+      namespaces,
+      reveal,
+    });
+    await ifReadable(services.reads.ofCluster({ type: 'guard' }, linearizable(call)));
+    return { ...ruled, data: { ...invited.data, grants: grants(), version: ruled.data.version } };
+  } catch (cause) {
+    if (!(cause instanceof ServiceError)) throw cause;
+    const detail = `${username} was created, but saving the access rule failed (${cause.message}): remove the user and invite again`;
+    throw new ServiceError(cause.code, detail, cause.extras, { cause });
+  }
+}
+
+/** Removes the access of an SSO user, or a local user together with the rule that the invitation created. */
+export async function removeUser(services: Services, call: WriteCall, id: string): Promise<WriteResult<RemovedUser>> {
+  requireCluster(call.principal);
+  if (id === call.principal.keyId) throw new ServiceError('forbidden', 'you cannot remove yourself: ask another administrator');
+  let last: WriteResult<unknown> = await write(services, call, { type: 'remove-user', person: id }, true);
+  const remainingRules: string[] = [];
+  for (const document of (await listAccessRules(services, linearizable(call))).data.items) {
+    const username = namedUsers(document.rule).find((name) => localUserId(name) === id);
+    if (username === undefined) continue;
+    // The removal stands even if the rule cannot be deleted, for example because a policy names it.
+    const deleted =
+      document.name === `user-${username}` && !last.replayed
+        ? await putOwnRule(services, call, document.name, null).catch(() => null)
+        : null;
+    if (deleted === null) remainingRules.push(document.name);
+    else last = deleted;
+  }
+  const leftovers = (await ifReadable(listOwnedResources(services, call, id)))?.data;
+  return { ...last, data: { id, version: formatVersion(CLUSTER_GROUP, last.position), remainingRules, leftovers } };
+}

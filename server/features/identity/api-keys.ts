@@ -1,0 +1,132 @@
+/** Lists, creates and revokes API keys. Only administrators of the whole cluster may do so. */
+import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { ApiKeyList, CreateKeyAnswer, CreateKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret } from '../../auth/secret.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { decodeCursor, encodeCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireCluster } from '../../services/guards.ts';
+import { refusalOf } from '../../services/write/refusals.ts';
+import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
+import { propagateEpoch } from '../../services/rules/documents.ts';
+import type { ApiKey } from '../../../lib/contract/model.ts';
+import type { Claims } from '../../auth/access-rules.ts';
+import { limitedTo, summaryOf, revealField } from '../../auth/principal.ts';
+import type { ApiKeyRow } from '../../state/types.ts';
+import { requireMayIssue, requireScopeLevel } from './issuing.ts';
+
+const GROUP = CLUSTER_GROUP;
+const NOTHING = { namespace: '', keys: [] };
+
+/** A key as the API shows it: without its hash, and for a personal access token with its owner and effective permissions. */
+export function describeKey({ engine, accessRules }: Services, { secretHash: _secretHash, person, ...key }: ApiKeyRow): ApiKey {
+  if (person === null) return isBackupOnly(key) ? { ...key, backupOnly: true } : key;
+  const user = engine.read(GROUP, { type: 'person', id: person }).data;
+  const grants = user === null ? [] : limitedTo(accessRules.grants(user.issuer, JSON.parse(user.claims) as Claims), key);
+  return {
+    ...key,
+    ...summaryOf(grants),
+    reveal: grants.some(({ reveal }) => reveal === true) || undefined,
+    grants,
+    owner: { id: person, name: user?.name ?? key.createdBy },
+  };
+}
+
+export async function listKeys(
+  services: Services,
+  call: Call,
+  input: { readonly limit: number; readonly cursor: string | null },
+): Promise<ReadResult<ApiKeyList>> {
+  requireCluster(call.principal);
+  const { engine, reads } = services;
+  const question = ['keys'];
+  const cursor = input.cursor === null ? null : decodeCursor(engine, question, input.cursor, isText);
+  const read = await reads.ofCluster(
+    { type: 'keys', rowsMax: input.limit, after: cursor?.position ?? null },
+    reachingCursor(call, cursor),
+    'scan',
+  );
+  const { rows, more } = read.data;
+  const last = rows.at(-1);
+  const nextCursor = more && last !== undefined ? encodeCursor(services, GROUP, question, read.applied, last.id) : null;
+  return { ...read, data: { items: rows.map((row) => describeKey(services, row)), nextCursor } };
+}
+
+export async function createKey(
+  services: Services,
+  call: WriteCall,
+  { body }: { readonly body: CreateKeyRequest },
+): Promise<WriteResult<CreateKeyAnswer>> {
+  requireCluster(call.principal);
+  requireMayIssue(services, call.principal, typeof body.expiresAt === 'string' ? Date.parse(body.expiresAt) : null);
+  if (body.backupOnly !== true) return makeKey(services, call, body);
+  if (body.role !== 'viewer' || Array.isArray(body.scope) || body.reveal === true) {
+    const detail = 'a backup-only key has the role viewer and no scope or reveal permission: a backup contains all namespaces';
+    throw new ServiceError('invalid-body', detail, { errors: [{ pointer: '/backupOnly', detail }] });
+  }
+  return makeKey(services, call, { ...body, scope: [] });
+}
+
+/**
+ * Creates an API key.
+ *
+ * @param person id of the person that the key acts as; absent if it stands for itself
+ */
+export async function makeKey(
+  services: Services,
+  call: WriteCall,
+  body: CreateKeyRequest,
+  person?: string,
+): Promise<WriteResult<CreateKeyAnswer>> {
+  const { sources } = services;
+  const expiresAtMs = typeof body.expiresAt === 'string' ? Date.parse(body.expiresAt) : null;
+  if (expiresAtMs !== null && expiresAtMs <= sources.nowMs()) {
+    throw new ServiceError('invalid-body', 'the key would have expired already', {
+      errors: [{ pointer: '/expiresAt', detail: 'it must lie in the future' }],
+    });
+  }
+  await requireScopeLevel(services, call, body.scope, body.reveal);
+  const secret = mintSecret(sources.randomBytes, body.backupOnly === true ? BACKUP_SECRET_PREFIX : undefined);
+  const id = mintKeyId(sources.randomBytes);
+  const command = {
+    type: 'create-key',
+    id,
+    name: body.name,
+    role: body.role,
+    scope: body.scope ?? null,
+    expiresAtMs,
+    secretHash: hashSecret(secret),
+    ...revealField(body.reveal),
+    ...(person === undefined ? {} : { person }),
+  } as const;
+  const written = await writeCommand(services, call, { namespace: null, body: command, frees: false });
+  const { data } = written;
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NOTHING);
+  if (data.kind !== 'key') throw new TypeError(`a new key was answered with ${data.kind}`);
+  const key = describeKey(services, { ...data.key, secretHash: command.secretHash, person: person ?? null });
+  // Answers kept for replays hold no secret, so a replayed request cannot show it again.
+  return { ...written, data: { ...key, version: formatVersion(GROUP, written.position), secret: written.replayed ? null : secret } };
+}
+
+export async function revokeKey(
+  services: Services,
+  call: WriteCall,
+  { id }: { readonly id: string },
+): Promise<WriteResult<RevokeKeyAnswer>> {
+  requireCluster(call.principal);
+  return revokeAndPropagate(services, call, id);
+}
+
+/** Revokes an API key. Returns once no group accepts writes by it any more, or at the deadline. */
+export async function revokeAndPropagate(services: Services, call: WriteCall, id: string): Promise<WriteResult<RevokeKeyAnswer>> {
+  const deadlineMs = writeDeadline(services, call);
+  const written = await writeCommand(services, call, { namespace: null, body: { type: 'revoke-key', id }, frees: true }, deadlineMs);
+  const { data } = written;
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, NOTHING);
+  // The revocation begins a new epoch of the rules: the log index of its command.
+  if (services.engine.view(GROUP).level >= PEOPLE_LEVEL) await propagateEpoch(services, call, written.position.index, deadlineMs);
+  return { ...written, data: { version: formatVersion(GROUP, written.position), id } };
+}

@@ -1,0 +1,68 @@
+/** Checks before a credential or a grant is issued. */
+import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { fits } from '../../auth/access-rules.ts';
+import type { Principal } from '../../auth/principal.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { timeOf } from '../../services/rows.ts';
+import { hasWildcard } from '../../../lib/contract/scope.ts';
+import type { Call } from '../../services/call.ts';
+import { requireDocuments } from '../../services/rules/documents.ts';
+
+const INSTEAD = 'sign in as a user, or use an admin API key without expiry';
+
+/** Time at which the caller's credential ends; null for never. A user's session stands for the user, and one begun with a key for that key. */
+function endOf({ engine }: Services, { by, via, keyId, expiresAtMs }: Principal): number | null {
+  if (by !== undefined && 'signedInIndex' in by) return null;
+  const key = via === 'cookie' ? engine.read(CLUSTER_GROUP, { type: 'keyById', id: by?.key ?? keyId }).data : null;
+  return key === null ? expiresAtMs : key.expiresAt === null ? null : Date.parse(key.expiresAt);
+}
+
+/**
+ * Checks that an administrator may create an independent credential. A user's session always may: it stands for the user.
+ *
+ * @param expiresAtMs expiry of the new credential; null for never
+ */
+export function requireMayIssue(services: Services, principal: Principal, expiresAtMs: number | null): void {
+  if (principal.by !== undefined && 'key' in principal.by)
+    throw new ServiceError(
+      'forbidden',
+      `a personal access token cannot create credentials, which would outlive its owner's access: ${INSTEAD}`,
+    );
+  const limitMs = endOf(services, principal);
+  if (limitMs === null || (expiresAtMs !== null && expiresAtMs <= limitMs)) return;
+  throw new ServiceError('forbidden', `your credential expires at ${timeOf(limitMs)} and cannot create one that lasts longer: ${INSTEAD}`);
+}
+
+/**
+ * Checks that an administrator may grant access by a rule or a group, neither of which expires.
+ *
+ * @param how the way in which the change grants access
+ */
+export function requireMayGrant(services: Services, principal: Principal, how: string): void {
+  const { vouched } = principal;
+  const limitMs = endOf(services, principal);
+  if (limitMs === null) return;
+  if (vouched !== undefined) {
+    // No rule can have `manageRules` before this level, so a pipeline keeps working until it can be allowed to.
+    if (services.engine.view(CLUSTER_GROUP).level < IDENTITY_LEVEL) return;
+    if (services.accessRules.inForce().some((rule) => rule.manageRules === true && fits(rule, vouched.issuer, vouched.claims))) return;
+  }
+  const instead =
+    vouched === undefined ? INSTEAD : "an administrator can allow it with manageRules (--manage-rules) in this workload's rule";
+  throw new ServiceError(
+    'forbidden',
+    `your credential expires at ${timeOf(limitMs)} and cannot grant access that lasts longer (${how}): ${instead}`,
+  );
+}
+
+/** @throws ServiceError `level-too-low` for a scope with wildcards, or the reveal permission, while a member cannot evaluate them */
+export async function requireScopeLevel(
+  services: Services,
+  call: Call,
+  scope: readonly string[] | null | undefined,
+  reveal?: boolean,
+): Promise<void> {
+  if (reveal === true || scope?.some(hasWildcard) === true) await requireDocuments(services, call, REVIEW_LEVEL);
+}

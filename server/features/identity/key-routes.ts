@@ -1,0 +1,189 @@
+/** Routes of API keys and sessions. */
+import * as access from '../../../lib/contract/schemas/access.ts';
+import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { isOwnOrigin } from '../../auth/origin.ts';
+import type { Principal } from '../../auth/principal.ts';
+import { cookieValue, sessionCookieName, setCookie } from '../../auth/session-cookie.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { createKey, listKeys, revokeKey } from './api-keys.ts';
+import { clusterIdOf, signIn, whoAmI } from './session.ts';
+import type { SignedIn } from './session.ts';
+import { recoverKey } from './recover-key.ts';
+import { signOutPerson } from './sign-out.ts';
+import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import type { ApiRequest } from '../../http/exchange.ts';
+import { publicUrlOf } from '../../http/public-url.ts';
+import { route } from '../../http/route.ts';
+import type { RouteContext } from '../../http/route.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
+import { idTokenCookie } from './oidc-sign-in.ts';
+import { SignInLink } from '../../../lib/contract/schemas/users.ts';
+import { actorKind } from '../../../lib/contract/names.ts';
+import { requireCluster } from '../../services/guards.ts';
+import { timeOf } from '../../services/rows.ts';
+
+/** Refuses to sign anybody in or out from a page of another site. Programs send no `Origin` and pass. */
+export function checkOrigin({ api, request }: RouteContext<never, never>): void {
+  const { origin, host } = request.headers;
+  if (origin === undefined || isOwnOrigin({ origin, host, allowed: api.settings.allowedOrigins })) return;
+  throw new ServiceError('origin-mismatch', `${origin} is not this cluster`);
+}
+
+/** Whether the cookie is for HTTPS only. The page's origin decides, because a proxy may serve HTTPS while this node does not. */
+export function isSecure({ api, request }: RouteContext<never, never>): boolean {
+  return (request.headers.origin ?? api.settings.advertiseUrl).startsWith('https:');
+}
+
+function attempt(api: ApiRuntime, secret: string, address: string): SignedIn {
+  try {
+    const signed = signIn(api.services, api.sessions, secret, address);
+    api.metrics.signIn('accepted');
+    const { id, name } = signed.session.actor;
+    api.signIns.signedIn({ keyId: id, name });
+    return signed;
+  } catch (error) {
+    if (error instanceof ServiceError) {
+      api.metrics.signIn(error.code === 'rate-limited' ? 'limited' : 'refused');
+      api.signIns.refused(`by key, ${error.code}`);
+    }
+    throw error;
+  }
+}
+
+/** The principal that signs out; null if the cookie belongs to nobody. It is removed in either case. */
+function whoSignsOut(api: ApiRuntime, { headers }: ApiRequest): Principal | null {
+  try {
+    const found = api.authenticator.authenticate({ authorization: undefined, apiKey: undefined, cookie: headers.cookie });
+    return found.kind === 'known' ? found.principal : null;
+  } catch {
+    return null;
+  }
+}
+
+export const keyRoutes = [
+  route<queries.PageQuery>({
+    id: 'listKeys',
+    method: 'GET',
+    path: '/api/v1/keys',
+    right: 'admin',
+    kind: 'read',
+    summary: 'List API keys',
+    description: 'Secrets are never returned.',
+    query: queries.PageQuery,
+    answers: { 200: { description: 'A page of keys', schema: access.ApiKeyList } },
+    handle: async ({ api, call, query }) => readAnswer(await listKeys(api.services, call, query)),
+  }),
+  route<Record<string, never>, access.CreateKeyRequest>({
+    id: 'createKey',
+    method: 'POST',
+    path: '/api/v1/keys',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Create an API key',
+    description: 'The response is the only place where the secret appears.',
+    body: access.CreateKeyRequest,
+    answers: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
+    handle: async ({ api, write, body }) => wroteAnswer(await createKey(api.services, write(), { body }), 201),
+  }),
+  route<Record<string, never>, access.RecoverKeyRequest>({
+    id: 'recoverKey',
+    method: 'POST',
+    path: '/api/v1/keys/recover',
+    // The caller has lost every API key, and proves instead that it knows the cluster secret.
+    right: 'open',
+    kind: 'write',
+    summary: 'Recover administrator access',
+    description: 'Creates an admin key in exchange for a proof of the cluster secret.',
+    body: access.RecoverKeyRequest,
+    answers: { 201: { description: 'Created', schema: access.RecoverKeyAnswer } },
+    handle: async ({ api, write, body, request }) => {
+      const tools = { joinKeys: api.joinKeys, limit: api.joinLimit };
+      return wroteAnswer(await recoverKey(api.services, tools, write(), { body, address: request.ip }), 201);
+    },
+  }),
+  route({
+    id: 'revokeKey',
+    method: 'DELETE',
+    path: '/api/v1/keys/:id',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Revoke an API key',
+    description: 'Its streams and sessions end. The last admin key cannot be revoked.',
+    answers: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
+    handle: async ({ api, write, params }) => wroteAnswer(await revokeKey(api.services, write(), { id: params.id })),
+  }),
+  route({
+    id: 'whoAmI',
+    method: 'GET',
+    path: '/api/v1/session',
+    right: 'read',
+    kind: 'node',
+    summary: 'Get the current identity',
+    description: 'Returns the caller, their permissions and the responding node.',
+    answers: { 200: { description: 'The caller', schema: access.Session } },
+    handle: ({ api, call }) => plainAnswer(whoAmI(api.services, call.principal)),
+  }),
+  route<Record<string, never>, access.SignInRequest>({
+    id: 'signIn',
+    method: 'POST',
+    path: '/api/v1/session',
+    right: 'open',
+    kind: 'node',
+    summary: 'Sign in with an API key',
+    description: 'Sets an encrypted session cookie.',
+    body: access.SignInRequest,
+    answers: { 200: { description: 'Signed in', schema: access.Session } },
+    handle: (context) => {
+      const { api, body, request } = context;
+      checkOrigin(context as never);
+      const signed = attempt(api, body.key, request.ip);
+      const cookie = setCookie(signed.cookieName, signed.cookieValue, signed.maxAgeSeconds, isSecure(context as never));
+      return { ...plainAnswer(signed.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }), seen: signed.applied };
+    },
+  }),
+  route({
+    id: 'createSignInLink',
+    method: 'POST',
+    path: '/api/v1/session/links',
+    right: 'admin',
+    kind: 'node',
+    summary: 'Create a single-use sign-in link',
+    description: 'The link begins a console session with the admin API key of this request. It works once, on this node, for 15 minutes.',
+    answers: { 201: { description: 'Created', schema: SignInLink } },
+    handle: ({ api, call: { principal } }) => {
+      requireCluster(principal);
+      // A session must not renew itself.
+      if (principal.via !== 'bearer' || actorKind(principal.keyId) !== 'key')
+        throw new ServiceError('forbidden', 'a sign-in link needs an API key in the request');
+      const { nowMs, randomBytes } = api.services.sources;
+      const { token, expiresAtMs } = api.sessions.links.issue(principal, nowMs(), randomBytes);
+      const link = { url: `${api.settings.advertiseUrl}/sign-in#link=${token}`, expiresAt: timeOf(expiresAtMs) };
+      return plainAnswer(link, 201, { 'cache-control': 'private, no-store' });
+    },
+  }),
+  route({
+    id: 'signOut',
+    method: 'DELETE',
+    path: '/api/v1/session',
+    right: 'open',
+    kind: 'node',
+    summary: 'Sign out',
+    description: 'Removes the session cookie.',
+    answers: { 200: { description: 'Signed out', schema: access.SignOutAnswer } },
+    handle: async (context) => {
+      const { api, request, write } = context;
+      checkOrigin(context as never);
+      const signInPage = `${publicUrlOf(api.settings, request)}/sign-in`;
+      const clusterId = clusterIdOf(api.services);
+      const hint = idTokenCookie(clusterId ?? '');
+      const idToken = cookieValue(request.headers.cookie, hint.name);
+      const provider = await signOutPerson(api.services, api.people, write(), { found: whoSignsOut(api, request), signInPage, idToken });
+      const secure = isSecure(context as never);
+      const cookies = [
+        ...(clusterId === null ? [] : [setCookie(sessionCookieName(clusterId), '', 0, secure)]),
+        ...(idToken === null ? [] : [setCookie(hint.name, '', 0, secure, hint.path)]),
+      ];
+      return { ...plainAnswer({ signedOut: true, ...provider }, 200, { 'cache-control': 'private, no-store' }), cookies };
+    },
+  }),
+];

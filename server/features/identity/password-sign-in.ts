@@ -1,0 +1,155 @@
+/** Signs a local user in with a password, or with an invitation that sets one, and changes passwords. */
+import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { passwordFault } from '../../../lib/contract/password-strength.ts';
+import type { Session } from '../../../lib/contract/schemas/access.ts';
+import type { ChangePasswordRequest, PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
+import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import { PasswordBackoff } from '../../auth/password-backoff.ts';
+import { Passwords } from '../../auth/passwords.ts';
+import { summaryOf } from '../../auth/principal.ts';
+import { hashSecret, sameHash } from '../../auth/secret.ts';
+import { SignInLimit } from '../../auth/sign-in-limit.ts';
+import type { LocalUserRow } from '../../state/users/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import { whoAmI } from './session.ts';
+import { refusalOf } from '../../services/write/refusals.ts';
+import { writeCommand } from '../../services/write/write-command.ts';
+import type { WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
+import { type CookieChange, type PeopleTools, sessionCookie } from './oidc-sign-in.ts';
+import { grantsOfUser, localUserId, requireLocalUsers, stateOf } from './local-users.ts';
+
+const SALT_BYTES = 16;
+
+interface SignedIn {
+  readonly session: Session;
+  readonly cookie: CookieChange;
+}
+
+function rejection({ invitation }: PasswordSignInRequest): ServiceError {
+  const detail =
+    invitation === undefined
+      ? 'wrong username or password'
+      : 'this invitation was already used or has expired: ask an administrator for a new one';
+  return new ServiceError('unauthenticated', detail);
+}
+
+function invalid(pointer: string, detail: string): ServiceError {
+  return new ServiceError('invalid-body', detail, { errors: [{ pointer, detail }] });
+}
+
+function checkNew(password: string, { username, name }: LocalUserRow, pointer: string): void {
+  const fault = passwordFault(password, [username, name]);
+  if (fault !== null) throw invalid(pointer, fault);
+}
+
+function tooMany(waitMs: number): ServiceError {
+  if (waitMs === Infinity) return new ServiceError('forbidden', 'too many wrong passwords in a row: ask an administrator for a reset');
+  return new ServiceError('rate-limited', `too many sign-in attempts: wait ${Math.ceil(waitMs / 60_000)} min before the next one`, {
+    retryAfterMs: Math.ceil(waitMs),
+  });
+}
+
+export class PasswordSignIn {
+  readonly #services: Services;
+  readonly #passwords = new Passwords();
+  readonly #byAddress = new SignInLimit();
+  readonly #byAccount = new SignInLimit();
+  readonly #delays = new PasswordBackoff();
+  /** Unknown names are delayed alike, so as not to give away which exist, but apart, so that they cannot evict those. */
+  readonly #strangers = new PasswordBackoff();
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  async signIn(tools: PeopleTools, call: WriteCall, body: PasswordSignInRequest, address: string): Promise<SignedIn> {
+    requireLocalUsers(this.#services);
+    const user = await this.#authenticate(call, body, address);
+    if (user === null) throw rejection(body);
+    if (body.invitation !== undefined) checkNew(body.password, user, '/password');
+    return this.#begin(tools, call, body, user, body.invitation === undefined ? null : body.password);
+  }
+
+  /** Replaces the caller's password, ends all their sessions, and begins a new one. */
+  async change(tools: PeopleTools, call: WriteCall, { password, newPassword }: ChangePasswordRequest, address: string): Promise<SignedIn> {
+    const services = this.#services;
+    const { data: own } = await services.reads.ofCluster({ type: 'localUser', person: call.principal.keyId }, linearizable(call));
+    if (own === null) throw new ServiceError('forbidden', 'only local users have a password here: sign in as one');
+    await requireDocuments(services, call, IDENTITY_LEVEL);
+    checkNew(newPassword, own, '/newPassword');
+    if (newPassword === password) throw invalid('/newPassword', 'the new password is the same as the current one');
+    const body = { username: own.username, password };
+    const user = await this.#authenticate(call, body, address);
+    // A 401 would tell clients that the session has ended.
+    if (user === null) throw invalid('/password', 'the current password is wrong');
+    return this.#begin(tools, call, body, user, newPassword);
+  }
+
+  async #begin(
+    tools: PeopleTools,
+    call: WriteCall,
+    body: PasswordSignInRequest,
+    user: LocalUserRow,
+    newPassword: string | null,
+  ): Promise<SignedIn> {
+    const services = this.#services;
+    const { person, name, secretIndex } = user;
+    const passwordHash = newPassword === null ? null : await this.#passwords.hash(newPassword, services.sources.randomBytes(SALT_BYTES));
+    const endsSessions = (newPassword !== null && body.invitation === undefined) || undefined;
+    const principal = { ...call.principal, keyId: person, name };
+    // The hash of the request body would be stored with the command, and would be a fast hash of the password.
+    const own = { ...call, principal, write: { ...call.write, idempotencyKey: null, bodyHash: '' } };
+    const command = { type: 'local-sign-in', person, secretIndex, passwordHash, endsSessions } as const;
+    const written = await writeCommand(services, own, { namespace: null, body: command, frees: false });
+    const { data } = written;
+    if (data.kind === 'refused')
+      throw data.code === 'person-not-found'
+        ? rejection(body)
+        : await refusalOf(services, call, written, data, { namespace: '', keys: [] });
+    if (data.kind !== 'person') throw new TypeError(`a sign-in returned ${data.kind}`);
+    if (endsSessions && data.epoch !== undefined) await propagateEpoch(services, call, data.epoch, written.deadlineMs);
+    const grants = grantsOfUser(services, user);
+    if (grants.length === 0)
+      throw new ServiceError('no-access', 'your password was accepted, but no access rule matches your account: ask an administrator');
+    const expiresAtMs = services.sources.nowMs() + tools.sessionMs;
+    const session = whoAmI(services, { ...principal, grants, ...summaryOf(grants), via: 'cookie', expiresAtMs });
+    return { session: { ...session, issuer: LOCAL_ISSUER }, cookie: sessionCookie(services, tools, data.person) };
+  }
+
+  /** Each attempt counts as failed until it turns out otherwise, so that parallel guesses cannot pass the limits. */
+  async #authenticate(call: WriteCall, body: PasswordSignInRequest, address: string): Promise<LocalUserRow | null> {
+    const person = localUserId(body.username.trim().toLowerCase());
+    const nowMs = this.#services.sources.tickMs();
+    const limits = [
+      [this.#byAddress, address],
+      [this.#byAccount, person],
+    ] as const;
+    const waitMs = Math.max(this.#passwords.isBusy ? 1000 : 0, ...limits.map(([limit, source]) => limit.waitMs(source, nowMs)));
+    if (waitMs > 0) throw tooMany(waitMs);
+    for (const [limit, source] of limits) limit.failed(source, nowMs);
+    let user: LocalUserRow | null | undefined;
+    try {
+      user = await this.#verify(call, person, body);
+    } finally {
+      if (user !== null) for (const [limit, source] of limits) limit.refund(source, nowMs);
+    }
+    return user;
+  }
+
+  async #verify(call: WriteCall, person: string, { password, invitation }: PasswordSignInRequest): Promise<LocalUserRow | null> {
+    const { reads, sources } = this.#services;
+    const { data: user } = await reads.ofCluster({ type: 'localUser', person }, linearizable(call));
+    const stored =
+      user !== null && stateOf(user, sources.nowMs()) === (invitation === undefined ? 'active' : 'invited') ? user.secretHash : null;
+    if (invitation !== undefined) return sameHash(stored ?? '', hashSecret(invitation)) ? user : null;
+    const delays = user === null ? this.#strangers : this.#delays;
+    const waitMs = delays.attempt(person, user?.secretIndex ?? 0, sources.tickMs());
+    if (waitMs > 0) throw tooMany(waitMs);
+    if (!(await this.#passwords.verify(password, stored))) return null;
+    delays.succeeded(person);
+    return user;
+  }
+}

@@ -1,0 +1,47 @@
+/** Lists people who have signed in with an account, and ends their sessions. For administrators of the whole cluster. */
+import type { EndSessionsAnswer, PersonList } from '../../../lib/contract/schemas/people.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import type { Claims } from '../../auth/access-rules.ts';
+import { refusalOf } from '../../services/write/refusals.ts';
+import { writeCommand } from '../../services/write/write-command.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { requireCluster } from '../../services/guards.ts';
+import { decodeCursor, encodeCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
+import { timeOf } from '../../services/rows.ts';
+import { copyOf } from './access-rules.ts';
+import type { PeopleTools } from './oidc-sign-in.ts';
+import { propagateEpoch } from '../../services/rules/documents.ts';
+
+const QUESTION = ['people'];
+
+export async function listPeople(
+  { engine, map, reads }: Services,
+  { rules }: Pick<PeopleTools, 'rules'>,
+  call: Call,
+  input: { readonly limit: number; readonly cursor: string | null },
+): Promise<ReadResult<PersonList>> {
+  requireCluster(call.principal);
+  const cursor = input.cursor === null ? null : decodeCursor(engine, QUESTION, input.cursor, isText);
+  const query = { type: 'people', rowsMax: input.limit, after: cursor?.position ?? null } as const;
+  const read = await reads.ofCluster(query, reachingCursor(call, cursor), 'scan');
+  const { rows, more } = read.data;
+  const last = rows.at(-1);
+  const items = rows.map(({ id, name, email, issuer, subject, signedInMs, claims }) => {
+    const grants = rules.grants(issuer, JSON.parse(claims) as Claims).map(copyOf);
+    return { id, name, email, issuer, subject, signedInAt: timeOf(signedInMs), grants };
+  });
+  const nextCursor = more && last !== undefined ? encodeCursor({ engine, map }, CLUSTER_GROUP, QUESTION, read.applied, last.id) : null;
+  return { ...read, data: { items, nextCursor } };
+}
+
+export async function endSessions(services: Services, call: WriteCall, person: string): Promise<WriteResult<EndSessionsAnswer>> {
+  requireCluster(call.principal);
+  const body = { type: 'end-sessions', person, everywhere: true } as const;
+  const written = await writeCommand(services, call, { namespace: null, body, frees: true });
+  const { data } = written;
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace: '', keys: [] });
+  if (data.kind === 'person' && data.epoch !== undefined) await propagateEpoch(services, call, data.epoch, written.deadlineMs);
+  return { ...written, data: { id: person, version: formatVersion(CLUSTER_GROUP, written.position) } };
+}

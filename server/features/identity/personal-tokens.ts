@@ -1,0 +1,57 @@
+/**
+ * API keys that people create for themselves, for use on the command line. Such a key acts as its person and never has more rights than
+ * they have.
+ */
+import type { ApiKeyList, CreateKeyAnswer, CreateOwnKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { describeKey, makeKey, revokeAndPropagate } from './api-keys.ts';
+
+/** More keys than a cluster has, so that one query returns all of them. */
+const KEYS_MAX = 10_000;
+
+function ownerOf({ principal }: Call): string {
+  if (principal.by !== undefined) return principal.keyId;
+  throw new ServiceError('forbidden', 'only users have personal access tokens: sign in with SSO or a password');
+}
+
+/** A token may not manage tokens, or it could outgrow its own role, scope and expiry. Nor may a session that began with one. */
+function sessionOwnerOf(call: Call): string {
+  const { by } = call.principal;
+  if (by === undefined || 'signedInIndex' in by) return ownerOf(call);
+  throw new ServiceError(
+    'forbidden',
+    'a personal access token cannot create or revoke tokens: sign in to the console with SSO or a password',
+  );
+}
+
+export async function listOwnKeys(services: Services, call: Call): Promise<ReadResult<ApiKeyList>> {
+  const person = ownerOf(call);
+  const read = await services.reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
+  return {
+    ...read,
+    data: { items: read.data.rows.filter((row) => row.person === person).map((row) => describeKey(services, row)), nextCursor: null },
+  };
+}
+
+export async function createOwnKey(
+  services: Services,
+  call: WriteCall,
+  { body }: { readonly body: CreateOwnKeyRequest },
+): Promise<WriteResult<CreateKeyAnswer>> {
+  const person = sessionOwnerOf(call);
+  return makeKey(services, call, { ...body, role: body.role ?? 'admin' }, person);
+}
+
+export async function revokeOwnKey(
+  services: Services,
+  call: WriteCall,
+  { id }: { readonly id: string },
+): Promise<WriteResult<RevokeKeyAnswer>> {
+  const person = sessionOwnerOf(call);
+  const { rows } = services.engine.read(CLUSTER_GROUP, { type: 'keys', rowsMax: KEYS_MAX, after: null }).data;
+  if (!rows.some((row) => row.id === id && row.person === person)) throw new ServiceError('key-not-found', `you have no key ${id}`);
+  return revokeAndPropagate(services, call, id);
+}

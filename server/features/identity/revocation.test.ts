@@ -1,0 +1,141 @@
+/** Every kind of credential, withdrawn in every way that applies to it, stops working on every channel. */
+import { expect, test } from 'vitest';
+import { until } from '../../../e2e/cluster/until.ts';
+import { subjectId } from '../../auth/subject-id.ts';
+import { IdentityFixture, type Credential, HOUR_MS, bearer } from './testing/identity-fixture.ts';
+import { EventReader } from '../../http/testing/sse.ts';
+
+const ENTRY = '/namespaces/shop/config/k';
+const SECRET = 'written-afterwards';
+const key = (): object => ({ name: 'k', role: 'editor', expiresAt: new Date(Date.now() + HOUR_MS).toISOString() });
+const annOf = (bed: IdentityFixture): string => `/people/${subjectId('person', bed.issuer.url, 'ann')}`;
+
+interface Issued {
+  readonly credential: Credential;
+  /** Path whose deletion revokes the credential. */
+  readonly path?: string;
+}
+
+const CREDENTIALS = {
+  'API key': async (bed) => {
+    const { id, secret } = await bed.ok('POST /keys', key());
+    return { credential: bearer(secret), path: `/keys/${String(id)}` };
+  },
+  'API key session': async (bed) => {
+    const { id, secret } = await bed.ok('POST /keys', key());
+    return { credential: (await bed.send({}, 'POST /session', { key: secret })).session, path: `/keys/${String(id)}` };
+  },
+  'personal token': async (bed) => {
+    const { id, secret } = await bed.ok('POST /session/keys', key(), await bed.signIn());
+    return { credential: bearer(secret), path: `/keys/${String(id)}` };
+  },
+  'user session': async (bed) => ({ credential: await bed.signIn(), path: `${annOf(bed)}/sessions` }),
+  'local session': async (bed) => ({ credential: await bed.localUser('lea'), path: '/users/lea' }),
+  'local token': async (bed) => ({
+    credential: bearer((await bed.ok('POST /session/keys', key(), await bed.localUser('lea')))['secret']),
+    path: '/users/lea',
+  }),
+  'workload token': async (bed) => ({ credential: bearer(await bed.token()) }),
+} satisfies Record<string, (bed: IdentityFixture) => Promise<Issued>>;
+
+const WITHDRAWALS = {
+  nothing: () => undefined,
+  revoked: async (bed, { path }) => bed.ok(`DELETE ${path}`),
+  expired: (bed) => (bed.laterMs += 2 * HOUR_MS),
+  'rule deleted': async (bed) => bed.ok('DELETE /access-rules/team'),
+  'rule narrowed': async (bed) => bed.rule('editor', ['other']),
+  'group lost': async (bed) => bed.signIn([]),
+  'access removed': async (bed) => bed.ok(`DELETE ${annOf(bed)}`),
+  'password reset': async (bed) => bed.ok('POST /users/lea/reset', {}),
+  'issuer removed': (bed) => {
+    bed.trust([]);
+    bed.laterMs += 6_000;
+  },
+  'signing key withdrawn': async (bed, { credential }) => {
+    await bed.issuer.rotate();
+    bed.laterMs += 11 * 60_000;
+    await until('the node has refreshed the keys', async () => (await bed.send(credential, 'GET /session', undefined, 1)).status === 401);
+  },
+} satisfies Record<string, (bed: IdentityFixture, issued: Issued) => unknown>;
+
+type Kind = keyof typeof CREDENTIALS;
+type Withdrawal = keyof typeof WITHDRAWALS;
+
+const OF_USERS = ['revoked', 'expired', 'rule deleted', 'rule narrowed', 'group lost', 'access removed'] as const;
+const TABLE: readonly (readonly [Kind, readonly Withdrawal[]])[] = [
+  ['API key', ['revoked', 'expired']],
+  ['API key session', ['revoked', 'expired']],
+  ['personal token', OF_USERS],
+  ['user session', OF_USERS],
+  ['local session', ['revoked', 'password reset']],
+  ['local token', ['revoked', 'password reset']],
+  ['workload token', ['expired', 'rule deleted', 'rule narrowed', 'issuer removed', 'signing key withdrawn']],
+];
+
+/** Opens all channels on a lagging follower, withdraws access, writes a secret, and returns the channels that still worked. */
+async function working(kind: Kind, withdrawal: Withdrawal): Promise<readonly string[]> {
+  const bed = await IdentityFixture.start();
+  await bed.rule('editor', ['shop']);
+  await bed.ok(`PUT ${ENTRY}`, { value: 'before' });
+  const issued: Issued = await CREDENTIALS[kind](bed);
+  const { credential: headers } = issued;
+  const get = async (path: string, more = {}): Promise<Response> => fetch(`${bed.urls[1]}${path}`, { headers: { ...headers, ...more } });
+  const reads = async (path: string, more = {}): Promise<boolean> => (await (await get(path, more)).text()).includes(SECRET);
+  const open = async (path: string): Promise<EventReader> => EventReader.open(`${bed.urls[1]}/api/v1${path}`, headers);
+  const delivers = async (stream: EventReader): Promise<boolean> =>
+    (await stream.next(({ data }) => JSON.stringify(data).includes(SECRET))) !== null;
+
+  const [watch, events] = [await open('/watch?namespace=shop'), await open('/events?topics=changes')];
+  const index = (await get('/v1/kv/shop/k')).headers.get('x-consul-index');
+  const blocking = reads(`/v1/kv/shop/k?raw&index=${index}&wait=60s`);
+  const counts = async (gauge: string): Promise<boolean> =>
+    new RegExp(`^${gauge}\\S* 1$`, 'm').test(await (await get('/metrics', bed.admin)).text());
+  // The Consul protocol accepts no cookies.
+  if (!kind.endsWith('session')) await until('the query blocks', async () => counts('confman_blocking_queries'));
+  const follower = bed.apis.cluster.engine('n2');
+  follower.holdApply(true);
+  const { version } = await bed.ok('PUT /namespaces/elsewhere/config/k', { value: 'v' });
+  const waiting = reads(`/api/v1${ENTRY}`, { 'x-confman-min-version': version, 'x-confman-max-wait': '30s' });
+  await until('the read waits', async () => counts('confman_read_waiters'));
+
+  await WITHDRAWALS[withdrawal](bed, issued);
+  await bed.ok(`PUT ${ENTRY}`, { value: SECRET, message: SECRET });
+  // A stream that still covers other namespaces ends at its next event.
+  await bed.ok('PUT /namespaces/other/config/k', { value: 'v' });
+  const relayed = await reads(`/api/v1${ENTRY}`, { 'x-confman-node': 'n1' });
+  const lagging = await bed.send(
+    { ...headers, 'x-confman-max-wait': withdrawal === 'nothing' ? '30s' : '50ms' },
+    `PUT ${ENTRY}2`,
+    { value: 'v' },
+    1,
+  );
+  follower.holdApply(false);
+  const worked = {
+    'relayed read': relayed,
+    'write at a lagging node': lagging.status === 201,
+    'waiting read': await waiting,
+    'blocking query': await blocking,
+    watch: await delivers(watch),
+    'event stream': await delivers(events),
+    read: await reads(`/api/v1${ENTRY}`),
+    write: (await bed.send(headers, `PUT ${ENTRY}`, { value: 'v' }, 1)).status === 200,
+  };
+  return Object.entries(worked).flatMap(([channel, works]) => (works ? [channel] : []));
+}
+
+test.each(TABLE)('%s works on all channels while nothing is withdrawn', async (kind) => {
+  expect(await working(kind, 'nothing')).toEqual([
+    'relayed read',
+    'write at a lagging node',
+    'waiting read',
+    ...(kind.endsWith('session') ? [] : ['blocking query']),
+    'watch',
+    'event stream',
+    'read',
+    'write',
+  ]);
+});
+
+test.each(TABLE.flatMap(([kind, ways]) => ways.map((way) => [kind, way] as const)))('%s, %s: no channel works', async (kind, way) => {
+  expect(await working(kind, way)).toEqual([]);
+});

@@ -1,0 +1,99 @@
+/** Sessions of the console: signing in with an API key, and telling callers who they are. */
+import type { Session } from '../../../lib/contract/schemas/access.ts';
+import { actorKind } from '../../../lib/contract/names.ts';
+import type { Authenticator } from '../../auth/authenticate.ts';
+import type { Principal } from '../../auth/principal.ts';
+import { sessionCookieName } from '../../auth/session-cookie.ts';
+import type { SessionSealer } from '../../auth/session-cookie.ts';
+import type { SignInLimit } from '../../auth/sign-in-limit.ts';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { Services } from '../../services/context.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { timeOf } from '../../services/rows.ts';
+import { copyOf } from './access-rules.ts';
+import type { SignInLinks } from '../../auth/sign-in-links.ts';
+
+export interface SessionTools {
+  readonly authenticator: Authenticator;
+  readonly sealer: SessionSealer;
+  readonly limit: SignInLimit;
+  readonly links: SignInLinks;
+  readonly sessionMs: number;
+}
+
+export function clusterIdOf({ engine }: Pick<Services, 'engine'>): string | null {
+  return engine.identity(CLUSTER_GROUP)?.clusterId ?? null;
+}
+
+/** Issuer at which a user began this session; undefined for every other credential. */
+export function issuerOf({ engine }: Services, { by, keyId }: Principal): string | undefined {
+  return by !== undefined && 'signedInIndex' in by ? engine.read(CLUSTER_GROUP, { type: 'person', id: keyId }).data?.issuer : undefined;
+}
+
+export function whoAmI(services: Services, principal: Principal): Session {
+  const { keyId: id, name, grants } = principal;
+  return {
+    actor: { id, name, kind: actorKind(id) },
+    grants: grants.map(copyOf),
+    key: { id: principal.keyId, name: principal.name },
+    role: principal.role,
+    scope: principal.scope === null ? null : [...principal.scope],
+    issuer: issuerOf(services, principal),
+    via: principal.via,
+    expiresAt: principal.expiresAtMs === null ? null : timeOf(principal.expiresAtMs),
+    node: services.engine.nodeId,
+    cluster: clusterIdOf(services),
+    lab: services.engine.lab !== null,
+  };
+}
+
+/** Id of the API key that the caller showed. For a person's own key it differs from `keyId`, which names the person. */
+function keyOf({ keyId, by }: Principal): string {
+  return by !== undefined && 'key' in by ? by.key : keyId;
+}
+
+export interface SignedIn {
+  readonly session: Session;
+  readonly applied: LogPosition;
+  readonly cookieName: string;
+  readonly cookieValue: string;
+  readonly maxAgeSeconds: number;
+}
+
+/**
+ * Signs in with an API key, or with a sign-in link that stands for one.
+ *
+ * @throws ServiceError `rate-limited`, `unauthenticated`, or `node-not-ready` while the cluster is being formed
+ */
+export function signIn(services: Services, tools: SessionTools, secret: string, address: string): SignedIn {
+  const { sources } = services;
+  const nowMs = sources.nowMs();
+  const waitMs = tools.limit.waitMs(address, nowMs);
+  if (waitMs > 0) throw new ServiceError('rate-limited', 'too many failed sign-ins: wait before the next one', { retryAfterMs: waitMs });
+  const clusterId = clusterIdOf(services);
+  if (clusterId === null) throw new ServiceError('node-not-ready', 'this node is not part of a cluster yet', { retryAfterMs: 1000 });
+  const linked = tools.links.redeem(secret, nowMs);
+  const holder = linked === null ? null : services.refresh(linked);
+  const found =
+    holder === null
+      ? tools.authenticator.bySecret(secret)
+      : ({ kind: 'known', principal: holder, applied: services.replicas.position(CLUSTER_GROUP) } as const);
+  if (found.kind === 'unseeded') throw new ServiceError('node-not-ready', found.detail, { retryAfterMs: 1000 });
+  if (found.kind !== 'known') {
+    tools.limit.failed(address, nowMs);
+    throw new ServiceError('unauthenticated', found.detail);
+  }
+  if (found.principal.backupOnly === true) throw new ServiceError('forbidden', 'a backup-only key cannot sign in');
+  tools.limit.succeeded(address);
+  const { principal, applied } = found;
+  const expiresAtMs = Math.min(nowMs + tools.sessionMs, principal.expiresAtMs ?? Infinity);
+  const cookieName = sessionCookieName(clusterId);
+  return {
+    session: whoAmI(services, { ...principal, via: 'cookie', expiresAtMs }),
+    applied,
+    cookieName,
+    cookieValue: tools.sealer.seal(cookieName, { keyId: keyOf(principal), expiresAtMs }),
+    maxAgeSeconds: Math.floor((expiresAtMs - nowMs) / 1000),
+  };
+}

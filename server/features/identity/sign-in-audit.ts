@@ -1,0 +1,42 @@
+/**
+ * Writes sign-ins to the audit that change nothing else in the state. Each is written once, however often the proposal has to be repeated.
+ */
+import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { SignInBuffer, SignInsCommand } from '../../auth/sign-in-buffer.ts';
+import type { Engine } from '../../engine/types.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import type { Sources } from '../../services/settings.ts';
+
+const TIMEOUT_MS = 5_000;
+
+export class SignInAudit {
+  readonly #engine: Pick<Engine, 'propose' | 'view'>;
+  readonly #notes: SignInBuffer;
+  readonly #randomBytes: Sources['randomBytes'];
+  /**
+   * Sign-ins that were proposed and may not be in the log yet. A repeated proposal has the same idempotency scope, so it is applied once.
+   */
+  #open: { readonly scope: string; readonly body: SignInsCommand } | null = null;
+
+  constructor(engine: Pick<Engine, 'propose' | 'view'>, notes: SignInBuffer, randomBytes: Sources['randomBytes']) {
+    this.#engine = engine;
+    this.#notes = notes;
+    this.#randomBytes = randomBytes;
+  }
+
+  async tell(): Promise<void> {
+    if (this.#engine.view(CLUSTER_GROUP).level < PEOPLE_LEVEL) return;
+    if (this.#open === null) {
+      const body = this.#notes.due();
+      if (body === null) return;
+      this.#open = { scope: Buffer.from(this.#randomBytes(32)).toString('hex'), body };
+    }
+    const { scope, body } = this.#open;
+    const outcome = await this.#engine.propose(
+      CLUSTER_GROUP,
+      { actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: { scope, request: '' }, body },
+      { timeoutMs: TIMEOUT_MS, forward: 'always', frees: false, after: null },
+    );
+    if (outcome.kind === 'applied') this.#open = null;
+  }
+}

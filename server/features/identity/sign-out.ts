@@ -1,0 +1,30 @@
+/** Signs out one browser. The session ends when its cookie is removed; the audit event is written only if there is a leader. */
+import type { Principal } from '../../auth/principal.ts';
+import { writeCommand } from '../../services/write/write-command.ts';
+import type { WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import type { PeopleTools } from './oidc-sign-in.ts';
+import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import { issuerOf } from './session.ts';
+
+/** Longest time that signing out waits for the audit event. */
+const TELL_MS_MAX = 2_000;
+
+/** @returns for a person, the address at which they can sign out at the provider as well */
+export async function signOutPerson(
+  services: Services,
+  { provider }: Pick<PeopleTools, 'provider'>,
+  call: WriteCall,
+  { found, signInPage, idToken }: { readonly idToken: string | null; readonly found: Principal | null; readonly signInPage: string },
+): Promise<{ readonly provider?: string | null }> {
+  if (found?.by === undefined || !('signedInIndex' in found.by)) return {};
+  const body = { type: 'end-sessions', person: found.keyId, everywhere: false } as const;
+  const deadlineMs = services.sources.tickMs() + TELL_MS_MAX;
+  try {
+    await writeCommand(services, { ...call, principal: found }, { namespace: null, body, frees: true }, deadlineMs);
+  } catch {
+    // The session ends even if the audit event could not be written.
+  }
+  if (issuerOf(services, found) === LOCAL_ISSUER) return { provider: null };
+  return { provider: (await provider?.signOutUrl(signInPage, idToken)) ?? null };
+}

@@ -1,0 +1,166 @@
+/** Routes of local users, and the removal of any user. */
+import { Session } from '../../../lib/contract/schemas/access.ts';
+import * as users from '../../../lib/contract/schemas/users.ts';
+import { setCookie } from '../../auth/session-cookie.ts';
+import { ServiceError } from '../../services/errors.ts';
+import type { CookieChange } from './oidc-sign-in.ts';
+import { inviteUser, issueInvitation, listUsers, removeUser, revokeInvitation, updateUser } from './accounts.ts';
+import { findOwnedResources } from './owned-resources.ts';
+import { localUserId } from './local-users.ts';
+import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { publicUrlOf } from '../../http/public-url.ts';
+import { route } from '../../http/route.ts';
+import { checkOrigin, isSecure } from './key-routes.ts';
+
+const USERS = '/api/v1/users';
+const REMOVED = { 200: { description: 'Removed', schema: users.RemovedUser } };
+
+function cookieHeaders({ name, value, maxAgeSeconds }: CookieChange, secure: boolean): Record<string, string> {
+  return { 'set-cookie': setCookie(name, value, maxAgeSeconds, secure), 'cache-control': 'private, no-store' };
+}
+
+export const userRoutes = [
+  route({
+    id: 'listUsers',
+    method: 'GET',
+    path: USERS,
+    right: 'admin',
+    kind: 'read',
+    summary: 'List local users',
+    description: 'Includes users who have not accepted their invitation yet. `/people` lists everybody who has signed in.',
+    answers: { 200: { description: 'All local users', schema: users.LocalUserList } },
+    handle: async ({ api, call }) => readAnswer(await listUsers(api.services, call)),
+  }),
+  route<Record<string, never>, users.InviteUserRequest>({
+    id: 'inviteUser',
+    method: 'POST',
+    path: USERS,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Invite a local user',
+    description: 'Returns a single-use link at which the user sets a password. With `role`, also creates an access rule for the user.',
+    body: users.InviteUserRequest,
+    answers: { 201: { description: 'Invited', schema: users.Invitation } },
+    handle: async ({ api, write, body, request }) =>
+      wroteAnswer(await inviteUser(api.services, write(), body, publicUrlOf(api.settings, request)), 201),
+  }),
+  route<Record<string, never>, users.ResetUserRequest>({
+    id: 'resetUser',
+    method: 'POST',
+    path: `${USERS}/:id/reset`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Reset the password of a local user',
+    description: '`id` is the username. Ends all sessions, revokes all personal access tokens, and returns a new invitation link.',
+    body: users.ResetUserRequest,
+    answers: { 200: { description: 'Reset', schema: users.Invitation } },
+    handle: async ({ api, write, body, params, request }) =>
+      wroteAnswer(
+        await issueInvitation(api.services, write(), {
+          ...body,
+          username: params.id,
+          reset: true,
+          origin: publicUrlOf(api.settings, request),
+        }),
+      ),
+  }),
+  route<Record<string, never>, users.ResetUserRequest>({
+    id: 'updateUser',
+    method: 'PUT',
+    path: `${USERS}/:id`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Change the name or groups of a local user',
+    description: '`id` is the username. Omitted fields are kept. Applies at once to sessions and tokens, which stay valid.',
+    body: users.UpdateUserRequest,
+    answers: { 200: { description: 'Changed', schema: users.ChangedUser } },
+    handle: async ({ api, write, body, params }) => wroteAnswer(await updateUser(api.services, write(), params.id, body)),
+  }),
+  route({
+    id: 'revokeInvitation',
+    method: 'DELETE',
+    path: `${USERS}/:id/invitation`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Revoke a pending invitation',
+    description: '`id` is the username. The link stops working. The account stays, and a reset issues a new link.',
+    answers: { 200: { description: 'Revoked', schema: users.ChangedUser } },
+    handle: async ({ api, write, params }) => wroteAnswer(await revokeInvitation(api.services, write(), params.id)),
+  }),
+  route({
+    id: 'listOwnedResources',
+    method: 'GET',
+    path: `${USERS}/:id/leftovers`,
+    right: 'admin',
+    kind: 'read',
+    summary: 'List what a user leaves behind',
+    description: '`id` is a username, or the id of an SSO user. Works before and after the removal, and always reads the latest state.',
+    answers: { 200: { description: 'API keys, invitations, rules, webhooks and change requests', schema: users.Leftovers } },
+    handle: async ({ api, call, params }) => readAnswer(await findOwnedResources(api.services, call, params.id)),
+  }),
+  route({
+    id: 'removeUser',
+    method: 'DELETE',
+    path: `${USERS}/:id`,
+    right: 'admin',
+    kind: 'write',
+    summary: 'Remove a local user',
+    description:
+      '`id` is the username. Ends all sessions, revokes all personal access tokens, voids approvals, and deletes the rule `user-USERNAME`. `leftovers` lists what stays.',
+    answers: REMOVED,
+    handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), localUserId(params.id))),
+  }),
+  route({
+    id: 'removeAccess',
+    method: 'DELETE',
+    path: '/api/v1/people/:id',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Remove the access of a user',
+    description: 'Ends all sessions and revokes all personal access tokens. An SSO user can sign in again as long as a rule matches.',
+    answers: REMOVED,
+    handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), params.id)),
+  }),
+  route<Record<string, never>, users.PasswordSignInRequest>({
+    id: 'signInWithPassword',
+    method: 'POST',
+    path: '/api/v1/session/password',
+    right: 'open',
+    kind: 'node',
+    summary: 'Sign in with a password, or accept an invitation',
+    description: 'Sets the session cookie. Failed attempts are rate-limited per account and per address.',
+    body: users.PasswordSignInRequest,
+    answers: { 200: { description: 'Signed in', schema: Session } },
+    handle: async (context) => {
+      const { api, write, body, request } = context;
+      checkOrigin(context as never);
+      try {
+        const { session, cookie } = await api.passwords.signIn(api.people, write(), body, request.ip);
+        api.metrics.signIn('accepted');
+        return plainAnswer(session, 200, cookieHeaders(cookie, isSecure(context as never)));
+      } catch (error) {
+        if (error instanceof ServiceError) {
+          api.metrics.signIn(error.code === 'rate-limited' ? 'limited' : 'refused');
+          api.signIns.refused(`by password, ${error.code}`);
+        }
+        throw error;
+      }
+    },
+  }),
+  route<Record<string, never>, users.ChangePasswordRequest>({
+    id: 'changePassword',
+    method: 'PUT',
+    path: '/api/v1/session/password',
+    right: 'read',
+    kind: 'node',
+    summary: 'Change your password',
+    description: 'For local users. Ends all your sessions and sets a new session cookie. Personal access tokens stay valid.',
+    body: users.ChangePasswordRequest,
+    answers: { 200: { description: 'Changed', schema: Session } },
+    handle: async (context) => {
+      const { api, write, body, request } = context;
+      const { session, cookie } = await api.passwords.change(api.people, write(), body, request.ip);
+      return plainAnswer(session, 200, cookieHeaders(cookie, isSecure(context as never)));
+    },
+  }),
+];

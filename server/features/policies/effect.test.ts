@@ -1,0 +1,66 @@
+/** The effect of a policy change in a cluster of several groups, and during a rolling upgrade. */
+import { expect, test } from 'vitest';
+import type { PolicyChange } from '../../../lib/contract/schemas/policies.ts';
+import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
+import { expectProblem } from '../../http/testing/suite-api.ts';
+
+const bed = shardsFixture();
+const at = (path: string): string => `/api/v1/namespaces/${encodeURIComponent(path)}`;
+
+test('patterns are counted, and requests held back, in every group', async () => {
+  const { api, apis } = bed();
+  apis.cluster.raiseLevel();
+  await bed().group('g');
+  await bed().routed('shop/prod', 'g');
+  const operations = Array.from({ length: 100 }, (_, n) => ({ op: 'put', key: `prod/n${n}/pin`, value: '1' }));
+  for (const namespace of ['shop', 'shop/dev', 'shop/prod']) await api.post(`${at(namespace)}/batch`, { operations });
+  const { matches } = (await api.put(`${at('shop/prod')}/policy`, { restricted: ['**/pin'] })).json as PolicyChange;
+  expect(matches).toMatchObject({ complete: true, patterns: [{ count: 200, items: { length: 10 } }] });
+
+  await api.put(`${at('shop')}/policy?confirm=true`, { review: { approvals: 1 } });
+  for (const namespace of ['shop', 'shop/prod']) {
+    await api.post(`${at(namespace)}/change-requests`, { title: 'Change', operations: operations.slice(0, 1) });
+    await api.post(`${at(namespace)}/change-requests/1/publish`, { iteration: 1, whenApproved: true });
+  }
+  const { warnings } = (await api.put(`${at('shop')}/policy`, { review: { approvals: 1, except: ['shop/prod'] } })).json as PolicyChange;
+  for (const namespace of ['shop', 'shop/prod']) {
+    expect(String(warnings)).toContain(`${namespace} #1`);
+    expect((await api.get(`${at(namespace)}/change-requests/1`)).json).toMatchObject({ state: 'open', whenApproved: null });
+  }
+});
+
+test('what nodes of the previous release do not enforce is refused or named', async () => {
+  const { api, apis } = bed();
+  const body = { type: 'raise-level', level: 5 } as const;
+  apis.cluster.append({ level: 1, actor: { keyId: '', name: 'test' }, requestId: '', idempotency: null, body });
+  await api.put(entry('shop', 'prod%2Fpin'), { value: '1' });
+  await api.put(entry('shop/prod', 'token'), { value: '1' });
+  const { warnings } = (await api.put(`${at('shop/prod')}/policy`, { restricted: ['pin', 'token'] })).json as PolicyChange;
+  expect(warnings).toEqual([expect.stringMatching(/^restricted pin .*previous release/)]);
+  const policy = { review: { approvals: 1, except: ['shop/dev'] } };
+  expectProblem(await api.put(`${at('shop')}/policy?confirm=true`, policy, { headers: { 'x-confman-max-wait': '20ms' } }), 'level-too-low');
+});
+
+test('a stored value that is too slow to validate is named alike by a dry run and a save, and fails neither', async () => {
+  const { api, apis } = bed();
+  apis.cluster.raiseLevel();
+  await api.put(entry('shop', 'pin'), { value: '1' });
+  const policy = { restricted: ['pin'], schemas: [{ keys: 'pin', schema: { $ref: '#' } }] };
+  for (const query of ['?dryRun=true', '']) {
+    expect((await api.put(`${at('shop')}/policy${query}`, policy)).json).toMatchObject({
+      matches: { patterns: [{ count: 1 }, { count: 1 }] },
+      mismatches: { complete: false },
+      warnings: [expect.stringMatching(/^validation stopped at pin in shop/)],
+    });
+  }
+});
+
+test('the rules in force name no exempt path that the caller may not read', async () => {
+  const { api, apis } = bed();
+  apis.cluster.raiseLevel();
+  await api.put(`${at('shop')}/policy?confirm=true`, { review: { approvals: 1, except: ['shop/merger'] } });
+  const key = String((await api.post('/api/v1/keys', { name: 'app', role: 'viewer', scope: ['shop/prod'] })).json['secret']);
+  const { text } = await api.get(`${at('shop/prod')}/policy`, { key });
+  expect(text).toContain('"approvals":1');
+  expect(text).not.toContain('merger');
+});

@@ -1,0 +1,114 @@
+/** Reports what a change of a policy does to the entries, readers and requests that exist. A dry run and the change itself say the same. */
+import { isDeepStrictEqual } from 'node:util';
+import { PATHS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { policyPaths } from '../../../lib/contract/coverage.ts';
+import { countText, namesText } from '../../../lib/contract/policy-text.ts';
+import type { PolicyChange, SchemaImpact } from '../../../lib/contract/schemas/policies.ts';
+import { mayIn } from '../../auth/principal.ts';
+import type { RequestRow } from '../../state/types.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { asServiceError } from '../../services/errors.ts';
+import { readersWithoutReveal, restrictedOnlyBy } from '../restricted/policy.ts';
+import { impactOf } from '../schemas/stored-entries.ts';
+import { type Matches, findMatches } from './pattern-matches.ts';
+import { missingWarnings } from '../schemas/required-keys.ts';
+import { type PolicyEdit, weakened } from './weakened.ts';
+
+const NAMED_MAX = 50;
+
+type Effect = Pick<PolicyChange, 'weaker' | 'matches' | 'mismatches'> & { readonly warnings: string[] };
+
+function listText(names: readonly string[]): string {
+  return names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '');
+}
+
+function patternWarnings({ engine }: Services, { patterns, complete, exposed }: Matches): readonly string[] {
+  const isUpgrading = engine.view(CLUSTER_GROUP).level < PATHS_LEVEL;
+  const warnings = patterns.flatMap(({ field, pattern, count, nearMiss, byPath }) => {
+    if (isUpgrading && byPath === true)
+      return [`${field} ${pattern} matches some entries only by their path: nodes of the previous release do not enforce that`];
+    if (count > 0) return [];
+    const comma = pattern.includes(',') ? '; a comma is part of a pattern, and does not separate two' : '';
+    const hint = nearMiss === undefined ? comma : `; ${nearMiss.pattern} would match ${nearMiss.key}`;
+    return [`${field} ${pattern} matches no entry${complete ? '' : ' among those that could be scanned'}${hint}`];
+  });
+  if (exposed.count === 0) return warnings;
+  const become = exposed.count === 1 ? 'becomes' : 'become';
+  return [`${countText(exposed, complete)} ${become} readable without the reveal permission: ${namesText(exposed)}`, ...warnings];
+}
+
+async function accessWarnings(
+  services: Services,
+  call: Call,
+  { path, before, after }: PolicyEdit,
+  { patterns }: Matches,
+): Promise<readonly string[]> {
+  const inherited = policyPaths(path)
+    .slice(1)
+    .flatMap((from) => services.rules.policyOf(from)?.restricted ?? []);
+  const added = restrictedOnlyBy(after, { restricted: [...inherited, ...(before.restricted ?? [])] });
+  const readers = added.length === 0 ? [] : await readersWithoutReveal(services, call, path);
+  if (readers.length === 0) return [];
+  const matching = added.filter((one) =>
+    patterns.some(({ field, pattern, count }) => field === 'restricted' && pattern === one && count > 0),
+  );
+  const effect = matching.length === 0 ? 'cannot read keys that match later' : `lose access to ${matching.join(', ')}`;
+  return [`these lack the reveal permission and ${effect}: ${listText(readers)}`];
+}
+
+function requestWarnings({ principal }: Call, rows: readonly RequestRow[]): readonly string[] {
+  if (rows.length === 0) return [];
+  const names = rows.map(({ namespace, number }) =>
+    mayIn(principal.grants, 'read', namespace) ? `${namespace} #${number}` : 'a request in another namespace',
+  );
+  return [`automatic publication is turned off for requests that lack approvals: ${listText(names)}`];
+}
+
+function ownWarnings({ before, after }: PolicyEdit): readonly string[] {
+  const removed = (before.own ?? []).filter((pattern) => after.own?.includes(pattern) !== true);
+  return removed.length === 0 ? [] : [`this policy no longer keeps promotions from overwriting ${removed.join(', ')}`];
+}
+
+/** @param released requests whose automatic publication the change turns off */
+export async function effectOf(
+  services: Services,
+  call: Call,
+  edit: PolicyEdit,
+  released: readonly RequestRow[],
+  isDryRun: boolean,
+): Promise<Effect> {
+  const { path, before, after } = edit;
+  // A saved change must not look as if it had failed.
+  const unlisted = (error: unknown): readonly string[] => {
+    if (isDryRun || asServiceError(error) === null) throw error;
+    return ['the readers who lose access could not be listed'];
+  };
+  const found = await findMatches(services, call, edit);
+  const checksValues =
+    isDryRun || (after.schemas !== undefined && !isDeepStrictEqual([before.schemas, before.except], [after.schemas, after.except]));
+  const stopped: string[] = [];
+  // The CLI and the console preview every change, so a slow value must not fail a dry run either.
+  const tooSlow = (error: unknown): SchemaImpact => {
+    const problem = asServiceError(error);
+    if (problem?.code !== 'schema-too-slow') throw error;
+    stopped.push(problem.message);
+    return { items: [], count: 0, checked: 0, complete: false };
+  };
+  const mismatches = checksValues ? await impactOf(services, call, path, after).catch(tooSlow) : undefined;
+  const patterns = found.patterns.map(({ field, pattern, count, items }) => ({ field, pattern, count, items }));
+  return {
+    weaker: [...weakened(path, before, after)],
+    warnings: [
+      ...requestWarnings(call, released),
+      ...patternWarnings(services, found),
+      ...(await accessWarnings(services, call, edit, found).catch(unlisted)),
+      ...(await missingWarnings(services, call, edit)),
+      ...ownWarnings(edit),
+      ...stopped,
+    ],
+    matches: patterns.length === 0 ? undefined : { patterns, complete: found.complete },
+    mismatches,
+  };
+}

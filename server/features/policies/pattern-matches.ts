@@ -1,0 +1,90 @@
+/** Finds the stored entries that the patterns of a policy match, and those whose restriction it lifts. */
+import { isDeepStrictEqual } from 'node:util';
+import { isBelow, matchesEntry } from '../../../lib/contract/coverage.ts';
+import { isWithin } from '../../../lib/contract/names.ts';
+import type { EntryName } from '../../../lib/contract/paths.ts';
+import { matchesPattern } from '../../../lib/contract/patterns.ts';
+import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { isRestricted, matchesRestricted } from '../../../lib/contract/restricted.ts';
+import type { PatternMatch } from '../../../lib/contract/schemas/policies.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { restrictedOnlyBy } from '../restricted/policy.ts';
+import { scanBelow } from '../entries/scan-below.ts';
+import type { PolicyEdit } from './weakened.ts';
+
+const LISTED_MAX = 10;
+/** Each entry of a page is compared with hundreds of patterns at worst, while the event loop waits. */
+const PAGE_ENTRIES = 200;
+const SCAN_MS_MAX = 3000;
+
+const FIELDS: Readonly<Record<string, (policy: PolicyContent) => readonly string[] | undefined>> = {
+  restricted: ({ restricted }) => restricted,
+  schemas: ({ schemas }) => schemas?.map(({ keys }) => keys),
+  secret: ({ secret }) => secret,
+  own: ({ own }) => own,
+  except: ({ except }) => except,
+  'review.except': ({ review }) => review?.except,
+};
+
+type Tally = Pick<PatternMatch, 'count' | 'items'>;
+
+interface Found extends PatternMatch {
+  /** A wider pattern, and a key that it would match. */
+  nearMiss?: { readonly pattern: string; readonly key: string };
+  /** Whether a match depends on the entry's path, and not on its key alone. */
+  byPath?: boolean;
+}
+
+export interface Matches {
+  readonly patterns: readonly Found[];
+  /** Entries that no policy restricts any more. */
+  readonly exposed: Tally;
+  readonly complete: boolean;
+}
+
+function add(tally: Tally, name: EntryName): void {
+  tally.count += 1;
+  if (tally.items.length < LISTED_MAX) tally.items.push(name);
+}
+
+function compare({ path, after }: PolicyEdit, found: Found, name: EntryName): void {
+  const { field } = found;
+  const { namespace, key } = name;
+  if (field.endsWith('except')) {
+    if (isBelow(found.pattern, namespace, key)) add(found, name);
+    return;
+  }
+  if (field === 'schemas' && after.except?.some((one) => isBelow(one, namespace, key)) === true) return;
+  const sign = field === 'secret' && found.pattern.startsWith('!') ? '!' : '';
+  const pattern = found.pattern.slice(sign.length);
+  const matches = field === 'restricted' ? matchesRestricted : matchesPattern;
+  if (matchesEntry(pattern, path, namespace, key, matches)) {
+    add(found, name);
+    found.byPath ||= (path !== '' && !isWithin(namespace, path)) || !matches(pattern, key);
+  } else if (found.count === 0 && found.nearMiss === undefined) {
+    const wider = pattern.includes('*') ? pattern.replaceAll(/\*+/g, '**') : `**/${pattern}`;
+    if (matches(wider, key)) found.nearMiss = { pattern: sign + wider, key };
+  }
+}
+
+/** Covers the fields that change. If none does, the caller asks about the policy as it is, and gets all. */
+export async function findMatches(services: Services, call: Call, edit: PolicyEdit): Promise<Matches> {
+  const { path, before, after } = edit;
+  const isSame = JSON.stringify(before) === JSON.stringify(after);
+  const patterns = Object.entries(FIELDS)
+    .filter(([, of]) => isSame || !isDeepStrictEqual(of(before), of(after)))
+    .flatMap(([field, of]) => [...new Set(of(after))].map((pattern): Found => ({ field, pattern, count: 0, items: [] })));
+  const lifted = [{ path, patterns: restrictedOnlyBy(before, after) }];
+  const remaining = [...services.rules.restrictions.filter((one) => one.path !== path), { path, patterns: after.restricted ?? [] }];
+  const exposed: Tally = { count: 0, items: [] };
+  if (patterns.length === 0 && lifted[0]?.patterns.length === 0) return { patterns, exposed, complete: true };
+  const scan = { values: false, limit: PAGE_ENTRIES, deadlineMs: services.sources.tickMs() + SCAN_MS_MAX };
+  const complete = await scanBelow(services, call, path, scan, (namespace, rows) => {
+    for (const { key } of rows) {
+      for (const found of patterns) compare(edit, found, { namespace, key });
+      if (isRestricted(lifted, namespace, key) && !isRestricted(remaining, namespace, key)) add(exposed, { namespace, key });
+    }
+  });
+  return { patterns, exposed, complete };
+}

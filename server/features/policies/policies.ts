@@ -1,0 +1,204 @@
+/** Policies of paths. A policy holds for a namespace and everything below it, in whatever group that is. */
+import { PATHS_LEVEL, PEOPLE_LEVEL, REQUIRED_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { type PolicyContent, type PolicyInForce, policyPaths } from '../../../lib/contract/policy.ts';
+import type {
+  PolicyAnswer,
+  PolicyChange,
+  PolicyHistory,
+  PolicyRevision,
+  PutPolicyRequest,
+} from '../../../lib/contract/schemas/policies.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import type { DocumentRow, RequestRow } from '../../state/types.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { timeOf } from '../../services/rows.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import { approverShortage, checkApprovers, countApprovers } from '../change-requests/review-policy.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireCluster, requireNamespace, requireRight } from '../../services/guards.ts';
+import { lintSchemas } from '../schemas/policy-schemas.ts';
+import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
+import { effectOf } from './effect.ts';
+import { type PolicyEdit, weakened } from './weakened.ts';
+import { cancelAutoPublish, releasedRequests } from '../change-requests/cancel-auto-publish.ts';
+import { requiredInForce } from '../../../lib/contract/required.ts';
+import { requireMayChange } from '../restricted/policy.ts';
+
+const KIND = 'policy';
+
+/** Checks the caller's right to a path. The empty path stands for the cluster, whose policy may name any namespace. */
+function requirePath(call: Call, right: 'read' | 'admin', path: string): void {
+  if (path !== '') return requireNamespace(call.principal, right, path);
+  if (right === 'admin') return requireCluster(call.principal);
+  requireRight(call.principal, right);
+  if (call.principal.scope === null) return;
+  throw new ServiceError('forbidden', 'the policy of the cluster may name any namespace: ask for the one of a namespace that you may read');
+}
+
+export function revisionOf(row: DocumentRow): PolicyRevision {
+  return {
+    path: row.name,
+    revision: row.revision,
+    policy: row.content === null ? null : (JSON.parse(row.content) as PolicyRevision['policy']),
+    version: formatVersion(CLUSTER_GROUP, row.position),
+    author: row.actor,
+    message: row.message,
+    time: timeOf(row.timeMs),
+  };
+}
+
+/** The policy of a path, and the rules that result there from all policies above it. */
+export async function getPolicy(services: Services, call: Call, path: string): Promise<ReadResult<PolicyAnswer>> {
+  requirePath(call, 'read', path);
+  const read = await readDocument(services, call, KIND, path);
+  const { document } = read.data;
+  const required = requiredInForce(path, services.rules.policyOf);
+  const { review, emergency } = services.rules.review(path);
+  const own = document === null || document.content === null ? null : revisionOf(document);
+  return {
+    ...read,
+    data: {
+      path,
+      own,
+      inForce: {
+        ...mutable(services.rules.inForce(path)),
+        schemas: [...services.rules.schemas(path)],
+        required: required.length === 0 ? undefined : required,
+        // Exceptions may name namespaces that the caller may not see.
+        review: review.map(({ value, from }) => ({ value: { ...value, except: undefined }, from })),
+        emergency,
+      },
+    },
+  };
+}
+
+/** A copy with mutable lists, as the contract's types require. */
+function mutable({ label, colour, protectedBy, own, secret, restricted }: PolicyInForce): PolicyAnswer['inForce'] {
+  return { label, colour, protectedBy: [...protectedBy], own: [...own], secret: [...secret], restricted };
+}
+
+export async function policyHistory(
+  services: Services,
+  call: Call,
+  { path, limit, cursor }: { readonly path: string; readonly limit: number; readonly cursor: string | null },
+): Promise<ReadResult<PolicyHistory>> {
+  requirePath(call, 'read', path);
+  if (cursor !== null && !/^[1-9]\d{0,14}$/.test(cursor))
+    throw new ServiceError('invalid-cursor', 'this cursor does not belong to this list');
+  const beforeRevision = cursor === null ? null : Number(cursor);
+  const read = await services.reads.ofCluster({ type: 'documentHistory', kind: KIND, name: path, beforeRevision, rowsMax: limit }, call);
+  const { rows, more } = read.data;
+  const last = rows.at(-1);
+  return { ...read, data: { items: rows.map(revisionOf), nextCursor: more && last !== undefined ? String(last.revision) : null } };
+}
+
+const restricts = (policy: PolicyContent | null): boolean => (policy?.restricted ?? []).length > 0;
+
+interface Findings {
+  readonly warnings: string[];
+  /** How many users could approve, and why that is too few. */
+  readonly approvers?: number | undefined;
+  readonly shortage: string | null;
+}
+
+/** Checks that every node enforces what a policy asks for, and that its schemas are valid. */
+async function validateContent(services: Services, call: Call, { path, body }: PutPolicyInput): Promise<Findings> {
+  const { schemas = [], review, emergency } = body ?? {};
+  await requireDocuments(
+    services,
+    call,
+    schemas.length > 0 || body?.rollout !== undefined || review !== undefined || emergency !== undefined ? REVIEW_LEVEL : PEOPLE_LEVEL,
+  );
+  if (review?.except !== undefined) await requireDocuments(services, call, PATHS_LEVEL);
+  for (const group of (body?.required ?? []).length === 0 ? [] : services.engine.groups())
+    await requireDocuments(services, call, REQUIRED_LEVEL, group);
+  if (restricts(body)) {
+    for (const group of services.engine.groups()) await requireDocuments(services, call, REVIEW_LEVEL, group);
+  }
+  const warnings = await lintSchemas(services, path, schemas);
+  if (review === undefined) return { warnings, shortage: null };
+  const approvers = await countApprovers(services, call, path, review);
+  const shortage = approverShortage(review, approvers);
+  return { warnings: shortage === null ? warnings : [...warnings, shortage], approvers, shortage };
+}
+
+function checkRevision(path: string, current: DocumentRow | null, expected: number | null): void {
+  if (expected === null || expected === (current?.revision ?? 0)) return;
+  const where = path === '' ? 'the cluster' : path;
+  if (expected === 0) throw new ServiceError('version-conflict', `${where} has a policy already, at revision ${current?.revision}`);
+  const now = current === null ? `${where} has no policy` : `the policy of ${where} is at revision ${current.revision}`;
+  throw new ServiceError('version-conflict', `${now}, not ${expected}: read it again, and change what is there now`);
+}
+
+function checkExcept(path: string, pointer: string, except: readonly string[] = []): void {
+  const outside = except.find((one) => !policyPaths(one).includes(path) || one === path);
+  if (outside === undefined) return;
+  const detail = `${outside} is not below ${path}`;
+  throw new ServiceError('invalid-body', detail, { errors: [{ pointer: `${pointer}/${except.indexOf(outside)}`, detail }] });
+}
+
+export interface PutPolicyInput {
+  readonly path: string;
+  /** New content of the policy; null deletes it. */
+  readonly body: PutPolicyRequest | null;
+  /** Revision that the policy must have; 0 if it must not exist, null for no condition. */
+  readonly expected: number | null;
+  /** Whether the caller accepts that too few users could approve. */
+  readonly confirmed: boolean;
+}
+
+function judge(services: Services, call: Call, shortage: string | null, input: PutPolicyInput, current: DocumentRow | null): PolicyEdit {
+  const { path, body, expected } = input;
+  checkRevision(path, current, expected);
+  const before = current === null ? {} : (JSON.parse(current.content ?? '{}') as PolicyContent);
+  if (body === null) {
+    if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
+    requireMayChange(services, call, path, before, {});
+    return { path, before, after: {} };
+  }
+  const { message: _message, ...content } = body;
+  checkExcept(path, '/except', content.except);
+  checkExcept(path, '/review/except', content.review?.except);
+  if (content.review !== undefined) checkApprovers(services, content.review);
+  const [was, is] = [before, content].map(({ review }) => JSON.stringify({ ...review, except: undefined }));
+  if (shortage !== null && !input.confirmed && was !== is)
+    throw new ServiceError('confirmation-needed', `${shortage}: add users, or save it anyway with ?confirm=true`);
+  requireMayChange(services, call, path, before, content);
+  return { path, before, after: content };
+}
+
+/** Changes or deletes the policy of a path. */
+export async function putPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
+  const { path, body } = input;
+  requirePath(call, 'admin', path);
+  const { warnings, approvers, shortage } = await validateContent(services, call, input);
+  let edit: PolicyEdit = { path, before: {}, after: {} };
+  const stopped: RequestRow[] = [];
+  const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
+    edit = judge(services, call, shortage, input, current);
+    const released = await releasedRequests(services, call, edit);
+    await cancelAutoPublish(services, call, path, released);
+    stopped.push(...released);
+    const content = body === null ? null : JSON.stringify(edit.after);
+    const weakens = weakened(path, edit.before, edit.after).length > 0;
+    return { content, message: body?.message ?? '', weakens, restricts: restricts(body) || undefined };
+  });
+  const { revision, pending } = written.data;
+  const version = formatVersion(CLUSTER_GROUP, written.position);
+  const effect = await effectOf(services, call, edit, stopped, false);
+  const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, ...effect };
+  return { ...written, data: { ...data, warnings: [...warnings, ...effect.warnings] } };
+}
+
+export async function dryRunPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
+  const { path } = input;
+  requirePath(call, 'admin', path);
+  const { warnings, approvers } = await validateContent(services, call, input);
+  const read = await readDocument(services, call, KIND, path);
+  const { document } = read.data;
+  const edit = judge(services, call, null, input, document?.content === null ? null : document);
+  const effect = await effectOf(services, call, edit, await releasedRequests(services, call, edit), true);
+  const data = { path, revision: (document?.revision ?? 0) + 1, dryRun: true, pending: [], version: null, approvers, ...effect };
+  return { ...read, data: { ...data, warnings: [...warnings, ...effect.warnings] } };
+}

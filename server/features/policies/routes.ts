@@ -1,0 +1,126 @@
+/** Routes of policies: those of paths and that of the whole cluster. */
+import * as policies from '../../../lib/contract/schemas/policies.ts';
+import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { listPolicies } from './list-policies.ts';
+import { dryRunPolicy, getPolicy, policyHistory, putPolicy } from './policies.ts';
+import { checkNamespace } from '../schemas/stored-entries.ts';
+import { type Answer, readAnswer, wroteAnswer } from '../../http/response.ts';
+import { expectedRevision } from '../../http/preconditions.ts';
+import { type AnyRoute, type RouteContext, route } from '../../http/route.ts';
+
+const POLICY_BYTES_MAX = 1024 * 1024;
+
+const HEADERS = {
+  'If-Match': 'Only when the policy has this revision, in double quotes',
+  'If-None-Match': '`*`: only when there is no policy',
+};
+
+type Context<B> = RouteContext<queries.PolicyQuery, B>;
+
+async function change(
+  { api, write, query, request }: Context<never>,
+  path: string,
+  body: policies.PutPolicyRequest | null,
+): Promise<Answer> {
+  const input = { path, body, expected: expectedRevision(request), confirmed: query.confirm };
+  if (query.dryRun) return readAnswer(await dryRunPolicy(api.services, write(), input));
+  const result = await putPolicy(api.services, write(), input);
+  return wroteAnswer(result, 200, body === null ? null : { etag: `"${result.data.revision}"` });
+}
+
+/** Routes of one policy: for a namespace, and for the cluster, whose path is empty. */
+function routesOf(
+  base: string,
+  suffix: string,
+  of: string,
+  pathOf: (params: { readonly namespace: string }) => string,
+): readonly AnyRoute[] {
+  return [
+    route({
+      id: `get${suffix}`,
+      method: 'GET',
+      path: base,
+      right: 'read',
+      kind: 'read',
+      summary: `Get the policy of ${of}`,
+      description: 'Also returns the settings in force there.',
+      answers: { 200: { description: 'The policy', schema: policies.PolicyAnswer } },
+      handle: async ({ api, call, params }) => {
+        const read = await getPolicy(api.services, call, pathOf(params));
+        return readAnswer(read, read.data.own === null ? null : { etag: `"${read.data.own.revision}"` });
+      },
+    }),
+    route<queries.PolicyQuery, policies.PutPolicyRequest>({
+      id: `put${suffix}`,
+      method: 'PUT',
+      path: base,
+      right: 'admin',
+      kind: 'write',
+      summary: `Replace the policy of ${of}`,
+      description: '`If-Match` takes the revision. `dryRun=true` reports what gets weaker, and entries that would not match the schemas.',
+      query: queries.PolicyQuery,
+      body: policies.PutPolicyRequest,
+      bodyBytesMax: () => POLICY_BYTES_MAX,
+      headers: HEADERS,
+      answers: { 200: { description: 'Changed; with `dryRun` only what that would do', schema: policies.PolicyChange } },
+      handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), context.body),
+    }),
+    route<queries.PolicyQuery>({
+      id: `delete${suffix}`,
+      method: 'DELETE',
+      path: base,
+      right: 'admin',
+      kind: 'write',
+      summary: `Delete the policy of ${of}`,
+      description: 'Its history is retained.',
+      query: queries.PolicyQuery,
+      headers: HEADERS,
+      answers: { 200: { description: 'Deleted; with `dryRun` only what that would do', schema: policies.PolicyChange } },
+      handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), null),
+    }),
+    route<queries.PageQuery>({
+      id: `history${suffix}`,
+      method: 'GET',
+      path: `${base}/history`,
+      right: 'read',
+      kind: 'read',
+      summary: `List the policy revisions of ${of}`,
+      description: 'Newest first.',
+      query: queries.PageQuery,
+      answers: { 200: { description: 'A page of revisions', schema: policies.PolicyHistory } },
+      handle: async ({ api, call, params, query }) =>
+        readAnswer(await policyHistory(api.services, call, { path: pathOf(params), ...query })),
+    }),
+  ];
+}
+
+export const policyRoutes = [
+  route({
+    id: 'listPolicies',
+    method: 'GET',
+    path: '/api/v1/policies',
+    right: 'read',
+    kind: 'read',
+    summary: 'List policies',
+    description: 'Those that apply to any namespace that the caller may read.',
+    answers: { 200: { description: 'The policies, by path', schema: policies.PolicyList } },
+    handle: async ({ api, call }) => readAnswer(await listPolicies(api.services, call)),
+  }),
+  route<queries.PageQuery>({
+    id: 'checkSchemas',
+    method: 'GET',
+    path: '/api/v1/namespaces/:namespace/schema-mismatches',
+    right: 'read',
+    kind: 'read',
+    summary: 'List schema mismatches',
+    description: 'Validates stored entries against the schemas in force.',
+    query: queries.PageQuery,
+    answers: {
+      200: { description: 'The mismatches in one page of entries; an empty page may still have a next', schema: policies.SchemaCheck },
+    },
+    handle: async ({ api, call, params, query }) =>
+      readAnswer(await checkNamespace(api.services, call, { namespace: params.namespace, ...query })),
+  }),
+  ...routesOf('/api/v1/namespaces/:namespace/policy', 'Policy', 'a path', ({ namespace }) => namespace),
+  ...routesOf('/api/v1/policy', 'ClusterPolicy', 'the whole cluster', () => ''),
+];

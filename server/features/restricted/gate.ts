@@ -1,0 +1,116 @@
+/**
+ * Enforces restricted values. `Reads` passes every result through this gate, above the read cache and on the node that responds, so a
+ * service gets a restricted value only if its caller may reveal it and the read is audited.
+ */
+import { LRUCache } from 'lru-cache';
+import { type Restriction, isRestricted } from '../../../lib/contract/restricted.ts';
+import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import { maxWaitOf } from '../../services/routing/replica-reads.ts';
+import type { Waits } from '../../services/routing/waits.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import { ServiceError } from '../../services/errors.ts';
+import type { Rules } from '../../services/rules/rules.ts';
+import { canReveal } from '../../services/reveal-permission.ts';
+import type { ReadAudit } from './read-audit.ts';
+import { type Redaction, type ValueName, redactorOf } from './redact.ts';
+
+const RULES_POLL_MS = 10;
+/** Most characters of the names whose match with the patterns is cached. */
+const MATCHED_CHARS_MAX = 4 * 1024 * 1024;
+
+type Result<N extends QueryName> = Pick<ReadResult<AnswerOf<N>>, 'data' | 'guard' | 'rendered' | 'restricted'>;
+
+export class ValueGate {
+  readonly #rules: Rules;
+  readonly #waits: Waits;
+  readonly #audit: ReadAudit;
+  readonly #matched = new LRUCache<string, boolean>({ maxSize: MATCHED_CHARS_MAX, sizeCalculation: (_, name) => name.length + 32 });
+  #matchedBy: readonly Restriction[] = [];
+
+  constructor(rules: Rules, waits: Waits, audit: ReadAudit) {
+    this.#rules = rules;
+    this.#waits = waits;
+    this.#audit = audit;
+  }
+
+  /** Like `pass`, but returns null if that would have to wait. This is the hot path. */
+  now<N extends QueryName, R extends Result<N>>(query: Query<N>, result: R, call: Call): R | null {
+    if (!this.#rules.hasReached(result.guard ?? 0)) return null;
+    if (this.#rules.restrictions.length === 0) return result;
+    const revealed: ValueName[] = [];
+    const passed = this.#redact(query, result, call, revealed);
+    return this.#audit.defer(call, revealed) ? passed : null;
+  }
+
+  /** Returns a result as the caller may have it. @throws ServiceError `reveal-required`, `rules-not-reached`, `audit-unavailable` */
+  async pass<N extends QueryName, R extends Result<N>>(query: Query<N>, result: R, call: Call): Promise<R> {
+    if (redactorOf(query) === undefined) return result;
+    if (!this.#rules.hasReached(result.guard ?? 0)) await this.#waitForRules(result.guard ?? 0, call);
+    const revealed: ValueName[] = [];
+    const passed = this.#redact(query, result, call, revealed);
+    if (!this.#audit.defer(call, revealed)) await this.#audit.commit(call, revealed);
+    return passed;
+  }
+
+  /** Runs a query and passes its result. A search gets the restrictions, because even its cursor would betray a match. */
+  async read<N extends QueryName, R extends Result<N>>(query: Query<N>, call: Call, run: (query: Query<N>) => Promise<R>): Promise<R> {
+    if (query.type !== 'search') return this.pass(query, await run(query), call);
+    for (;;) {
+      const { restrictions } = this.#rules;
+      const result = await this.pass(query, await run({ ...query, restrictions }), call);
+      if (restrictions === this.#rules.restrictions) return result;
+    }
+  }
+
+  /** A node that is behind in `default` may not know yet that a value which it has read in another group is restricted. */
+  async #waitForRules(guard: number, call: Call): Promise<void> {
+    const deadlineMs = this.#waits.nowMs() + maxWaitOf(call);
+    await this.#waits.counted(async () => {
+      while (!this.#rules.hasReached(guard)) {
+        if (!(await this.#waits.pause(RULES_POLL_MS, deadlineMs, call.gone())))
+          throw new ServiceError('rules-not-reached', 'this node has not applied the latest policies yet: retry, or use another node', {
+            retryAfterMs: 100,
+          });
+      }
+    });
+  }
+
+  /** @param revealed receives the restricted values that stay in the result for the caller to see */
+  #redact<N extends QueryName, R extends Result<N>>(query: Query<N>, result: R, call: Call, revealed: ValueName[]): R {
+    const redactor = redactorOf(query);
+    if (redactor === undefined || call.restricted === 'unchecked' || this.#rules.restrictions.length === 0) return result;
+    let found = 0;
+    const by: Redaction = {
+      mayReveal: (namespace) => canReveal(call, namespace),
+      isRestricted: (namespace, key) => {
+        const matches = this.#matches(namespace, key);
+        if (matches) found += 1;
+        return matches;
+      },
+      hides: (name) => {
+        if (!by.isRestricted(name.namespace, name.key)) return false;
+        if (call.restricted === 'omit') return true;
+        if (call.restricted === 'compare') return !by.mayReveal(name.namespace);
+        if (!by.mayReveal(name.namespace)) throw this.#audit.refuse(call, 'reading', name.namespace, name.key);
+        revealed.push(name);
+        return false;
+      },
+    };
+    const data = redactor(result.data, by, query);
+    // All callers share the rendered response of a cached result.
+    return found === 0 ? result : { ...result, data, rendered: undefined, restricted: true };
+  }
+
+  #matches(namespace: string, key: string): boolean {
+    const { restrictions } = this.#rules;
+    if (restrictions !== this.#matchedBy) this.#matched.clear();
+    this.#matchedBy = restrictions;
+    const name = `${namespace}\0${key}`;
+    let matches = this.#matched.get(name);
+    if (matches === undefined) {
+      matches = isRestricted(restrictions, namespace, key);
+      this.#matched.set(name, matches);
+    }
+    return matches;
+  }
+}

@@ -1,0 +1,76 @@
+/** Restrictions are in `default`. They hold on a node that is behind there, but has the value from another group. */
+import { expect, test } from 'vitest';
+import { entry, shardsFixture } from '../shards/testing/shards-fixture.ts';
+import { EventReader } from '../../http/testing/sse.ts';
+import { expectProblem } from '../../http/testing/suite-api.ts';
+
+const bed = shardsFixture(() => ({ runsJobs: true }));
+const SHOP = '/api/v1/namespaces/shop';
+
+async function moveShop(group: string): Promise<void> {
+  const { api, apis } = bed();
+  await bed().group(group);
+  await api.put('/api/v1/cluster/routes', { prefix: 'shop', group });
+  await expect.poll(() => apis.cluster.engine('n3').read('default', { type: 'registry' }).data?.moves, { timeout: 20_000 }).toEqual([]);
+}
+
+/** Sets a policy and writes a value, while n3 applies nothing of `default`. */
+async function behind(policy: object) {
+  const { api, apis, urls } = bed();
+  apis.cluster.raiseLevel();
+  await moveShop('g');
+  const key = String((await api.post('/api/v1/keys', { name: 'viewer', role: 'viewer' })).json['secret']);
+  const watch = await EventReader.open(`${urls[2]}/api/v1/watch?values=true`, { 'x-api-key': key });
+  const late = apis.cluster.engine('n3');
+  late.holdApply(true);
+  expect((await api.put(`${SHOP}/policy`, policy)).json['pending']).toEqual([]);
+  await api.put(entry('shop'), { value: 'hunter2' });
+  const next = async (): Promise<unknown> => (await watch.next(({ event }) => event !== 'bookmark'))?.event;
+  return { api, late, next, viewer: { key, url: urls[2], headers: { 'x-confman-max-wait': '20ms' } } };
+}
+
+test('a node sends no values until it has applied the policy', async () => {
+  const { api, late, next, viewer } = await behind({ restricted: ['k'] });
+  const paths = [
+    entry('shop'),
+    entry('shop'),
+    `${entry('shop')}/history`,
+    `${SHOP}/config`,
+    '/api/v1/configs?search=hunter',
+    '/api/v1/compare?namespace=shop&previews=true',
+  ];
+  const search = api.get('/api/v1/configs?search=hunter', { ...viewer, headers: {} });
+  for (const path of paths) expectProblem(await api.get(path, viewer), 'rules-not-reached');
+  late.holdApply(false);
+  expect((await search).json['items']).toEqual([]);
+  expectProblem(await api.get(entry('shop'), viewer), 'reveal-required');
+  expect(await next()).toBe('compacted');
+});
+
+test('reads do not wait for policies in a cluster without restrictions', async () => {
+  const { api, next, viewer } = await behind({ protected: true });
+  expect((await api.get(entry('shop'), viewer)).json['value']).toBe('hunter2');
+  expect(await next()).toBe('change');
+});
+
+test('a group that is created later guards its reads too', async () => {
+  const { late } = await behind({ restricted: ['k'] });
+  late.holdApply(false);
+  await moveShop('h');
+  expect(late.read('h', { type: 'entry', namespace: 'shop', key: 'k' }).guard).toBe(late.read('default', { type: 'guard' }).data);
+});
+
+test('nothing can be restricted or granted during an upgrade', async () => {
+  const { api } = bed();
+  const brief = { headers: { 'x-confman-max-wait': '20ms' } };
+  bed().apis.cluster.append({
+    level: 1,
+    actor: { keyId: '', name: 'test' },
+    requestId: '',
+    idempotency: null,
+    body: { type: 'raise-level', level: 3 },
+  });
+  expectProblem(await api.put(`${SHOP}/policy`, { restricted: ['k'] }, brief), 'level-too-low');
+  expectProblem(await api.post('/api/v1/keys', { name: 'app', role: 'viewer', reveal: true }, brief), 'level-too-low');
+  expect((await api.put(`${SHOP}/policy`, { secret: ['k'] })).status).toBe(200);
+});

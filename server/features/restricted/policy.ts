@@ -1,0 +1,59 @@
+/** Checks changes to a policy that concern restricted values. */
+import { isDeepStrictEqual } from 'node:util';
+import { ROOT_NAMESPACE } from '../../../lib/contract/paths.ts';
+import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { grantsReveal } from '../../../lib/contract/restricted.ts';
+import { AccessRule } from '../../../lib/contract/schemas/people.ts';
+import { overlap } from '../../../lib/contract/scope.ts';
+import { grantOf } from '../../auth/access-rules.ts';
+import type { Grant } from '../../auth/principal.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { canReveal } from '../../services/reveal-permission.ts';
+
+const KEYS_MAX = 10_000;
+
+/** Patterns that only the first policy restricts. */
+export function restrictedOnlyBy({ restricted = [] }: PolicyContent, other: PolicyContent): readonly string[] {
+  return restricted.filter((pattern) => other.restricted?.includes(pattern) !== true);
+}
+
+/** @throws ServiceError `reveal-required` */
+export function requireMayChange(
+  { rules }: Pick<Services, 'rules'>,
+  call: Call,
+  path: string,
+  before: PolicyContent,
+  after: PolicyContent,
+): void {
+  if (canReveal(call, path)) return;
+  // Whether a proposed value matches a schema of one's choice would disclose it piece by piece.
+  const hasRestrictions = rules.restrictions.some((one) => one.path === '' || path === ROOT_NAMESPACE || overlap(one.path, path) !== null);
+  if (hasRestrictions && !isDeepStrictEqual(before.schemas ?? [], after.schemas ?? []))
+    throw new ServiceError('reveal-required', `${path} has restricted keys: changing its schemas needs the reveal permission`);
+  const lifted = restrictedOnlyBy(before, after);
+  if (lifted.length === 0) return;
+  throw new ServiceError(
+    'reveal-required',
+    `removing ${lifted.join(', ')} from the restricted keys needs the reveal permission in ${path}`,
+  );
+}
+
+/** Names the API keys and access rules that read at a path and may not reveal. */
+export async function readersWithoutReveal({ reads, sources }: Services, call: Call, path: string): Promise<readonly string[]> {
+  const loses = (grant: Grant): boolean =>
+    !grantsReveal(grant) && (grant.scope?.some((one) => path === '' || overlap(one, path) !== null) ?? true);
+  const keys = await reads.ofCluster({ type: 'keys', rowsMax: KEYS_MAX, after: null }, call, 'scan');
+  const accessRules = await reads.ofCluster({ type: 'documents', kind: 'access-rule' }, call);
+  return [
+    ...keys.data.rows
+      .filter(({ revokedAt, expiresAt }) => revokedAt === null && (expiresAt === null || Date.parse(expiresAt) > sources.nowMs()))
+      .filter((key) => key.person === null && loses(key))
+      .map(({ name }) => `API key ${name}`),
+    ...accessRules.data.rows.flatMap(({ name, content }) => {
+      const rule = AccessRule.safeParse(JSON.parse(content ?? 'null')).data;
+      return rule !== undefined && loses(grantOf(rule)) ? [`access rule ${name}`] : [];
+    }),
+  ];
+}

@@ -1,0 +1,116 @@
+/**
+ * Audits reads of restricted values. A user's read is committed before the value is sent. Services have to work without a quorum, so their
+ * reads are buffered, once per caller, value and day.
+ */
+import { LRUCache } from 'lru-cache';
+import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { Engine } from '../../engine/types.ts';
+import type { AuditedRead } from '../../state/types.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { maxWaitOf } from '../../services/routing/replica-reads.ts';
+import type { Call } from '../../services/call.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { revealRequired } from '../../services/reveal-permission.ts';
+import type { ValueName } from './redact.ts';
+import { RefusalAudit } from './refusal-audit.ts';
+
+/** Most events that the command `audit-reads` accepts. */
+const AUDITED_READS_MAX = 200;
+const DAY_MS = 86_400_000;
+/** Most buffered events, and most reads that are remembered as audited. */
+const EVENTS_MAX = 100_000;
+/** Time for one command of a flush, and the least for a user's. */
+const COMMIT_MS = 1_000;
+
+function eventOf({ principal: { keyId, name } }: Call, value: ValueName): AuditedRead {
+  const which =
+    'request' in value
+      ? { revision: null, message: `Change request #${value.request}, iteration ${value.iteration}` }
+      : { revision: value.revision, message: '' };
+  return { action: 'secret.revealed', actor: { keyId, name }, namespace: value.namespace, key: value.key, ...which };
+}
+
+export class ReadAudit {
+  readonly #engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>;
+  readonly #tickMs: () => number;
+  readonly #auditedAtMs = new LRUCache<string, number>({ maxSize: EVENTS_MAX, sizeCalculation: () => 1 });
+  readonly #buffer: AuditedRead[] = [];
+  readonly #refusals = new RefusalAudit();
+
+  constructor(engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>, tickMs: () => number) {
+    this.#engine = engine;
+    this.#tickMs = tickMs;
+  }
+
+  /** Buffers the reads of a service. @returns false if they have to be committed first: the caller is a user, or the buffer is full */
+  defer(call: Call, values: readonly ValueName[]): boolean {
+    if (values.length === 0) return true;
+    if (call.principal.via === 'cookie' || call.principal.by !== undefined) return false;
+    const nowMs = this.#tickMs();
+    for (const value of values) {
+      const event = eventOf(call, value);
+      const id = [event.actor.keyId, event.namespace, event.key, event.revision, event.message].join('\0');
+      if (nowMs - (this.#auditedAtMs.get(id) ?? -Infinity) < DAY_MS) continue;
+      if (this.#buffer.length >= EVENTS_MAX) return false;
+      this.#auditedAtMs.set(id, nowMs);
+      this.#buffer.push(event);
+    }
+    return true;
+  }
+
+  /** @throws ServiceError `audit-unavailable` */
+  async commit(call: Call, values: readonly ValueName[]): Promise<void> {
+    const events = values.map((value) => eventOf(call, value));
+    if (await this.#drain(events, call.requestId, Math.max(COMMIT_MS, maxWaitOf(call)))) return;
+    throw new ServiceError(
+      'audit-unavailable',
+      'a restricted value is sent only after its audit event is committed, which needs a quorum',
+      {
+        retryAfterMs: 1_000,
+      },
+    );
+  }
+
+  /**
+   * Audits a refusal without waiting, and returns the error for the caller.
+   *
+   * @param action such as `reading`
+   */
+  refuse(call: Call, action: string, namespace: string, key: string): ServiceError {
+    if (this.#refusals.note(call, action, namespace, key, this.#tickMs())) void this.#flushRefusals();
+    return revealRequired(action, namespace, key);
+  }
+
+  /** Audits a backup without waiting, because backups have to work without a quorum. */
+  backup({ principal: { keyId, name } }: Call): void {
+    const message = `From node ${this.#engine.nodeId}`;
+    this.#buffer.push({ action: 'backup.created', actor: { keyId, name }, namespace: null, key: null, revision: null, message });
+    void this.flush();
+  }
+
+  /** Commits the buffer. What is not confirmed stays for the next flush, and may then be recorded twice. */
+  async flush(): Promise<void> {
+    await Promise.all([this.#drain(this.#buffer, '', COMMIT_MS), this.#flushRefusals()]);
+  }
+
+  /** Refusals have a buffer of their own, in which they wait for the end of an upgrade without holding up reads. */
+  async #flushRefusals(): Promise<void> {
+    const { buffer } = this.#refusals;
+    if (buffer.length > 0 && this.#engine.view(CLUSTER_GROUP).level >= SECRETS_LEVEL) await this.#drain(buffer, '', COMMIT_MS);
+  }
+
+  /** Commits events and removes them from the list. @returns whether none are left */
+  async #drain(events: AuditedRead[], requestId: string, timeoutMs: number): Promise<boolean> {
+    while (events.length > 0) {
+      const body = { type: 'audit-reads', reads: events.splice(0, AUDITED_READS_MAX) } as const;
+      const command = { actor: { keyId: '', name: 'confman' }, requestId, idempotency: null, body };
+      const options = { timeoutMs, forward: 'always', frees: false, after: null } as const;
+      const outcome = await this.#engine.propose(CLUSTER_GROUP, command, options).catch(() => null);
+      if (outcome?.kind !== 'applied') {
+        events.unshift(...body.reads);
+        return false;
+      }
+    }
+    return true;
+  }
+}

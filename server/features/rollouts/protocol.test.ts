@@ -1,0 +1,251 @@
+/** Tests rollouts through the API, with the real driver. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test, vi } from 'vitest';
+import { type TestNamespace, put } from '../change-requests/testing/review-fixture.ts';
+import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.ts';
+import { EventReader } from '../../http/testing/sse.ts';
+import { stepBody } from '../change-requests/submit.ts';
+
+const webhookAllow: string[] = [];
+const prepared = rolloutFixture({ settings: { webhookAllow } });
+
+/** A rollout whose only instance has the candidate. */
+async function offered(plan?: object, policy?: object): Promise<readonly [RolloutFixture, string]> {
+  const r = await prepared(policy);
+  const instance = await r.connect();
+  expect(await r.start(plan)).toBe('open');
+  expect(await r.next(instance)).toMatchObject({ changes: [{ op: 'put', key: 'a', revision: 1, type: 'text', value: '1' }] });
+  return [r, instance];
+}
+
+test('publishes one revision after the last stage, and sends the change before it withdraws the candidate', async () => {
+  const r = await prepared();
+  const [first] = [await r.connect(), await r.connect(), await r.connect()];
+  await r.start({ bake: '1s' });
+  await r.until({ status: 'waiting for 1 instance to accept' });
+  expect(await r.n.entries()).toEqual(['a=0@1']);
+  expect((await r.n.bed.api.get('/metrics')).text).toContain('confman_rollouts{state="running"} 1');
+  const { stages, publishedVersion } = await r.until({ state: 'published', counts: { accepted: 3 } }, 'accepted');
+  expect([stages.map(({ selected }) => selected), await r.n.entries()]).toEqual([[1, 0, 1, 1], ['a=1@2']]);
+  expect([await r.next(first), await r.next(first), await r.next(first)]).toMatchObject([
+    { changes: [{ revision: 1 }] },
+    { version: publishedVersion, actor: 'ann' },
+    { id: null },
+  ]);
+  expect((await r.show(`?limit=2&cursor=${(await r.show('?limit=2')).nextCursor}`)).instances).toHaveLength(1);
+});
+
+test('a rejection rolls back at once, only its own caller can send it, and the next attempt has a new id', async () => {
+  const [r, instance] = await offered();
+  expect([
+    await r.report(instance, 'rejected', 'bob'),
+    await r.report('another-one', 'accepted'),
+    await r.report(instance, 'rejected'),
+  ]).toEqual([409, 409, 200]);
+  const { id, ...rollout } = await r.show();
+  expect(rollout).toMatchObject({ state: 'rolled-back', cause: 'rejected', instances: [{ name: instance, status: 'rejected' }] });
+  expect([await r.next(instance), await r.n.entries(), await r.control('resume')]).toEqual([{ id: null }, ['a=0@1'], 'rollout-ended']);
+  await r.start();
+  expect([id, null]).not.toContain((await r.next(instance))?.['id']);
+  expect(await r.control('rollback', 'bob', { id })).toBe('rollout-ended');
+});
+
+test.each<readonly [string, string, (n: TestNamespace) => Promise<unknown>]>([
+  ['a put', 'overwritten', async (n) => n.bed.api.put(`${n.path}/config/a`, { value: '2' })],
+  [
+    'a Consul write',
+    'overwritten',
+    async (n) => fetch(`${n.bed.urls[0]}/v1/kv/${n.name}/a`, { method: 'PUT', headers: { 'x-consul-token': n.as('bob').key }, body: '2' }),
+  ],
+  ['a deletion', 'overwritten', async (n) => n.bed.api.delete(`${n.path}/config/a`)],
+  ['deleting the namespace', 'overwritten', async (n) => n.bed.api.delete(n.path)],
+  ['another publication', 'overwritten', async (n) => [await n.propose('bob'), await n.act('bob', '2/publish')]],
+  ['an edit', 'edited', async (n) => n.act('ann', '1/edits', { title: 'Other' })],
+  ['closing', 'closed', async (n) => n.act('ann', '1/close')],
+  ['a request for changes', 'changes-requested', async (n) => n.act('bob', '1/reviews', { verdict: 'request-changes' })],
+])('%s rolls back in the same command', async (_, cause, act) => {
+  const [r, instance] = await offered();
+  await act(r.n);
+  expect(await r.show()).toMatchObject({ state: 'rolled-back', cause });
+  if (cause === 'overwritten') expect(await r.next(instance)).toHaveProperty('version');
+  expect(await r.next(instance)).toEqual({ id: null });
+});
+
+test('validates a start', async () => {
+  const r = await prepared();
+  expect(await r.start()).toBe('no-instances');
+  await r.connect();
+  for (const plan of [
+    { stages: [50] },
+    { stages: [0, 100] },
+    { stages: [5, 5, 100] },
+    { bake: '7h' },
+    { bake: '' },
+    { timeout: 'manual' },
+    { maxSilent: 26 },
+  ])
+    expect(await r.start(plan)).toBe('invalid-body');
+  const dry = await r.n.bed.api.post(`${r.n.path}/change-requests/1/publish?dryRun=true`, { iteration: 1, rollout: { bake: '9s' } });
+  expect(dry.json).toMatchObject({ instances: 1, otherReaders: 0, latest: null, plan: { bake: '9s', timeout: '5m' } });
+  await r.n.propose('bob', [put('b', '1')]);
+  expect([await r.start(), await r.n.act('bob', '2/publish', { rollout: {} }), await r.n.act('bob', '1/publish')]).toEqual([
+    'open',
+    'rollout-in-progress',
+    'rollout-in-progress',
+  ]);
+  expect([await r.n.act('bob', '2/publish'), await r.control('rollback', 'vic'), (await r.show()).state]).toEqual([
+    'published',
+    'forbidden',
+    'running',
+  ]);
+});
+
+test('replaces unaffected instances, and publishes without any only on advance', async () => {
+  const r = await prepared();
+  await Promise.all([r.connect(), r.connect()]);
+  await r.start();
+  await r.until({ state: 'paused', cause: 'unaffected', counts: { unaffected: 2 } }, 'unaffected');
+  await r.control('advance');
+  await r.until({ state: 'published' });
+  expect(await r.n.entries()).toEqual(['a=1@2']);
+});
+
+test('pauses when instances leave, and repeats the stage on resume', async () => {
+  const [r] = await offered();
+  await r.until({ state: 'paused', cause: 'left' }, 'left');
+  await r.connect();
+  expect([await r.control('advance'), await r.control('resume')]).toEqual(['request-state', 'open']);
+  await r.until({ stage: 1, counts: { accepted: 1, left: 1 } }, 'accepted');
+});
+
+test('an advance right after a resume is not lost', async () => {
+  const [r] = await offered();
+  const { id } = await r.show();
+  const { cluster } = r.n.bed.apis;
+  // Appended together, so that the driver cannot come between them.
+  for (const action of ['pause', 'resume', 'advance'] as const) {
+    const body = stepBody({ namespace: r.n.name, number: 1 }, 1, {
+      kind: 'rollout-control',
+      id,
+      sequence: null,
+      action,
+      cause: 'manual',
+      text: '',
+      blamed: [],
+    });
+    cluster.append({ level: 4, epoch: cluster.commitIndex, actor: { keyId: '', name: 'ann' }, requestId: '', idempotency: null, body });
+  }
+  await r.until({ state: 'published' }, 'accepted');
+  expect(await r.n.entries()).toEqual(['a=1@2']);
+});
+
+test('an advance is validated again if the bake becomes required on its way', async () => {
+  const [r] = await offered({ bake: '1h' });
+  const engine = r.n.bed.apis.cluster.engine('n1');
+  const propose = engine.propose.bind(engine);
+  vi.spyOn(engine, 'propose').mockImplementationOnce(async (...args) => {
+    await r.n.setPolicy({ rollout: { required: true, bake: '1h' } });
+    return propose(...args);
+  });
+  expect(await r.control('advance')).toBe('rollout-required');
+});
+
+test('starts once approved, and pauses when the approval is withdrawn', async () => {
+  const r = await prepared({ review: { approvals: 1 } });
+  const instance = await r.connect();
+  expect([await r.start(), await r.start({ bake: '1s' }, { whenApproved: true }), await r.n.approve('bob')]).toEqual([
+    'not-approved',
+    'open',
+    'open',
+  ]);
+  await r.next(instance);
+  await r.n.act('bob', '1/reviews', { verdict: 'withdraw' });
+  await r.until({ state: 'paused', cause: 'not-allowed' }, 'accepted');
+  await r.n.approve('cat');
+  await r.control('resume');
+  await r.until({ state: 'published' }, 'accepted');
+});
+
+test('a required plan is binding, also below, and only an emergency shortens its bake', async () => {
+  const [r] = await offered({}, { rollout: { required: true, bake: '1h' } });
+  const below = r.n.below('x');
+  await below.setPolicy({ rollout: { required: true, bake: '1s' } });
+  await below.propose('ann');
+  expect(await below.act('ann', '1/publish', { rollout: { bake: '1s' } })).toBe('rollout-required');
+  const emergency = { emergency: 'outage' };
+  expect([await r.control('advance'), await r.control('advance', 'bob', emergency), await r.control('advance', 'ada', emergency)]).toEqual([
+    'rollout-required',
+    'forbidden',
+    'open',
+  ]);
+  await r.until({ state: 'published' }, 'accepted');
+  expect((await r.n.setPolicy({ rollout: { required: true }, except: [below.name] })).json['weaker']).toHaveLength(2);
+});
+
+test('asks the health URL only at an allowed host, and rolls back when it fails three times', async ({ onTestFinished }) => {
+  const statuses = [503, 200, 500, 302, 500];
+  const server = createServer((_, response) => void response.writeHead(statuses.shift() ?? 500).end()).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const plan = { bake: '1s', healthUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
+  const r = await prepared();
+  await r.connect();
+  expect([await r.start(plan), statuses.length]).toEqual(['unhealthy', 5]);
+  webhookAllow.push('127.0.0.1');
+  expect([await r.start(plan), await r.start(plan)]).toEqual(['unhealthy', 'open']);
+  await r.until({ state: 'rolled-back', cause: 'unhealthy' }, 'accepted');
+  expect(statuses).toEqual([]);
+});
+
+test('a lagging node does not offer a withdrawn candidate to a stream that resumes', async () => {
+  const [r, instance] = await offered();
+  const { bed, name } = r.n;
+  const path = `/api/v1/watch?namespace=${name}&subtree=false&values=true`;
+  const lagging = bed.apis.cluster.engine('n2');
+  lagging.holdApply(true);
+  await r.control('rollback');
+  const current = await EventReader.open(bed.urls[0] + path, r.headers(instance));
+  r.streams.set('current', current);
+  const withdrawal = await current.next(({ event }) => event === 'rollout');
+  const resuming = EventReader.open(bed.urls[1] + path, { ...r.headers(instance), 'last-event-id': withdrawal?.id ?? '' });
+  await expect.poll(() => lagging.waiters(), { timeout: 20_000 }).toBeGreaterThan(0);
+  lagging.holdApply(false);
+  r.streams.set('resumed', await resuming);
+  expect([withdrawal?.data, await r.next('resumed')]).toEqual([{ id: null }, { id: null }]);
+});
+
+test('without a rollout, writes cause no query about rollouts', async () => {
+  const r = await prepared();
+  const instance = await r.connect();
+  const read = vi.spyOn(r.n.bed.apis.cluster.engine('n2'), 'read');
+  await r.n.bed.api.put(`${r.n.path}/config/b`, { value: '1' });
+  await r.next(instance);
+  const queries = read.mock.calls.map(([, { type }]) => type);
+  expect([queries.includes('changes'), queries.includes('rollout')]).toEqual([true, false]);
+});
+
+test('a node without its leader refuses reports', async () => {
+  const [r, instance] = await offered();
+  const engine = r.n.bed.apis.cluster.engine('n2');
+  engine.contactMs = null;
+  const status = await r.report(instance, 'accepted');
+  engine.contactMs = 0;
+  expect(status).toBe(503);
+});
+
+test.each(['with', 'without'])('continues after a move to a group %s a replica at the instance', async (group) => {
+  const [r, instance] = await offered();
+  const { bed, name } = r.n;
+  if (group === 'without') bed.apis.cluster.engine('n2').without.add(group);
+  await bed.group(group);
+  await bed.api.put('/api/v1/cluster/routes', { prefix: name, group });
+  await expect
+    .poll(async () => (await bed.api.put(`${r.n.path}/config/b`, { value: '' })).json['version'], { timeout: 20_000 })
+    .toContain(group);
+  await r.control('advance');
+  const { publishedVersion } = await r.until({ state: 'published' }, 'accepted');
+  const event = await r.streams.get(instance)?.next(({ data }) => 'id' in data || data['version'] === publishedVersion);
+  expect([event?.event, await r.next(instance)]).toEqual(['change', { id: null }]);
+});

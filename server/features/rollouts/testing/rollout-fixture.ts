@@ -1,0 +1,96 @@
+/** A test cluster that drives rollouts, with instances that speak the protocol directly. */
+import { afterEach, expect, vi } from 'vitest';
+import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
+import { SYSTEM_SOURCES } from '../../../services/settings.ts';
+import { type TestNamespace, put, reviewFixture } from '../../change-requests/testing/review-fixture.ts';
+import { EventReader } from '../../../http/testing/sse.ts';
+import { fresh } from '../../../http/testing/suite-api.ts';
+import type { TestApiOptions } from '../../testing/test-api.ts';
+
+/** A namespace with the entry `a=0`, and request 1, which sets it to 1. */
+export class RolloutFixture {
+  readonly n: TestNamespace;
+  /** Streams by the id of their instance, which is also its name. */
+  readonly streams = new Map<string, EventReader>();
+  readonly #skip: () => void;
+
+  constructor(n: TestNamespace, skip: () => void) {
+    this.n = n;
+    this.#skip = skip;
+  }
+
+  headers(instance: string, who = 'vic'): Record<string, string> {
+    return { authorization: `Bearer ${this.n.as(who).key}`, 'x-confman-instance': instance, 'x-confman-client': instance };
+  }
+
+  /** Connects an instance to the node that does not drive. */
+  async connect(who?: string): Promise<string> {
+    const id = fresh('instance');
+    const url = `${this.n.bed.urls[1]}/api/v1/watch?namespace=${this.n.name}&subtree=false&values=true`;
+    this.streams.set(id, await EventReader.open(url, this.headers(id, who)));
+    expect(await this.next(id)).toEqual({ id: null });
+    return id;
+  }
+
+  /** Data of the next event other than a bookmark. */
+  async next(instance: string): Promise<Record<string, unknown> | undefined> {
+    return (await this.streams.get(instance)?.next(({ event }) => event !== 'bookmark'))?.data;
+  }
+
+  async start(plan: object = { bake: 'manual' }, more: object = {}): Promise<unknown> {
+    return this.n.act('ann', '1/publish', { rollout: plan, ...more });
+  }
+
+  async show(query = ''): Promise<Rollout> {
+    return (await this.n.bed.api.get(`${this.n.path}/change-requests/1/rollout${query}`)).json as Rollout;
+  }
+
+  async control(action: string, who = 'bob', more: object = {}): Promise<unknown> {
+    return this.n.act(who, '1/rollout', { iteration: undefined, id: (await this.show()).id, action, ...more });
+  }
+
+  /** @returns the status code */
+  async report(instance: string, status: string, who = 'vic'): Promise<number> {
+    const body = { namespace: this.n.name, version: '0:0', rollout: (await this.show()).id, status };
+    return (await this.n.bed.apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/readers', headers: this.headers(instance, who), body }))
+      .statusCode;
+  }
+
+  /** Lets the cluster's time pass quickly until the rollout matches. Meanwhile all instances report `status`, if it is given. */
+  async until(expected: object, status?: string): Promise<Rollout> {
+    const check = async (): Promise<Rollout> => {
+      this.#skip();
+      if (status !== undefined) for (const id of this.streams.keys()) await this.report(id, status);
+      const rollout = await this.show();
+      expect(rollout).toMatchObject(expected);
+      return rollout;
+    };
+    return vi.waitFor(check, { timeout: 30_000, interval: 100 });
+  }
+}
+
+/** Call at the top of a test file. */
+export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) => Promise<RolloutFixture> {
+  let skippedMs = 0;
+  const reviewed = reviewFixture({
+    ...options,
+    runsJobs: true,
+    sources: { ...SYSTEM_SOURCES, tickMs: () => performance.now() + skippedMs },
+  });
+  const beds: RolloutFixture[] = [];
+  afterEach(async () => {
+    for (const { streams, n } of beds.splice(0)) {
+      for (const stream of streams.values()) stream.close();
+      await n.act('root', '1/close');
+    }
+  });
+  return async (policy = {}) => {
+    const n = await reviewed({});
+    await n.bed.api.put(`${n.path}/config/a`, { value: '0' });
+    await n.setPolicy(policy);
+    await n.propose('ann', [put('a', '1')]);
+    const bed = new RolloutFixture(n, () => void (skippedMs += 500));
+    beds.push(bed);
+    return bed;
+  };
+}

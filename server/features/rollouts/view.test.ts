@@ -1,0 +1,105 @@
+/** Tests the part of the client's view in rollouts, against the real API. */
+import { afterEach, expect, test, vi } from 'vitest';
+import { createClient } from '../../../lib/client/create-client.ts';
+import { systemEnvironment } from '../../../lib/client/environment.ts';
+import type { SubscribeOptions, View } from '../../../lib/client/view/view.ts';
+import { REPORT_MS } from '../../../lib/contract/rollouts.ts';
+import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.ts';
+import { Line } from '../../../lib/client/testing/breakable-connection.ts';
+import { EXPIRE_NOTHING } from '../../state/testing/harness.ts';
+
+const prepared = rolloutFixture();
+const views: View[] = [];
+afterEach(() => views.splice(0).forEach((view) => view.close()));
+const eventually = async (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 20_000 });
+
+/** Opens a view that reports and checks its health without the usual interval. */
+async function open({ n }: RolloutFixture, options: SubscribeOptions, url = n.bed.urls[1]!): Promise<View> {
+  const after: typeof systemEnvironment.after = (ms, callback) => systemEnvironment.after(ms === REPORT_MS ? 100 : ms, callback);
+  const client = createClient({
+    endpoints: [url],
+    key: n.as('vic').key,
+    environment: { ...systemEnvironment, after },
+    timeouts: { attemptMs: 20_000 },
+  });
+  views.push(await client.subscribe(n.name, options));
+  return views.at(-1)!;
+}
+
+/** Starts a rollout to one view, and returns the values that its `apply` gets. */
+async function started(options: SubscribeOptions = {}): Promise<{ r: RolloutFixture; view: View; applied: unknown[] }> {
+  const r = await prepared();
+  const applied: unknown[] = [];
+  const view = await open(r, {
+    ...options,
+    apply: (snapshot) => [applied.push(snapshot.entries.get('a')?.value), options.apply?.(snapshot)],
+  });
+  await eventually(async () => expect(await r.start()).toBe('open'));
+  return { r, view, applied };
+}
+
+test('shows a candidate only with apply, saves it only once published, and does not flip back in between', async () => {
+  const saved: string[] = [];
+  const cache = { load: () => Promise.resolve(null), store: ({ body }: { body: string }) => Promise.resolve(void saved.push(body)) };
+  const { r, view, applied } = await started({ cache: cache as unknown as SubscribeOptions['cache'] });
+  const passive = await open(r, {});
+  await r.until({ counts: { accepted: 1 } });
+  expect([view.get('a'), passive.get('a'), saved.join().includes('"value":"1"')]).toEqual(['1', '0', false]);
+  await r.control('advance');
+  await r.until({ state: 'published' });
+  await eventually(() => expect(saved.at(-1)).toContain('"value":"1"'));
+  expect(applied).toEqual(['0', '1', '1']);
+});
+
+test('a throwing apply rejects, and gets the published entries again', async () => {
+  const { r, applied } = await started({
+    apply: ({ rollout }) => {
+      if (rollout !== undefined) throw new Error('unusable');
+    },
+  });
+  await r.until({ state: 'rolled-back', instances: [{ reason: 'invalid' }] });
+  expect(applied).toEqual(['0', '1', '0']);
+});
+
+test('accepts only when healthy, and rejects after three failures in a row', async () => {
+  const results = [false, false, false, true, false, false, true, false, false, false];
+  const { r, view } = await started({ healthy: () => results.shift() });
+  await r.until({ state: 'rolled-back', instances: [{ reason: 'unhealthy' }] });
+  expect([results, view.get('a')]).toEqual([[], '0']);
+});
+
+test('keeps the candidate over other writes, and drops it with a write to its key', async () => {
+  const { r, view } = await started();
+  await r.until({ counts: { accepted: 1 } });
+  const seen: unknown[] = [];
+  view.onChange(() => seen.push(view.get('a')));
+  for (const key of ['b', 'a']) await r.n.bed.api.put(`${r.n.path}/config/${key}`, { value: '2' });
+  await eventually(() => expect(seen).toEqual(['1', '2']));
+});
+
+test('reports that it leaves when it is closed', async () => {
+  const { r, view } = await started();
+  await r.until({ counts: { accepted: 1 } });
+  view.close();
+  await r.until({ state: 'paused', counts: { left: 1 } });
+  expect(view.get('a')).toBe('0');
+});
+
+test('keeps the candidate while it is disconnected, and drops it with the list after compaction', async ({ onTestFinished }) => {
+  const r = await prepared();
+  const { bed, path } = r.n;
+  const line = new Line(() => bed.urls[1]!);
+  await line.start();
+  onTestFinished(() => line.stop());
+  const applied: unknown[] = [];
+  const view = await open(r, { apply: ({ entries }) => applied.push(entries.get('a')?.value) }, line.url);
+  await eventually(async () => expect(await r.start()).toBe('open'));
+  await r.until({ counts: { accepted: 1 } });
+  line.open = false;
+  for (const value of ['2', '3']) await bed.api.put(`${path}/config/a`, { value });
+  const body = { ...EXPIRE_NOTHING, revisionsBeforeMs: 2 ** 46, auditBeforeMs: 2 ** 46 };
+  bed.apis.cluster.append({ level: 4, actor: { keyId: '', name: 'confman' }, requestId: '', idempotency: null, body });
+  await eventually(() => expect([view.stale, view.get('a')]).toEqual([true, '1']));
+  line.open = true;
+  await eventually(() => expect(applied).toEqual(['0', '1', '3']));
+});

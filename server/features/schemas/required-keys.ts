@@ -1,0 +1,52 @@
+/** Enforces the required keys of policies, and reports where they are missing. */
+import type { PolicyOf } from '../../../lib/contract/policy.ts';
+import { missingKeys, requiredBy, requiredText } from '../../../lib/contract/required.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { scanBelow } from '../entries/scan-below.ts';
+import type { PolicyEdit } from '../policies/weakened.ts';
+
+const SCAN_MS_MAX = 2000;
+const NAMED_MAX = 10;
+
+/** @throws ServiceError `required-key` if an operation deletes one */
+export function keepRequiredKeys(
+  { rules }: Pick<Services, 'rules'>,
+  namespace: string,
+  operations: readonly { readonly op: string; readonly key: string }[],
+): void {
+  for (const [at, { op, key }] of operations.entries()) {
+    const path = op === 'delete' ? requiredBy(namespace, rules.policyOf, key) : null;
+    if (path !== null) throw new ServiceError('required-key', requiredText(path, namespace, key), { operation: at });
+  }
+}
+
+/** Names the namespaces that lack a required key of a policy. */
+export async function missingWarnings(services: Services, call: Call, { path, after }: PolicyEdit): Promise<readonly string[]> {
+  if ((after.required ?? []).length === 0) return [];
+  const policyOf: PolicyOf = (from) => (from === path ? after : undefined);
+  const lacking = new Map<string, string[]>();
+  let open = { namespace: '', keys: [] as string[] };
+  const close = (): void => {
+    for (const { value } of open.namespace === '' ? [] : missingKeys(open.namespace, policyOf, open.keys)) {
+      const namespaces = lacking.get(value) ?? [];
+      namespaces.push(open.namespace);
+      lacking.set(value, namespaces);
+    }
+  };
+  const scan = { values: false, limit: 1000, deadlineMs: services.sources.tickMs() + SCAN_MS_MAX };
+  const complete = await scanBelow(services, call, path, scan, (namespace, rows) => {
+    if (namespace !== open.namespace) {
+      close();
+      open = { namespace, keys: [] };
+    }
+    open.keys.push(...rows.map(({ key }) => key));
+  });
+  if (complete) close();
+  const warnings = Array.from(lacking, ([key, all]) => {
+    const more = all.length > NAMED_MAX ? ` and ${all.length - NAMED_MAX} more` : '';
+    return `the required key ${key} is missing in ${all.slice(0, NAMED_MAX).join(', ')}${more}`;
+  });
+  return complete ? warnings : [...warnings, 'not all namespaces could be scanned for missing required keys'];
+}

@@ -1,0 +1,163 @@
+/** Lists the readers of a namespace on all nodes, and compares each with the present value of an entry. */
+import { keyFault, namespaceFault } from '../../../lib/contract/names.ts';
+import { formatToken, parseToken } from '../../../lib/contract/token.ts';
+import type { Entry } from '../../../lib/contract/model.ts';
+import type { Token } from '../../../lib/contract/token.ts';
+import type { ReaderList, ReaderRow } from '../../../lib/contract/schemas/readers.ts';
+import { encodePrincipal } from '../../auth/principal.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { entryHistory } from '../entries/entry-history.ts';
+import { getEntry } from '../entries/get-entry.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace, requireRight } from '../../services/guards.ts';
+import { toEntry } from '../../services/rows.ts';
+import { mergeReaders } from '../../services/streams/readers.ts';
+import type { KnownReader, Readers } from '../../services/streams/readers.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+
+/** Longest time that another node may take to answer. Nodes that take longer are named in the result. */
+const ASK_MS = 1_000;
+const ROWS_MAX = 1_000;
+/** Time that a reader has to confirm a revision. */
+const STALLED_MS = 30_000;
+/** Number of revisions among which that of a reader is looked up. */
+const REVISIONS_MAX = 20;
+
+export interface ReadersInput {
+  /** Namespace whose readers are wanted; null if only the revision is. */
+  readonly namespace: string | null;
+  readonly key: string | null;
+}
+
+export async function listReaders(services: Services, readers: Readers, call: Call, { namespace, key }: ReadersInput): Promise<ReaderList> {
+  if (namespace === null) requireRight(call.principal, 'read');
+  else checkNames(call, namespace, key);
+  const others = call.relayed ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
+  const [entry, ...answers] = await Promise.all([
+    namespace === null || key === null || call.relayed ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
+    ...others.map(async ({ node }) => ({ node, list: await ask(services, call, node, { namespace, key }) })),
+  ]);
+  const here = namespace === null ? [] : readers.of(namespace, key);
+  const there = answers.flatMap(({ list }) => (list === null ? [] : list.readers.map(toKnown)));
+  const current = entry === null ? null : toEntry(entry.group, entry.data);
+  const version = current?.version ?? null;
+  const all = mergeReaders([...here, ...there]);
+  const affected = all.filter(({ unaffected }) => !unaffected);
+  const latest = current ?? (namespace === null || call.relayed ? null : await latestChange(services, call, namespace));
+  const rows = latest === null ? all.map(toRelayedRow) : await compare(services, call, latest, affected);
+  const count = (state: ReaderRow['state']): number => rows.filter((row) => row.state === state).length;
+  const order = (row: ReaderRow): number => (row.stalled ? -1 : ['behind', 'told', 'has'].indexOf(row.state ?? 'has'));
+  return {
+    namespace,
+    key,
+    version,
+    entryRevision: entry?.data.revision ?? null,
+    stalled: rows.filter(({ stalled }) => stalled).length,
+    counts: { has: count('has'), told: count('told'), behind: count('behind') },
+    // A relayed answer is only a part of the whole list, which the asking node cuts to its limit.
+    readers: rows.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, call.relayed ? rows.length : ROWS_MAX),
+    missing: answers.filter(({ list }) => list === null).map(({ node }) => node),
+    revision: [readers.revision, ...answers.map(({ list }) => list?.revision ?? '')].join(),
+  };
+}
+
+function checkNames(call: Call, namespace: string, key: string | null): void {
+  const faults = [
+    { parameter: 'namespace', detail: namespaceFault(namespace) },
+    { parameter: 'key', detail: key === null ? null : keyFault(key) },
+  ].flatMap(({ parameter, detail }) => (detail === null ? [] : [{ parameter, detail }]));
+  if (faults[0] !== undefined) throw new ServiceError('invalid-name', faults[0].detail, { errors: faults });
+  requireNamespace(call.principal, 'read', namespace);
+}
+
+async function ask(services: Services, call: Call, node: string, { namespace, key }: ReadersInput): Promise<ReaderList | null> {
+  const query = new URLSearchParams({ ...(namespace === null ? {} : { namespace }), ...(key === null ? {} : { key }) });
+  const url = `/api/v1/readers?${query.toString()}`;
+  const headers = { accept: 'application/json', 'x-request-id': call.requestId };
+  const request = { method: 'GET', url, headers, body: null, principal: encodePrincipal(call.principal) };
+  const outcome = await services.engine.relay(node, request, { timeoutMs: ASK_MS, signal: call.gone() });
+  // Nodes of an earlier version do not have this route.
+  if (outcome.kind !== 'answered' || outcome.answer.status !== 200) return null;
+  return JSON.parse(Buffer.from(outcome.answer.body).toString('utf8')) as ReaderList;
+}
+
+/** Nodes of earlier releases send only the name and the two versions. */
+function toKnown(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderRow>): KnownReader {
+  const { name, told, has, reports = [], reportedAt = null, connected = true, unaffected = false } = row;
+  return {
+    name,
+    told: told === null ? [] : parseToken(told),
+    has: has === null ? [] : parseToken(has),
+    reports: reports.map(({ version, at }) => ({ state: parseToken(version), atMs: Date.parse(at) })),
+    reportedAtMs: reportedAt === null ? null : Date.parse(reportedAt),
+    connected,
+    unaffected,
+  };
+}
+
+function toRow({ name, told, has, reportedAtMs, connected }: KnownReader): ReaderRow {
+  return {
+    name,
+    state: null,
+    told: told.length === 0 ? null : formatToken(told),
+    has: has.length === 0 ? null : formatToken(has),
+    revision: null,
+    since: null,
+    reportedAt: timeOrNull(reportedAtMs),
+    connected,
+    stalled: false,
+  };
+}
+
+function toRelayedRow(reader: KnownReader): ReaderRow {
+  const reports = reader.reports.map(({ state, atMs }) => ({ version: formatToken(state), at: new Date(atMs).toISOString() }));
+  return { ...toRow(reader), reports, unaffected: reader.unaffected };
+}
+
+/** What readers are compared with: an entry, or the latest change of any entry in a namespace. */
+type Latest = Pick<Entry, 'namespace' | 'version' | 'updatedAt'> & Partial<Pick<Entry, 'key' | 'revision'>>;
+
+async function latestChange(services: Services, call: Call, namespace: string): Promise<Latest> {
+  const unfiltered = { key: null, actor: null, action: null, search: null, fromMs: null, toMs: null, before: null, asOf: null };
+  const query = { type: 'audit', scope: call.principal.scope, namespace, subtree: false, rowsMax: REVISIONS_MAX, ...unfiltered } as const;
+  const { rows } = (await services.reads.scan(namespace, query, call)).data;
+  const actions = ['config.created', 'config.updated', 'config.deleted', 'config.restored'];
+  let event = rows.find(({ action }) => actions.includes(action));
+  // Other events, such as reads of restricted values, can fill the page.
+  if (event === undefined && rows.length === REVISIONS_MAX) {
+    const reads = await Promise.all(actions.map(async (action) => services.reads.scan(namespace, { ...query, action, rowsMax: 1 }, call)));
+    [event] = reads.flatMap(({ data }) => data.rows).toSorted((a, b) => b.index - a.index);
+  }
+  // If the audit of the group has no such change, every confirmed version is current.
+  return { namespace, version: event?.version ?? '0:0', updatedAt: event?.time ?? new Date(0).toISOString() };
+}
+
+/** Finds the state of each reader, and the revision of the entry that it runs. */
+async function compare(services: Services, call: Call, entry: Latest, readers: readonly KnownReader[]): Promise<readonly ReaderRow[]> {
+  const { namespace, key } = entry;
+  // After a move, a position in the new group includes all that the namespace had in the old one.
+  const reaches = (token: Token, group: string, index: number): boolean =>
+    token.some((element) => element.group === group && element.index >= index) ||
+    services.map.leftBy(group, namespace).some((move) => index <= move.fromFinalIndex && reaches(token, move.to, move.toStartIndex));
+  const covers = (token: Token, { version }: Pick<Entry, 'version'>): boolean =>
+    token.length > 0 && parseToken(version).every(({ group, index }) => index === 0n || reaches(token, group, Number(index)));
+  const older =
+    key !== undefined && readers.some(({ has }) => has.length > 0 && !covers(has, entry))
+      ? (await entryHistory(services, withRestricted(call, 'omit'), { namespace, key, limit: REVISIONS_MAX, cursor: null })).data.items
+      : [];
+  const nowMs = services.sources.nowMs();
+  return readers.map((reader): ReaderRow => {
+    const { has, told, reports } = reader;
+    const state = covers(has, entry) ? 'has' : covers(told, entry) ? 'told' : 'behind';
+    const running = state === 'has' ? entry : older.find((revision) => covers(has, revision));
+    const first = has.length === 0 ? undefined : reports.find((report) => covers(report.state, running ?? { version: formatToken(has) }));
+    const dueMs = Math.max(Date.parse(entry.updatedAt), reports[0]?.atMs ?? Infinity) + STALLED_MS;
+    const stalled = state !== 'has' && nowMs > dueMs;
+    return { ...toRow(reader), state, revision: running?.revision ?? null, since: timeOrNull(first?.atMs ?? null), stalled };
+  });
+}
+
+function timeOrNull(ms: number | null): string | null {
+  return ms === null ? null : new Date(ms).toISOString();
+}

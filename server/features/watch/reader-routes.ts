@@ -1,0 +1,76 @@
+/** Routes of readers: who follows which namespaces. */
+import { TokenError } from '../../../lib/contract/token.ts';
+import * as schemas from '../../../lib/contract/schemas/readers.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireNamespace } from '../../services/guards.ts';
+import { listReaders } from './list-readers.ts';
+import { plainAnswer } from '../../http/response.ts';
+import { header } from '../../http/request-context.ts';
+import { route } from '../../http/route.ts';
+import type { Call } from '../../services/call.ts';
+import type { ApiRequest } from '../../http/exchange.ts';
+import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
+import { instanceOf } from '../rollouts/instances.ts';
+import { reportRollout } from '../rollouts/control.ts';
+
+/** Name of the reader: its own if that is valid, otherwise that of its API key. A bad name never fails a read. */
+export function readerName(request: ApiRequest, call: Call): string {
+  const given = header(request.raw, 'x-confman-client');
+  return given !== undefined && schemas.READER_NAME.test(given) ? given : call.principal.name;
+}
+
+export const readerRoutes = [
+  route<schemas.ReadersQuery>({
+    id: 'listReaders',
+    method: 'GET',
+    path: '/api/v1/readers',
+    right: 'read',
+    kind: 'node',
+    summary: 'List watchers and whether they are up to date',
+    description: 'Refers to `key`, or to the latest change in the namespace.',
+    query: schemas.ReadersQuery,
+    answers: { 200: { description: 'The readers on all nodes that answer', schema: schemas.ReaderList } },
+    handle: async ({ api, call, query }) => {
+      if (query.key !== undefined && query.namespace === undefined) {
+        const detail = 'a key is asked for with its namespace';
+        throw new ServiceError('invalid-parameter', detail, { errors: [{ parameter: 'namespace', detail }] });
+      }
+      return plainAnswer(
+        await listReaders(api.services, api.readers, call, { namespace: query.namespace ?? null, key: query.key ?? null }),
+      );
+    },
+  }),
+  route<Record<string, never>, schemas.ReportReaderRequest>({
+    id: 'reportReader',
+    method: 'POST',
+    path: '/api/v1/readers',
+    right: 'read',
+    kind: 'node',
+    summary: 'Report the version that a watcher uses',
+    description:
+      'Until then, a watcher that was sent a change counts as unconfirmed. With `rollout`, a selected instance reports on a candidate.',
+    body: schemas.ReportReaderRequest,
+    headers: {
+      'X-Confman-Client': 'Name of the reader; by default that of its API key',
+      'X-Confman-Instance': 'With `rollout`: the id that the watch has sent',
+    },
+    answers: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
+    handle: async ({ api, call, write, body, request }) => {
+      requireNamespace(call.principal, 'read', body.namespace);
+      const name = readerName(request, call);
+      const { namespace, rollout: id, status, reason = null } = body;
+      if (id !== undefined && status !== undefined) {
+        const { instance } = instanceOf(call.principal, header(request.raw, INSTANCE_HEADER), name);
+        await reportRollout(api.services, write(), { namespace, id, instance, status, reason });
+        return plainAnswer({ name });
+      }
+      try {
+        api.readers.report(name, body.namespace, body.version, body);
+      } catch (error) {
+        if (!(error instanceof TokenError)) throw error;
+        throw new ServiceError('invalid-version-token', `version: ${error.message}`, {}, { cause: error });
+      }
+      return plainAnswer({ name });
+    },
+  }),
+];

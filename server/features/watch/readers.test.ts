@@ -1,0 +1,130 @@
+import { randomBytes } from 'node:crypto';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { createClient } from '../../../lib/client/create-client.ts';
+import type { ConfmanClient } from '../../../lib/client/create-client.ts';
+import type { ReaderList } from '../../../lib/contract/schemas/readers.ts';
+import type { TestApis } from '../testing/test-api.ts';
+import { startTestApis } from '../testing/test-api.ts';
+
+/** Time limit that is long enough on a busy machine. */
+const PATIENCE = { timeout: 20_000 };
+
+let apis: TestApis;
+let urls: readonly string[];
+let ending: AbortController;
+let aheadMs = 0;
+
+beforeEach(async () => {
+  ending = new AbortController();
+  aheadMs = 0;
+  apis = startTestApis({
+    nodes: ['n1', 'n2', 'n3'],
+    sources: { nowMs: () => Date.now() + aheadMs, tickMs: () => performance.now(), randomBytes },
+  });
+  urls = await apis.listen();
+});
+afterEach(async () => {
+  ending.abort();
+  await apis.close();
+});
+
+function client(node: number, name?: string): ConfmanClient {
+  const headers = name === undefined ? {} : { 'x-confman-client': name };
+  return createClient({ endpoints: [urls[node] ?? ''], key: apis.adminKey, headers });
+}
+
+test('every node says who has an entry as it is now, who was told, and who is behind', async () => {
+  const writer = client(0);
+  await writer.config.put('shop', 'k', { value: '1' });
+  const first = await writer.config.get('shop', 'k');
+  for (const [node, name] of [
+    [0, 'shop/a'],
+    [1, 'shop/b'],
+    [1, 'name with spaces'],
+  ] as const) {
+    const following = client(node, name).follow('shop', { signal: ending.signal });
+    void (async () => {
+      try {
+        for await (const _ of following);
+      } catch {
+        // The client closes at the end of the test.
+      }
+    })();
+  }
+  const list = async (): Promise<ReaderList> => (await client(2).readers.list('shop', { key: 'k' })).data;
+  await vi.waitFor(async () => {
+    expect((await list()).counts).toEqual({ has: 0, told: 3, behind: 0 });
+  }, PATIENCE);
+  // The third reader has no valid name, so it has the name of its API key.
+  expect((await list()).readers.map(({ name }) => name)).toEqual(['admin', 'shop/a', 'shop/b']);
+
+  await client(2, 'shop/gone').readers.report('shop', first.data.version);
+  const { data } = await writer.config.put('shop', 'k', { value: '2' });
+  await client(2, 'shop/a').readers.report('shop', data.version);
+  await vi.waitFor(async () => {
+    const { readers, counts, missing, version } = await list();
+    expect({ counts, missing, version }).toEqual({ counts: { has: 1, told: 2, behind: 1 }, missing: [], version: data.version });
+    expect(readers[0]).toMatchObject({ name: 'shop/gone', state: 'behind', has: first.data.version });
+  }, PATIENCE);
+});
+
+test('lists who runs which revision since when, flags who stopped confirming, and omits unaffected readers', async () => {
+  const put = async (key: string): Promise<string> => (await client(0).config.put('shop', key, { value: 'x' })).data.version;
+  const list = async (): Promise<ReaderList> => (await client(2).readers.list('shop', { key: 'k' })).data;
+  const [first, second] = [await put('k'), await put('k')];
+  await client(0, 'frozen').readers.report('shop', first);
+  await client(1, 'current').readers.report('shop', second, { keys: ['k*'] });
+  await client(1, 'signalled').readers.report('shop', second, { pinned: { version: first, keys: ['k'] } });
+  await client(0, 'unaffected').subscribe('shop', { signal: ending.signal, autoAccept: false });
+  await client(1, 'unaffected').readers.report('shop', first, { keys: ['w'] });
+  await client(0, 'prefixed').subscribe('shop', { signal: ending.signal, prefix: 'w' });
+  const before = await list();
+  expect(before).toMatchObject({ entryRevision: 2, stalled: 0 });
+  expect(before.readers[2]?.since).toMatch(/^\d{4}-/);
+  aheadMs = 31_000;
+  await client(1, 'current').readers.report('shop', await put('w'));
+  await client(1, 'starting').readers.report('shop', '0:0');
+  expect((await list()).readers).toMatchObject([
+    { name: 'frozen', revision: 1, stalled: true },
+    { name: 'signalled', revision: 1, stalled: true },
+    { name: 'starting', revision: null, stalled: false },
+    { name: 'current', revision: 2, stalled: false, since: before.readers[2]?.since },
+  ]);
+  const { readers } = (await client(2).readers.list('shop')).data;
+  expect(Object.fromEntries(readers.map(({ name, state }) => [name, state]))).toMatchObject({ current: 'has', frozen: 'behind' });
+});
+
+test('a lagging node does not count readers for a revision older than the requested one', async () => {
+  await client(0).config.put('shop', 'k', { value: '1' });
+  apis.cluster.engine('n3').holdApply(true);
+  const minVersion = (await client(0).config.put('shop', 'k', { value: '2' })).data.version;
+  await expect(client(2).readers.list('shop', { key: 'k', minVersion, maxWaitMs: 20 })).rejects.toMatchObject({
+    code: 'version-not-reached',
+  });
+});
+
+test('the stream of the console tells when anything about readers has changed, and nobody reports what he may not read', async () => {
+  const events = client(0).events({ topics: ['readers'], signal: ending.signal });
+  const revisions: string[] = [];
+  void (async () => {
+    try {
+      for await (const event of events)
+        if (event.type === 'event' && event.event === 'readers') revisions.push((event.data as { readonly revision: string }).revision);
+    } catch {
+      // The client closes at the end of the test.
+    }
+  })();
+  await vi.waitFor(() => {
+    expect(revisions).toHaveLength(1);
+  }, PATIENCE);
+  await client(0).config.put('shop', 'k', { value: '1' });
+  await client(1, 'a').readers.report('shop', '1:1');
+  await vi.waitFor(() => {
+    expect(revisions.length).toBeGreaterThan(1);
+  }, PATIENCE);
+  const { data: key } = await client(0).keys.create({ name: 'limited', role: 'viewer', scope: ['other'] });
+  const limited = createClient({ endpoints: urls, key: key.secret ?? '' });
+  await expect(limited.readers.report('shop', '1:1')).rejects.toMatchObject({ code: 'forbidden' });
+  await expect(limited.readers.list('shop')).rejects.toMatchObject({ code: 'forbidden' });
+  await expect(client(0).readers.report('shop', 'x')).rejects.toMatchObject({ code: 'invalid-version-token' });
+});

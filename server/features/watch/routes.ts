@@ -1,0 +1,108 @@
+/** Routes of event streams. */
+import { linkedSignal } from '../../../lib/kernel/on-abort.ts';
+import { namespaceFault } from '../../../lib/contract/names.ts';
+import * as queries from '../../../lib/contract/schemas/queries.ts';
+import { startEvents } from './events.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { startWatch } from './watch.ts';
+import type { WatchInput } from './watch.ts';
+import type { Answer } from '../../http/response.ts';
+import { accepts } from '../../http/negotiation.ts';
+import { header } from '../../http/request-context.ts';
+import { route } from '../../http/route.ts';
+import { readerName } from './reader-routes.ts';
+import type { RouteContext } from '../../http/route.ts';
+import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
+import { instanceOf } from '../rollouts/instances.ts';
+
+const EVENT_STREAM = 'text/event-stream';
+
+/** Position to resume from. The last event that a reconnecting client saw overrides the `since` in its address. */
+function sinceOf({ request }: RouteContext<never, null>, since: string | null): WatchInput['since'] {
+  const last = header(request.raw, 'last-event-id');
+  if (last !== undefined && last !== '') return { text: last, parameter: 'Last-Event-ID' };
+  return since === null ? null : { text: since, parameter: 'since' };
+}
+
+async function streaming(
+  context: RouteContext<never, null>,
+  start: (signal: AbortSignal) => Promise<Omit<Answer, 'status' | 'headers' | 'wrote'>>,
+): Promise<Answer> {
+  const { api, call, request } = context;
+  if (!accepts(request.headers.accept, EVENT_STREAM))
+    throw new ServiceError('not-acceptable', `this is an event stream: accept ${EVENT_STREAM}`);
+  const release = api.takeStream();
+  const { signal } = linkedSignal(call.gone(), api.stopping);
+  // The place is free again when the connection ends, on whichever side.
+  signal.addEventListener('abort', release, { once: true });
+  try {
+    return { ...(await start(signal)), status: 200, headers: null, wrote: null };
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+export const streamRoutes = [
+  route<queries.WatchQuery>({
+    id: 'watch',
+    method: 'GET',
+    path: '/api/v1/watch',
+    right: 'read',
+    kind: 'stream',
+    summary: 'Watch changes',
+    description: 'Server-sent events, one per command. `namespace` includes those below it unless `subtree=false`.',
+    query: queries.WatchQuery,
+    headers: {
+      'Last-Event-ID': 'Continue after this event',
+      'X-Confman-Client': 'Name of the reader; by default that of its API key',
+      'X-Confman-Instance': 'Random id with which the reader takes part in rollouts',
+    },
+    answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
+    handle: async (context) => {
+      const { api, call, query } = context;
+      const fault = query.namespace === null ? null : namespaceFault(query.namespace);
+      if (fault !== null) throw new ServiceError('invalid-name', fault, { errors: [{ parameter: 'namespace', detail: fault }] });
+      const id = header(context.request.raw, INSTANCE_HEADER);
+      if (id !== undefined && (query.namespace === null || query.subtree || query.prefix !== '' || !query.values))
+        throw new ServiceError(
+          'invalid-parameter',
+          'an instance watches one whole namespace: send namespace, subtree=false, values=true and no prefix',
+        );
+      const instance = id === undefined ? undefined : instanceOf(call.principal, id, readerName(context.request, call));
+      const input: WatchInput = { ...query, instance, since: sinceOf(context as never, query.since) };
+      return streaming(context as never, async (signal) => {
+        const read = await startWatch(api.services, call, input, { authenticator: api.authenticator, signal });
+        const events = api.readers.follow(readerName(context.request, call), input, read.data);
+        return { body: { kind: 'events', events }, read };
+      });
+    },
+  }),
+  route<queries.EventsQuery>({
+    id: 'events',
+    method: 'GET',
+    path: '/api/v1/events',
+    right: 'read',
+    kind: 'stream',
+    summary: 'Stream console events',
+    description:
+      'Server-sent events by topic. `moves` lists unfinished moves, except to callers limited to namespaces. While a group is unreachable only `cluster` is sent; `compacted` then marks where the rest resumes.',
+    query: queries.EventsQuery,
+    headers: { 'Last-Event-ID': 'Continue after this event' },
+    answers: {
+      200: { description: 'Events `cluster`, `change`, `audit`, `moves`, `request`, `bookmark`, `compacted`', media: [EVENT_STREAM] },
+    },
+    handle: async (context) => {
+      const { api, call, query } = context;
+      return streaming(context as never, async (signal) => {
+        const read = await startEvents(
+          api.services,
+          call,
+          { topics: query.topics, since: sinceOf(context as never, null) },
+          { authenticator: api.authenticator, statuses: api.statuses, readers: api.readers, signal },
+        );
+        return { body: { kind: 'events', events: read.data }, read };
+      });
+    },
+  }),
+];

@@ -1,0 +1,230 @@
+/** Delivers the events of one webhook, one request at a time. A cursor passes an event only after its delivery, so any recorded one is safe to resume from. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { historyOf } from '../../consistency/token-check.ts';
+import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
+import { timeOf } from '../../services/rows.ts';
+import { deliver, type Message } from './message.ts';
+import { afterAttempt, DAY_MS, failureAt, type Progress, progressOf, stateOf, type StoredWebhook, withDelivery } from './model.ts';
+import { jsonBatch, type Batch, type Pending, pendingOf, slackBatch, wholeCommands } from './batches.ts';
+import { SLACK_PAUSE_MS } from './slack.ts';
+import { pauseAfterFailures } from './webhooks.ts';
+
+/** Shortest time between two records of the progress: after a delivery, and if events were only skipped. */
+const RECORD_MS = { delivered: 5_000, skipped: 60_000 } as const;
+/** Interval at which a group without a replica on this node is polled. */
+const POLL_MS = 1_000;
+
+export interface SenderOptions {
+  readonly services: Services;
+  /** Base URL of the console. */
+  readonly origin: string;
+  readonly warn: (fields: object, event: string) => void;
+}
+
+export interface Revision {
+  readonly name: string;
+  readonly revision: number;
+  readonly hook: StoredWebhook;
+}
+
+export class Sender {
+  readonly #options: SenderOptions;
+  readonly #stop = new AbortController();
+  readonly #ports: EngineGroupClient;
+  /** For each group, the state in which it last had nothing to deliver. */
+  readonly #settled = new Map<string, string>();
+  #current: Revision;
+  #progress: Progress;
+  #unrecorded: keyof typeof RECORD_MS | null = null;
+  #recordedMs = Number.NEGATIVE_INFINITY;
+  #isRunning = false;
+
+  constructor(options: SenderOptions, current: Revision) {
+    const { engine, remote, sources } = options.services;
+    this.#options = options;
+    this.#current = current;
+    this.#ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: this.#stop.signal });
+    this.#progress = progressOf(current.hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name: current.name }).data);
+  }
+
+  stop(): void {
+    this.#stop.abort();
+  }
+
+  /** Records the progress if that is due, and delivers what is waiting unless an earlier call still does. */
+  async step(current: Revision): Promise<void> {
+    // A record for the previous revision may have come too late.
+    if (current.revision !== this.#current.revision) this.#unrecorded = 'delivered';
+    this.#current = current;
+    await Promise.all([this.#record(), this.#run()]);
+  }
+
+  async #record(): Promise<void> {
+    const now = this.#ports.nowMs();
+    if (this.#unrecorded === null || now - this.#recordedMs < RECORD_MS[this.#unrecorded]) return;
+    this.#unrecorded = null;
+    this.#recordedMs = now;
+    const { name, revision } = this.#current;
+    const { kind } = await this.#ports.propose(CLUSTER_GROUP, {
+      type: 'record-webhook',
+      name,
+      revision,
+      progress: JSON.stringify(this.#progress),
+    });
+    if (kind !== 'applied') this.#unrecorded = 'delivered';
+  }
+
+  #maySend(): boolean {
+    const { engine, sources } = this.#options.services;
+    const { hook, revision } = this.#current;
+    const retryAtMs = failureAt(this.#progress, revision)?.retryAtMs ?? 0;
+    return this.#ports.leads() && stateOf(hook, historyOf(engine, CLUSTER_GROUP)) === 'active' && sources.nowMs() >= retryAtMs;
+  }
+
+  async #run(): Promise<void> {
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    try {
+      for (let more = true; more;) {
+        more = false;
+        for (const { id, state } of this.#options.services.map.registry.groups)
+          if (this.#maySend() && (await this.#page(id, state === 'retired'))) more = true;
+      }
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+
+  /** Delivers one page of a group's events. @returns whether the next page can follow at once */
+  async #page(group: string, isRetired: boolean): Promise<boolean> {
+    const { engine, remote } = this.#options.services;
+    const state = isRetired
+      ? 'retired'
+      : remote.isHere(group)
+        ? `at ${engine.view(group).appliedIndex}`
+        : `poll ${Math.floor(this.#ports.nowMs() / POLL_MS)}`;
+    if (this.#settled.get(group) === state) return false;
+    const query = { type: 'eventsAfter', after: this.#cursor(group) ?? 'start', of: isRetired ? group : null } as const;
+    const page = (await this.#ports.read(isRetired ? CLUSTER_GROUP : group, query, 0))?.data;
+    if (page === undefined) return false;
+    if (page.expired) this.#noteExpiry(group);
+    const whole = page.more ? wholeCommands(page.rows) : page.rows;
+    const held = whole.findIndex((event) => this.#waitsForMove(event));
+    const events = held === -1 ? whole : whole.slice(0, held);
+    const { hook, revision } = this.#current;
+    const pending = pendingOf(hook, group, events, this.#options.origin);
+    const [first, ...rest] = pending;
+    if (hook.format === 'slack' && first !== undefined) return this.#post(group, first, rest);
+    for (const one of pending) {
+      if (this.#current.revision !== revision) return true;
+      if (!(await this.#deliver(group, jsonBatch(one)))) return false;
+    }
+    const last = events.at(-1);
+    if (last !== undefined) {
+      this.#advance(group, last.cursor);
+      this.#unrecorded ??= 'skipped';
+    }
+    if (held !== -1 || page.more) return held === -1;
+    this.#advance(group, page.next);
+    this.#settled.set(group, state);
+    return false;
+  }
+
+  /** Sends one message to Slack, and waits until it accepts another. @returns whether it was delivered */
+  async #post(group: string, first: Pending, rest: readonly Pending[]): Promise<boolean> {
+    const { revision } = this.#current;
+    const titles = new Map<string, Promise<string | null>>();
+    const parcel = await slackBatch(first, rest, (message) => {
+      const title = titles.get(message.data.url) ?? this.#titleOf(message);
+      titles.set(message.data.url, title);
+      return title;
+    });
+    if (this.#current.revision !== revision) return true;
+    if (!(await this.#deliver(group, parcel))) return false;
+    return sleep(SLACK_PAUSE_MS, true, { signal: this.#stop.signal }).catch(() => false);
+  }
+
+  /** The current title of a message's change request; null if it has none, or its group is unavailable. */
+  async #titleOf({ data: { namespace, request: number } }: Message): Promise<string | null> {
+    if (namespace === null || number === undefined) return null;
+    try {
+      const query = { type: 'changeRequest', namespace, number, detail: 'head' } as const;
+      return (await this.#options.services.reads.scan(namespace, query, systemCall(this.#stop.signal))).data?.title ?? null;
+    } catch (error) {
+      if (error instanceof ServiceError) return null;
+      throw error;
+    }
+  }
+
+  #cursor(group: string): EventCursor | undefined {
+    return Object.hasOwn(this.#progress.cursors, group) ? this.#progress.cursors[group] : undefined;
+  }
+
+  #advance(group: string, cursor: EventCursor): void {
+    this.#progress = { ...this.#progress, cursors: { ...this.#progress.cursors, [group]: cursor } };
+  }
+
+  /** Where a group took over namespaces, their events in the previous group have to be delivered first. */
+  #waitsForMove({ action, message: id }: CursorEvent): boolean {
+    if (action !== 'range.taken') return false;
+    const { map } = this.#options.services;
+    map.refresh();
+    const done = map.registry.ledger.find(({ move }) => move === id);
+    if (done === undefined) return map.registry.moves.some((move) => move.id === id && move.phase === 'announced');
+    return (this.#cursor(done.from)?.index ?? 0) < done.fromFinalIndex;
+  }
+
+  #noteExpiry(group: string): void {
+    const { services, warn } = this.#options;
+    const id = `expired_${group}_${this.#cursor(group)?.index ?? 0}`;
+    if (this.#progress.deliveries.some((delivery) => delivery.id === id)) return;
+    warn({ webhook: this.#current.name, group }, 'webhook-events-expired');
+    const error = 'events expired from the audit log before they could be delivered';
+    this.#progress = withDelivery(this.#progress, {
+      id,
+      type: 'expired',
+      time: timeOf(services.sources.nowMs()),
+      ok: false,
+      status: null,
+      error,
+    });
+    this.#unrecorded = 'delivered';
+  }
+
+  async #deliver(group: string, parcel: Batch): Promise<boolean> {
+    if (!this.#maySend()) return false;
+    const { services, warn } = this.#options;
+    const { name, hook, revision } = this.#current;
+    const { signal } = this.#stop;
+    const attempt = await deliver(services, hook, parcel, signal);
+    const { status, error } = attempt.delivery;
+    if (signal.aborted) return false;
+    const nowMs = services.sources.nowMs();
+    this.#progress = afterAttempt(this.#progress, attempt, revision, nowMs);
+    this.#unrecorded = 'delivered';
+    const { failure } = this.#progress;
+    if (failure === null) {
+      this.#advance(group, parcel.cursor);
+      return true;
+    }
+    warn({ webhook: name, status, error }, 'webhook-failed');
+    const isGone = status === 410;
+    if (isGone || nowMs - failure.sinceMs >= DAY_MS) {
+      const write = {
+        idempotencyKey: null,
+        resource: 'pause-webhook',
+        bodyHash: '',
+        forward: 'always',
+        clock: null,
+        confirmed: null,
+      } as const;
+      await pauseAfterFailures(services, { ...systemCall(signal), write }, { name, expected: revision }, isGone);
+      warn({ webhook: name }, 'webhook-paused');
+    }
+    return false;
+  }
+}

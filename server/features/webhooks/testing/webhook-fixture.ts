@@ -1,0 +1,50 @@
+/** A cluster in memory that delivers webhooks to loopback, with clocks that tests can advance. */
+import { expect, onTestFinished } from 'vitest';
+import { until } from '../../../../e2e/cluster/until.ts';
+import type { PutWebhookRequest, Webhook } from '../../../../lib/contract/schemas/webhooks.ts';
+import { SYSTEM_SOURCES } from '../../../services/settings.ts';
+import { entry, shardsFixture } from '../../shards/testing/shards-fixture.ts';
+import { WebhookReceiver } from './webhook-receiver.ts';
+
+export const HOOKS = '/api/v1/webhooks';
+export const HOOK = `${HOOKS}/hook`;
+
+/** Call at the top of a test file. */
+export function webhookFixture() {
+  /** How far the clocks of the nodes are ahead. */
+  const ahead = { wallMs: 0, tickMs: 0 };
+  const bed = shardsFixture(() => {
+    ahead.wallMs = 0;
+    const sources = { ...SYSTEM_SOURCES, nowMs: () => Date.now() + ahead.wallMs, tickMs: () => performance.now() + ahead.tickMs };
+    return { runsJobs: true, sources, settings: { webhookAllow: ['127.0.0.1'] } };
+  });
+
+  async function subscribe(body: PutWebhookRequest = {}, path = HOOK) {
+    bed().apis.cluster.raiseLevel();
+    const receiver = await WebhookReceiver.start();
+    onTestFinished(() => receiver.stop());
+    const created = await bed().api.put(path, { url: receiver.url, events: ['config.created', 'config.updated'], ...body });
+    expect(created.status, created.text).toBe(201);
+    const secret = String(created.json['secret']);
+    const received = (count: number) =>
+      until(`${count} messages`, () => receiver.messages(secret).length >= count && receiver.messages(secret), 30_000);
+    return { receiver, secret, received };
+  }
+
+  const write = (namespace: string, key = 'k', value = 'the-value') => bed().api.put(entry(namespace, key), { value });
+
+  /** Waits for the recorded state, and skips the pause between two records. */
+  function recorded(holds: (hook: Webhook) => boolean): Promise<Webhook> {
+    return until(
+      'the progress is recorded',
+      async () => {
+        ahead.tickMs += 1_000;
+        const hook = (await bed().api.get(HOOK)).json as Webhook;
+        return holds(hook) && hook;
+      },
+      30_000,
+    );
+  }
+
+  return { bed, ahead, subscribe, write, recorded };
+}

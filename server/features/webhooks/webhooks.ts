@@ -1,0 +1,205 @@
+/** Manages webhooks, for cluster administrators. The URL is never returned, and a secret only by the change that creates it. */
+import { REVIEW_LEVEL, WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../../lib/contract/schemas/webhooks.ts';
+import { covers } from '../../../lib/contract/scope.ts';
+import { formatVersion } from '../../../lib/contract/token.ts';
+import { DEFAULT_TOPICS, topicOf } from '../../../lib/contract/webhooks.ts';
+import { historyOf } from '../../consistency/token-check.ts';
+import type { DocumentRow } from '../../state/types.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { requireMayGrant } from '../identity/issuing.ts';
+import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { requireCluster } from '../../services/guards.ts';
+import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { urlFault } from '../../services/outbound/rules.ts';
+import { timeOf } from '../../services/rows.ts';
+import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
+import { deliver, SECRET_PREFIX } from './message.ts';
+import { type Cursors, DAY_MS, failureAt, progressOf, stateOf, type StoredWebhook, WEBHOOK_DOCUMENTS } from './model.ts';
+import { slackLine } from './slack.ts';
+import { contentOf, readableOf, storedOf } from './storage.ts';
+
+const WEBHOOKS_MAX = 50;
+
+export interface WebhookTarget {
+  readonly name: string;
+  /** Revision that the webhook must have; 0 if it must not exist, null for no condition. */
+  readonly expected: number | null;
+}
+
+type Changed = Promise<WriteResult<WebhookChange>>;
+
+function existing<T>(name: string, found: T | null | undefined): T {
+  if (found === null || found === undefined) throw new ServiceError('document-not-found', `there is no webhook ${name}`);
+  return found;
+}
+
+const drawId = ({ sources }: Services): string => Buffer.from(sources.randomBytes(16)).toString('hex');
+const drawSecret = ({ sources }: Services): string => SECRET_PREFIX + Buffer.from(sources.randomBytes(32)).toString('base64');
+const invalidUrl = (detail: string): ServiceError => new ServiceError('invalid-body', detail, { errors: [{ pointer: '/url', detail }] });
+
+function viewOf({ engine }: Services, row: DocumentRow): Webhook {
+  const { name, revision } = row;
+  const hook = existing(name, storedOf(engine, row));
+  const progress = progressOf(hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name }).data);
+  const state = stateOf(hook, historyOf(engine, CLUSTER_GROUP));
+  const failure = state === 'active' ? failureAt(progress, revision) : null;
+  return {
+    name,
+    revision,
+    host: new URL(hook.url).host,
+    namespaces: hook.namespaces,
+    events: hook.events,
+    format: hook.format,
+    batch: hook.batch ?? false,
+    paused: state !== 'active',
+    state: failure === null ? state : 'failing',
+    retryAt: failure === null ? null : timeOf(failure.retryAtMs),
+    deliveries: [...progress.deliveries],
+    updatedAt: timeOf(row.timeMs),
+    updatedBy: row.actor,
+  };
+}
+
+export async function listWebhooks(services: Services, call: Call): Promise<ReadResult<WebhookList>> {
+  requireCluster(call.principal);
+  const read = await services.reads.ofCluster(WEBHOOK_DOCUMENTS, call);
+  return { ...read, rendered: undefined, data: { items: read.data.rows.map((row) => viewOf(services, row)) } };
+}
+
+export async function getWebhook(services: Services, call: Call, name: string): Promise<ReadResult<Webhook>> {
+  const read = await listWebhooks(services, call);
+  return {
+    ...read,
+    data: existing(
+      name,
+      read.data.items.find((item) => item.name === name),
+    ),
+  };
+}
+
+/**
+ * @param note text for the audit event, after the host
+ * @param next null deletes the webhook, even if it cannot be decrypted
+ */
+async function change(
+  services: Services,
+  call: WriteCall,
+  { name, expected }: WebhookTarget,
+  note: string,
+  next: ((current: StoredWebhook | null) => StoredWebhook) | null,
+): Changed {
+  requireCluster(call.principal);
+  const written = await changeDocument(services, call, { kind: 'webhook', name }, (row) => {
+    if (expected !== null && expected !== (row?.revision ?? 0))
+      throw new ServiceError(
+        'version-conflict',
+        row === null ? `there is no webhook ${name}` : `the webhook ${name} exists at revision ${row.revision}`,
+      );
+    const { engine } = services;
+    const hook = next?.(storedOf(engine, row)) ?? null;
+    const url = (hook ?? readableOf(engine, existing(name, row)))?.url;
+    const host = url === undefined ? '' : new URL(url).host;
+    return {
+      content: hook === null ? null : contentOf(engine, name, hook),
+      message: note === '' ? host : `${host}, ${note}`,
+      weakens: false,
+    };
+  });
+  // The secret is read back, so that a retry with an idempotency key gets the one that was stored.
+  const { revision } = written.data;
+  const query = { type: 'documentHistory', kind: 'webhook', name, beforeRevision: revision + 1, rowsMax: 2 } as const;
+  const [secret = null, before] = (await services.reads.ofCluster(query, linearizable(call))).data.rows.map(
+    (row) => readableOf(services.engine, row)?.secret,
+  );
+  return {
+    ...written,
+    data: { name, revision, version: formatVersion(CLUSTER_GROUP, written.position), secret: secret === before ? null : secret },
+  };
+}
+
+/** The present end of every group's events, where a new webhook begins. */
+async function ends({ engine, remote, sources, map }: Services, call: Call): Promise<Cursors> {
+  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  map.refresh();
+  const all = map.registry.groups.map(async ({ id, state }) => {
+    const of = state === 'retired' ? id : null;
+    const read = await ports.readLatest(of === null ? id : CLUSTER_GROUP, { type: 'eventsAfter', after: 'end', of });
+    if (read === null)
+      throw new ServiceError('no-leader', `the group ${id} is unavailable; the webhook was not created`, { retryAfterMs: 1000 });
+    return [id, read.data.next] as const;
+  });
+  return Object.fromEntries(await Promise.all(all));
+}
+
+/** Whether a change lets somebody receive events that they did not before. */
+function sendsMore(before: StoredWebhook, after: StoredWebhook, history: string): boolean {
+  const { url, events, namespaces } = after;
+  const scope = before.namespaces.length === 0 ? null : before.namespaces;
+  return (
+    url !== before.url ||
+    (stateOf(after, history) === 'active' && stateOf(before, history) !== 'active') ||
+    events.some((event) => !before.events.some((old) => old === event || old === topicOf(event))) ||
+    (namespaces.length === 0 ? scope !== null : namespaces.some((pattern) => !covers(scope, pattern)))
+  );
+}
+
+export async function putWebhook(services: Services, call: WriteCall, target: WebhookTarget, body: PutWebhookRequest): Changed {
+  requireCluster(call.principal);
+  const { engine, settings } = services;
+  const fault = body.url === undefined ? null : urlFault(body.url, settings.webhookAllow);
+  if (fault !== null) throw invalidUrl(fault);
+  // An older leader would ignore these settings.
+  const isNew = body.batch === true || body.events?.some((event) => (topicOf(event) ?? event) === 'secrets') === true;
+  await requireDocuments(services, call, isNew ? WEBHOOKS_LEVEL : REVIEW_LEVEL);
+  const known = storedOf(services.engine, (await readDocument(services, linearizable(call), 'webhook', target.name)).data.document);
+  const start = known === null ? await ends(services, call) : null;
+  const history = historyOf(engine, CLUSTER_GROUP);
+  const create = (): StoredWebhook => {
+    if (body.url === undefined) throw invalidUrl(`there is no webhook ${target.name}, and a new one needs a URL`);
+    if (engine.read(CLUSTER_GROUP, WEBHOOK_DOCUMENTS).data.rows.length >= WEBHOOKS_MAX)
+      throw new ServiceError('invalid-body', `a cluster has at most ${WEBHOOKS_MAX} webhooks`);
+    const identity = { id: drawId(services), secret: drawSecret(services), previous: null, start: existing(target.name, start) };
+    return { ...identity, url: body.url, namespaces: [], events: [...DEFAULT_TOPICS], format: 'json', state: 'active', history };
+  };
+  const state = body.paused === undefined ? null : body.paused ? 'paused' : 'active';
+  return change(services, call, target, state ?? '', (current) => {
+    const hook = current ?? create();
+    const { url = hook.url, namespaces = hook.namespaces, events = hook.events, format = hook.format, batch = hook.batch } = body;
+    const next: StoredWebhook = { ...hook, url, namespaces, events, format, batch, ...(state === null ? {} : { state, history }) };
+    if (current === null || sendsMore(current, next, history)) requireMayGrant(services, call.principal, 'a webhook keeps sending events');
+    return next;
+  });
+}
+
+export function deleteWebhook(services: Services, call: WriteCall, target: WebhookTarget): Changed {
+  return change(services, call, target, '', null);
+}
+
+export function rotateWebhookSecret(services: Services, call: WriteCall, name: string): Changed {
+  return change(services, call, { name, expected: null }, 'secret rotated', (current) => {
+    const hook = existing(name, current);
+    return { ...hook, secret: drawSecret(services), previous: { secret: hook.secret, untilMs: services.sources.nowMs() + DAY_MS } };
+  });
+}
+
+export function pauseAfterFailures(services: Services, call: WriteCall, target: WebhookTarget, isGone: boolean): Changed {
+  return change(services, call, target, isGone ? 'paused after 410 Gone' : 'paused after a day of failures', (hook) => ({
+    ...existing(target.name, hook),
+    state: 'paused-after-failures',
+    isGone,
+  }));
+}
+
+/** Sends a test message from this node, even if the webhook is paused. */
+export async function testWebhook(services: Services, call: Call, name: string, origin: string): Promise<WebhookDelivery> {
+  requireCluster(call.principal);
+  const hook = existing(name, storedOf(services.engine, (await readDocument(services, linearizable(call), 'webhook', name)).data.document));
+  const data = { namespace: null, key: null, actor: call.principal.name, message: name, url: `${origin}/webhooks` };
+  const message = { id: `msg_${drawId(services)}`, type: 'webhook.test', timestamp: timeOf(services.sources.nowMs()), data };
+  const body = hook.format === 'slack' ? { text: slackLine(message, null) } : message;
+  return (await deliver(services, hook, { ...message, body }, call.gone())).delivery;
+}

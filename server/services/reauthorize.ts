@@ -1,0 +1,58 @@
+/** Checks a caller again after a wait, so that nothing that was written after a withdrawal of access is delivered. */
+import { type Principal, includesGrants } from '../auth/principal.ts';
+import { CLUSTER_GROUP } from './routing/place.ts';
+import type { Call } from './call.ts';
+import type { Services } from './context.ts';
+import { ServiceError } from './errors.ts';
+
+/**
+ * @returns the caller with its remaining permissions if it has lost some; null if it has lost none
+ * @throws ServiceError `unauthenticated` if it has lost all
+ */
+export function narrowedCaller(
+  { engine, refresh }: Services,
+  { principal, relayed }: Pick<Call, 'principal' | 'relayed'>,
+): Principal | null {
+  // A node that is behind the relaying one may not know the credential yet, and has no newer withdrawal to find.
+  if (relayed && engine.view(CLUSTER_GROUP).appliedIndex < (principal.authenticatedIndex ?? Infinity)) return null;
+  const now = refresh(principal);
+  if (now === null) throw new ServiceError('unauthenticated', 'your access expired or was revoked while this request was waiting');
+  return includesGrants(now.grants, principal.grants) ? null : { ...principal, ...now };
+}
+
+/**
+ * Checks the author of a command for the whole cluster, so that a lagging node cannot let a revoked administrator create a new key.
+ *
+ * @returns the epoch of the rules that the command has to carry; 0 for sign-ins and commands of the system
+ */
+export function clusterWriteEpoch(services: Services, call: Call): number {
+  const { keyId, grants } = call.principal;
+  if (keyId === '' || grants.length === 0) return 0;
+  const epoch = services.rules.epoch();
+  if (services.rules.changedLately() && narrowedCaller(services, call) !== null)
+    throw new ServiceError('rules-changed', 'your permissions changed during this request: nothing was written', { retryAfterMs: 100 });
+  return Math.max(1, epoch);
+}
+
+/**
+ * Passes the items of a stream on until the caller loses any permission.
+ *
+ * @param onLoss `end` for a stream that the client resumes; `fail` for a download, which must not look complete
+ */
+export async function* whileAuthorized<T>(
+  { refresh }: Services,
+  principal: Principal,
+  items: AsyncIterable<T>,
+  onLoss: 'end' | 'fail',
+): AsyncGenerator<T> {
+  let { grants } = principal;
+  for await (const item of items) {
+    const now = refresh(principal);
+    if (now === null || !includesGrants(now.grants, grants)) {
+      if (onLoss === 'end') return;
+      throw new ServiceError('unauthenticated', 'access expired or was revoked during the download');
+    }
+    ({ grants } = now);
+    yield item;
+  }
+}

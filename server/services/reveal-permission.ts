@@ -1,0 +1,22 @@
+/** The permission to reveal restricted values, and how a service reads without it. */
+import { mayReveal } from '../../lib/contract/restricted.ts';
+import type { Call } from './call.ts';
+import { ServiceError } from './errors.ts';
+
+/** The call with another treatment of restricted values. */
+export function withRestricted<C extends Call>(call: C, restricted: Call['restricted']): C {
+  return { ...call, restricted };
+}
+
+/** A node that acts by itself has no permission: it could pass the value on without an audit event that names the reader. */
+export function canReveal({ principal }: Pick<Call, 'principal'>, namespace: string): boolean {
+  return principal.keyId !== '' && mayReveal(principal.grants, namespace);
+}
+
+/** @param action such as `reading` */
+export function revealRequired(action: string, namespace: string, key: string): ServiceError {
+  return new ServiceError(
+    'reveal-required',
+    `the value of ${key} in ${namespace} is restricted: ${action} it needs an API key or access rule with the reveal permission`,
+  );
+}

@@ -1,0 +1,101 @@
+/**
+ * Asks the leader for its commit index on behalf of all reads of one group that wait for a version. There is at most one question per 20
+ * ms, and its answer counts only for reads that were waiting before it was sent.
+ */
+import type { TokenElement } from '../../../lib/contract/token.ts';
+import type { Refusal } from '../../consistency/token-check.ts';
+import { afterEvent, isCommitted } from '../../consistency/waiter.ts';
+import type { Waiter } from '../../consistency/waiter.ts';
+import type { Engine } from '../../engine/types.ts';
+
+const QUESTION_INTERVAL_MS = 20;
+/** Longest interval between two questions: it doubles up to this while answers bring nothing new. */
+const QUESTION_INTERVAL_MS_MAX = 640;
+const QUESTION_TIMEOUT_MS = 2_000;
+
+/** One waiting read, as the inquiry keeps it. */
+export interface Registration {
+  waiter: Waiter;
+  readonly onRefusal: (refusal: Refusal) => void;
+}
+
+export class CommitIndexPoller {
+  readonly #engine: Engine;
+  readonly #group: string;
+  readonly #tickMs: () => number;
+  readonly #waiting = new Set<Registration>();
+  #tickets = 0;
+  #asking = false;
+  #askedAtMs = -Infinity;
+  #intervalMs = QUESTION_INTERVAL_MS;
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(engine: Engine, group: string, tickMs: () => number) {
+    this.#engine = engine;
+    this.#group = group;
+    this.#tickMs = tickMs;
+  }
+
+  /** Adds a read that waits for `element`. `onRefusal` is called at most once, and never after `unregister`. */
+  register(element: TokenElement, onRefusal: (refusal: Refusal) => void): Registration {
+    this.#tickets += 1;
+    const registration: Registration = { waiter: { element, ticket: this.#tickets, commitIndex: null }, onRefusal };
+    this.#waiting.add(registration);
+    this.#intervalMs = QUESTION_INTERVAL_MS;
+    this.#schedule();
+    return registration;
+  }
+
+  unregister(registration: Registration): void {
+    this.#waiting.delete(registration);
+    if (this.#waiting.size > 0 || this.#timer === null) return;
+    clearTimeout(this.#timer);
+    this.#timer = null;
+  }
+
+  #schedule(): void {
+    if (this.#asking) return;
+    const waitMs = this.#askedAtMs + this.#intervalMs - this.#tickMs();
+    if (waitMs <= 0) {
+      void this.#ask();
+      return;
+    }
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      this.#timer = null;
+      void this.#ask();
+    }, waitMs);
+  }
+
+  async #ask(): Promise<void> {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = null;
+    this.#asking = true;
+    this.#askedAtMs = this.#tickMs();
+    this.#tickets += 1;
+    const asked = this.#tickets;
+    // A failed question counts as no answer: waiting reads end at their own deadlines.
+    const outcome = await this.#engine.readIndex(this.#group, { timeoutMs: QUESTION_TIMEOUT_MS }).catch(() => null);
+    this.#asking = false;
+    if (outcome?.kind === 'stopping') return;
+    if (outcome?.kind === 'ok') this.#rule(asked, outcome.index);
+    const open = [...this.#waiting].filter(({ waiter }) => !isCommitted(waiter));
+    if (open.length === 0) return;
+    // Reads that registered after the question was sent need another one soon; the others can wait longer.
+    const slower = Math.min(this.#intervalMs * 2, QUESTION_INTERVAL_MS_MAX);
+    this.#intervalMs = open.some(({ waiter }) => waiter.ticket > asked) ? QUESTION_INTERVAL_MS : slower;
+    this.#schedule();
+  }
+
+  #rule(asked: number, commitIndex: number): void {
+    for (const registration of this.#waiting) {
+      const outcome = afterEvent(registration.waiter, { type: 'commit-index', asked, commitIndex });
+      if (outcome.kind === 'waiting') {
+        registration.waiter = outcome.waiter;
+      } else if (outcome.kind === 'refuse') {
+        this.#waiting.delete(registration);
+        registration.onRefusal(outcome);
+      }
+    }
+  }
+}

@@ -1,0 +1,99 @@
+/** Waits until this node's registry is as new as the cluster's. A group that is unknown after that does not exist. */
+import { DEFAULT_GROUP, REGISTRY_GROUP, type Token, type TokenElement } from '../../../lib/contract/token.ts';
+import { checkHistory } from '../../consistency/token-check.ts';
+import type { Engine } from '../../engine/types.ts';
+import type { Call } from '../call.ts';
+import { ClientGone, type ServiceError } from '../errors.ts';
+import { afterTimeout, notReached, notReady, refusalError, stoppingError } from './read-errors.ts';
+import type { ShardMap } from './shard-map.ts';
+import type { Waits } from './waits.ts';
+
+const RETRY_MS = 20;
+
+interface Parts {
+  readonly engine: Engine;
+  readonly map: ShardMap;
+  readonly waits: Waits;
+}
+
+interface Asked {
+  /** Token whose groups and registry epoch have to be known at the end. */
+  readonly token: Token;
+  /** Elements that an error message names; by default those of `token`. */
+  readonly about?: Token | undefined;
+  readonly call: Call;
+  readonly deadlineMs: number;
+  /** Whether the registry here answers the caller's question by now, so that the wait can end early. */
+  readonly settled: () => boolean;
+}
+
+/**
+ * Waits until this node has applied every change of the registry that was committed when it asked the leader.
+ *
+ * @returns false if `settled` ended the wait early
+ * @throws ServiceError for a token that no registry of this cluster can have issued, and at the deadline
+ */
+export async function confirmRegistry(
+  { engine, map, waits }: Parts,
+  { token, about = token, call, deadlineMs, settled }: Asked,
+): Promise<boolean> {
+  refuseForeign(engine, token);
+  const gone = call.gone();
+  for (;;) {
+    const timeoutMs = waits.restMs(deadlineMs);
+    const asked = await engine.readIndex(DEFAULT_GROUP, { timeoutMs, signal: gone });
+    if (asked.kind === 'aborted') throw new ClientGone();
+    if (asked.kind === 'stopping') throw stoppingError();
+    if (asked.kind === 'ok') {
+      const applied = await engine.waitApplied(DEFAULT_GROUP, asked.index, { timeoutMs: waits.restMs(deadlineMs), signal: gone });
+      if (applied.kind === 'stopping') throw stoppingError();
+      if (applied.kind === 'aborted') throw new ClientGone();
+      if (applied.kind === 'applied') {
+        map.refresh();
+        if (map.admits(token)) return true;
+        refuseUnknown(map, token);
+      }
+    }
+    if (settled()) return false;
+    if (await waits.pause(RETRY_MS, deadlineMs, gone)) continue;
+    throw afterTimeout(engine, DEFAULT_GROUP, call, notReachedIn(engine, map, about, asked.kind === 'ok'));
+  }
+}
+
+/** Refuses elements that were issued by another cluster or an unknown lineage. */
+function refuseForeign(engine: Engine, token: Token): void {
+  const ancestry = engine.identity(DEFAULT_GROUP);
+  if (ancestry === null) throw notReady(DEFAULT_GROUP, engine.view(DEFAULT_GROUP));
+  for (const element of token) {
+    // Only the history is judged here: the index counts in another group's log.
+    const foreign = checkHistory({ ...element, index: 0n }, ancestry);
+    if (foreign !== null) throw refusalError(element, foreign);
+  }
+}
+
+/** Refuses groups and epochs that are unknown although the registry here is as new as the leader's. */
+function refuseUnknown(map: ShardMap, token: Token): void {
+  const unknown = token.find(({ group }) => group !== REGISTRY_GROUP && !map.knows(group));
+  if (unknown !== undefined) {
+    const detail = `this cluster has no group ${unknown.group}`;
+    throw refusalError(unknown, { kind: 'refuse', code: 'version-of-unknown-group', detail });
+  }
+  const ahead = token.find((element) => isAhead(map, element));
+  // An element without a history may come from another lineage, whose epoch this cluster has yet to reach.
+  if (ahead !== undefined && ahead.history !== null) {
+    const detail = `the routes of this cluster have changed ${map.epoch} times, not ${ahead.index}`;
+    throw refusalError(ahead, { kind: 'refuse', code: 'version-from-the-future', detail });
+  }
+}
+
+function isAhead(map: ShardMap, { group, index }: TokenElement): boolean {
+  return group === REGISTRY_GROUP && index > BigInt(map.epoch);
+}
+
+/** The problem of a registry that stays behind. It names the unknown elements, or all that may be newer if there are none. */
+function notReachedIn(engine: Engine, map: ShardMap, elements: Token, hasAnswer: boolean): ServiceError {
+  const missing = elements.filter((element) => isAhead(map, element) || (element.group !== REGISTRY_GROUP && !map.knows(element.group)));
+  const reason = hasAnswer ? 'its registry of groups and routes may be older' : 'no quorum confirmed how far the registry is';
+  const required = missing.length > 0 ? missing : elements.filter(({ group }) => group !== DEFAULT_GROUP);
+  return notReached(engine, REGISTRY_GROUP, { term: 0, index: map.epoch }, required.length > 0 ? required : elements, reason);
+}

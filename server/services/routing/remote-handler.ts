@@ -1,0 +1,77 @@
+/**
+ * Answers questions of other nodes to the replicas of this one (`remote.ts` asks them). The asking node has authenticated the caller and
+ * checked its rights.
+ */
+import { parseToken } from '../../../lib/contract/token.ts';
+import { decodePrincipal } from '../../auth/principal.ts';
+import type { RelayAnswer, RelayRequest } from '../../engine/types.ts';
+import type { Call } from '../call.ts';
+import type { Services } from '../context.ts';
+import { GroupMoved, LeaderRedirect, asServiceError } from '../errors.ts';
+import type { Place } from './place.ts';
+import type { RemoteRequest, RemoteResponse } from './remote.ts';
+import { maxWaitOf } from './replica-reads.ts';
+import { proposeHere } from '../write/write-command.ts';
+
+/**
+ * Answers one relayed question.
+ *
+ * @param describe returns the member of `X-Confman-Replica` for a group of this node
+ */
+export async function handleRemote(
+  services: Services,
+  { body, principal }: Pick<RelayRequest, 'body' | 'principal'>,
+  describe: (group: string, waitedMs: number, readIndex: number) => string,
+): Promise<RelayAnswer> {
+  const asked = JSON.parse(Buffer.from(body ?? new Uint8Array()).toString('utf8')) as RemoteRequest;
+  const told = await toldOf(services, asked, principal, describe);
+  return { status: 200, headers: {}, body: Buffer.from(JSON.stringify(told)) };
+}
+
+async function toldOf(
+  services: Services,
+  { target, requestId, consistency, query, propose }: RemoteRequest,
+  principal: string,
+  describe: (group: string, waitedMs: number, readIndex: number) => string,
+): Promise<RemoteResponse> {
+  const { remote, replicas } = services;
+  if (!remote.isHere(target.group)) return { kind: 'not-here' };
+  const token = parseToken(consistency.token).filter(({ index }) => index > 0n);
+  const call: Call = {
+    principal: decodePrincipal(principal),
+    requestId,
+    consistency: { ...consistency, token },
+    gone: () => NEVER,
+    relayed: true,
+  };
+  try {
+    if (query !== undefined) {
+      const { rendered: _, ...read } = await replicas.scan(await placeOf(services, target, call), query, call);
+      return { kind: 'read', read: { ...read, replica: describe(target.group, read.waitedMs, read.applied.index) } };
+    }
+    if (propose === undefined) throw new TypeError('neither a query nor a command was relayed');
+    const deadlineMs = services.sources.tickMs() + propose.options.timeoutMs;
+    const place = await placeOf(services, target, call);
+    return { kind: 'proposed', outcome: await proposeHere(services, place, propose.command, propose.options, call, deadlineMs) };
+  } catch (error) {
+    if (error instanceof GroupMoved) return { kind: 'moved' };
+    if (error instanceof LeaderRedirect) return { kind: 'redirect', leader: { node: error.node, url: error.url } };
+    const problem = asServiceError(error);
+    if (problem !== null) return { kind: 'problem', code: problem.code, detail: problem.message, extras: problem.extras };
+    throw error;
+  }
+}
+
+/**
+ * The place as the asking node has found it, because its registry may be newer than the one here. It has already turned unexplained
+ * versions into a linearizable read.
+ */
+async function placeOf({ places, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<Place> {
+  const { group, namespace, appliedMin } = target;
+  const { token } = call.consistency;
+  if (appliedMin === undefined) await places.ready(token, call, waits.nowMs() + maxWaitOf(call));
+  const demand = map.demand(group, namespace, call.consistency.mode === 'eventual' ? [] : token);
+  return { group, namespace, ...demand, appliedMin: appliedMin ?? demand.appliedMin, unexplained: [] };
+}
+
+const NEVER = new AbortController().signal;

@@ -1,0 +1,157 @@
+/** Reads and proposes in groups that this node has no replica of, through a node that has one. `remote-answers.ts` is the other side. */
+import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
+import { PROBLEMS, type ProblemCode } from '../../../lib/contract/problems.ts';
+import { DEFAULT_GROUP, formatToken } from '../../../lib/contract/token.ts';
+import { encodePrincipal } from '../../auth/principal.ts';
+import type { Engine, ProposedCommand, ProposeOptions, ProposeOutcome, RelayRequest } from '../../engine/types.ts';
+import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { Call, ReadResult } from '../call.ts';
+import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
+import type { Place } from './place.ts';
+import { maxWaitOf } from './replica-reads.ts';
+import type { ShardMap } from './shard-map.ts';
+
+/** Method that marks a relayed request as a question to a replica instead of a request to the API. */
+export const GROUP_METHOD = 'GROUP';
+
+const SLACK_MS = 2_000;
+/** How long a cluster status is used to choose the node that is asked. */
+const STATUS_MS = 1_000;
+
+/** A question to another node's replica, as JSON. */
+export interface RemoteRequest {
+  /** `appliedMin` is missing if the asking node runs an earlier version: the answering node then works it out from the token. */
+  readonly target: Pick<Place, 'group' | 'namespace'> & Partial<Pick<Place, 'appliedMin'>>;
+  readonly requestId: string;
+  readonly consistency: Omit<Call['consistency'], 'token'> & { readonly token: string };
+  readonly query?: Query | undefined;
+  readonly propose?: { readonly command: ProposedCommand; readonly options: Omit<ProposeOptions, 'signal'> } | undefined;
+}
+
+/** The other node's answer to an `RemoteRequest`. */
+export type RemoteResponse =
+  | { readonly kind: 'read'; readonly read: ReadResult<unknown> }
+  | { readonly kind: 'proposed'; readonly outcome: ProposeOutcome }
+  | { readonly kind: 'moved' }
+  | { readonly kind: 'not-here' }
+  | { readonly kind: 'redirect'; readonly leader: { readonly node: string; readonly url: string } }
+  | { readonly kind: 'problem'; readonly code: ProblemCode; readonly detail: string; readonly extras: ServiceError['extras'] };
+
+export class RemoteGroups {
+  readonly #engine: Engine;
+  readonly #map: ShardMap;
+  readonly #tickMs: () => number;
+  #status: { readonly of: ClusterStatus; readonly atMs: number } | null = null;
+
+  constructor(engine: Engine, map: ShardMap, tickMs: () => number) {
+    this.#engine = engine;
+    this.#map = map;
+    this.#tickMs = tickMs;
+  }
+
+  /**
+   * Whether this node has a replica of the group in service. For `default` it is always true, because its replica must not be replaced by
+   * another node's.
+   */
+  isHere(group: string): boolean {
+    return group === DEFAULT_GROUP || this.#engine.view(group).condition === 'ok';
+  }
+
+  /** Lower bound of a group's commit index that is known without asking anybody; 0 if nothing is known. */
+  committed(group: string): number {
+    const { condition, commitIndex } = this.#engine.view(group);
+    if (condition === 'ok') return commitIndex;
+    // Refreshes the status for later calls, without waiting for it.
+    void this.#cluster().catch(() => null);
+    return Math.max(commitIndex, this.#status?.of.groups.find(({ id }) => id === group)?.commitIndex ?? 0);
+  }
+
+  /**
+   * Reads a group through another node, under the rules of the call.
+   *
+   * @throws GroupMoved, or the problem that the other node had
+   */
+  async read<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+    const { consistency } = call;
+    // Unexplained versions need a linearizable read: a quorum tells whether the group still keeps the namespace.
+    const asked: Call =
+      place.unexplained.length === 0
+        ? call
+        : { ...call, consistency: { ...consistency, mode: 'linearizable', maxWaitMs: Math.max(1, maxWaitOf(call)) } };
+    const told = await this.#ask(place, asked, { query: query as Query }, maxWaitOf(call) + SLACK_MS);
+    if (told?.kind === 'read') return told.read as ReadResult<AnswerOf<N>>;
+    throw told === null ? this.#unreachable(place.group) : failureOf(told, place.group);
+  }
+
+  /** Proposes through another node. The outcome is as certain as that of a proposal made here. */
+  async propose(
+    place: Place,
+    command: ProposedCommand,
+    { signal: _signal, ...options }: ProposeOptions,
+    call: Call,
+  ): Promise<ProposeOutcome> {
+    const told = await this.#ask(place, call, { propose: { command, options } }, options.timeoutMs + SLACK_MS);
+    if (told?.kind === 'proposed') return told.outcome;
+    if (told === null) return { kind: 'unknown', reason: 'connection-lost' };
+    throw failureOf(told, place.group);
+  }
+
+  /** Asks one node after the other until one has a replica in service. Null if a node was asked and no answer came. */
+  async #ask(place: Place, call: Call, what: Pick<RemoteRequest, 'query' | 'propose'>, timeoutMs: number): Promise<RemoteResponse | null> {
+    const { group, namespace, appliedMin } = place;
+    // Questions are relayed once only: a relayed one is answered here or fails.
+    if (call.relayed) throw this.#unreachable(group);
+    const consistency = { ...call.consistency, token: formatToken(call.consistency.token) };
+    const asked: RemoteRequest = { target: { group, namespace, appliedMin }, requestId: call.requestId, consistency, ...what };
+    const request: RelayRequest = {
+      method: GROUP_METHOD,
+      url: '/',
+      headers: {},
+      body: Buffer.from(JSON.stringify(asked)),
+      principal: encodePrincipal(call.principal),
+    };
+    for (const node of await this.#candidates(group, what.propose !== undefined || call.consistency.mode === 'linearizable')) {
+      const outcome = await this.#engine.relay(node, request, { timeoutMs, signal: call.gone() });
+      if (outcome.kind === 'timeout') return null;
+      if (outcome.kind !== 'answered') continue;
+      const told = JSON.parse(Buffer.from(outcome.answer.body).toString('utf8')) as RemoteResponse;
+      if (told.kind !== 'not-here') return told;
+    }
+    throw this.#unreachable(group);
+  }
+
+  /** Nodes that should have a replica of the group: live ones first, and among those the leader first or last. */
+  async #candidates(group: string, leaderFirst: boolean): Promise<readonly string[]> {
+    const status = await this.#cluster();
+    const row = this.#map.registry.groups.find(({ id }) => id === group);
+    const leader = status.groups.find(({ id }) => id === group)?.leader ?? null;
+    const nodes = row?.members ?? this.#engine.members().map(({ node }) => node);
+    const rank = (node: string): number => {
+      const state = status.nodes.find(({ id }) => id === node)?.state;
+      return (state === 'live' ? 0 : 2) + ((node === leader) === leaderFirst ? 0 : 1);
+    };
+    return nodes.filter((node) => node !== this.#engine.nodeId).toSorted((a, b) => rank(a) - rank(b));
+  }
+
+  async #cluster(): Promise<ClusterStatus> {
+    const nowMs = this.#tickMs();
+    if (this.#status === null || nowMs - this.#status.atMs > STATUS_MS) this.#status = { of: await this.#engine.status(), atMs: nowMs };
+    return this.#status.of;
+  }
+
+  #unreachable(group: string): ServiceError {
+    const { nodeId } = this.#engine;
+    return new ServiceError('group-unreachable', `${nodeId} has no replica of the group ${group} in service, and could not reach one`, {
+      group,
+      node: nodeId,
+      retryAfterMs: 250,
+    });
+  }
+}
+
+function failureOf(told: RemoteResponse, group: string): Error {
+  if (told.kind === 'moved') return new GroupMoved(group);
+  if (told.kind === 'redirect') return new LeaderRedirect(told.leader);
+  if (told.kind === 'problem' && told.code in PROBLEMS) return new ServiceError(told.code, told.detail, told.extras);
+  return new TypeError(`a relayed question was answered with ${told.kind}`);
+}

@@ -1,0 +1,294 @@
+/**
+ * Reads of this node's replicas: chooses the mode, waits if it must, reads in one transaction, and checks the position that the same
+ * transaction saw. `server/consistency` has the rules.
+ */
+import { MAX_WAIT_MS_DEFAULT } from '../../../lib/contract/headers.ts';
+import type { ConsistencyMode, LogPosition } from '../../../lib/contract/model.ts';
+import type { Token, TokenElement } from '../../../lib/contract/token.ts';
+import { checkApplied, checkHistory } from '../../consistency/token-check.ts';
+import type { Refusal } from '../../consistency/token-check.ts';
+import { selectMode } from '../../consistency/mode.ts';
+import { checkWait } from '../../consistency/request.ts';
+import { afterEvent } from '../../consistency/waiter.ts';
+import type { Engine, GroupView } from '../../engine/types.ts';
+import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { Call, ReadResult } from '../call.ts';
+import { ClientGone, GroupMoved, type ServiceError } from '../errors.ts';
+import { CommitIndexPoller } from './commit-index-poller.ts';
+import type { Registration } from './commit-index-poller.ts';
+import type { Place } from './place.ts';
+import { type CachedAnswer, ReadCache } from './read-cache.ts';
+import { afterTimeout, movedNotReached, notReached, notReady, quorumNotReached, refusalError, stoppingError } from './read-errors.ts';
+import { TermCache } from './term-cache.ts';
+import type { Waits } from './waits.ts';
+
+const LEADER_RETRY_MS = 50;
+
+/** Shortest wait that is worth starting: with less time left, the read fails at once. */
+const WAIT_MS_MIN = 1;
+
+interface Plan {
+  readonly view: GroupView;
+  readonly mode: ConsistencyMode;
+}
+
+export class ReplicaReads {
+  readonly #engine: Engine;
+  readonly #waits: Waits;
+  readonly #defaultMode: ConsistencyMode;
+  readonly #inquiries = new Map<string, CommitIndexPoller>();
+  readonly #proofs: TermCache;
+  readonly #cache: ReadCache;
+  #belowFloor = 0;
+
+  constructor(engine: Engine, waits: Waits, defaultMode: ConsistencyMode) {
+    this.#engine = engine;
+    this.#waits = waits;
+    this.#defaultMode = defaultMode;
+    this.#proofs = new TermCache(engine);
+    this.#cache = new ReadCache(engine);
+  }
+
+  /** Number of elements that were accepted although the terms table no longer reaches back to them. */
+  get acceptedBelowFloor(): number {
+    return this.#belowFloor;
+  }
+
+  /** Reads if that is possible without waiting, and returns null otherwise. This is the hot path: no promise, no timer. */
+  now<N extends QueryName>(place: Place, query: Query<N>, call: Call): ReadResult<AnswerOf<N>> | null {
+    const { view, mode } = this.#plan(place, call);
+    if (mode === 'linearizable' || !this.#reached(place, view.appliedIndex)) return null;
+    const answer = this.#cache.read(view, query);
+    return answer.moved !== true && this.#proven(place, answer.applied) ? result(place.group, mode, answer, 0) : null;
+  }
+
+  /**
+   * Reads on this thread, and waits as long as the call demands and allows.
+   *
+   * @throws GroupMoved if the group does not keep the namespace of the query
+   */
+  async read<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+    return this.#reading(place, call, () => this.#cache.read(this.#engine.view(place.group), query));
+  }
+
+  /** Reads on the reader thread: for long lists, searches and scans. */
+  async scan<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+    return this.#reading(place, call, () => this.#cache.scan(this.#engine.view(place.group), query));
+  }
+
+  async #reading<N extends QueryName>(
+    place: Place,
+    call: Call,
+    read: () => CachedAnswer<N> | Promise<CachedAnswer<N>>,
+  ): Promise<ReadResult<AnswerOf<N>>> {
+    const { group, appliedMin } = place;
+    const startedMs = this.#waits.nowMs();
+    const deadlineMs = startedMs + maxWaitOf(call);
+    const { mode } = this.#plan(place, call);
+    const needsQuorum = mode === 'linearizable' || place.unexplained.length > 0;
+    const quorumIndex = needsQuorum ? await this.#quorumIndex(place, call, deadlineMs) : 0;
+    const floor = Math.max(quorumIndex, appliedMin);
+    for (;;) {
+      const { appliedIndex } = this.#engine.view(group);
+      if (appliedIndex < floor || !this.#reached(place, appliedIndex)) await this.#wait(place, floor, call, deadlineMs);
+      const waitedMs = this.#waits.nowMs() - startedMs;
+      const answer = await read();
+      // The state that was read may be older than the index on the board: the position that was read with it decides.
+      if (answer.applied.index >= floor && this.#proven(place, answer.applied)) {
+        if (answer.moved === true) throw new GroupMoved(group);
+        return result(group, mode, answer, waitedMs);
+      }
+      if (!(await this.#waits.pause(WAIT_MS_MIN, deadlineMs, call.gone()))) throw this.#timedOut(place, place.elements, [], call);
+    }
+  }
+
+  /**
+   * Waits for the past that a write depends on: the leader must have committed every element before it judges the preconditions, and none
+   * may belong to another history. The order of the log does the rest.
+   */
+  async beforeWrite({ group, elements }: Place, call: Call, deadlineMs: number): Promise<void> {
+    // Versions from other groups need no wait: until their entries have arrived, the group refuses every write to them.
+    if (elements.length === 0) return;
+    const { appliedIndex } = this.#engine.view(group);
+    const missing = elements.filter((element) => this.#judge(group, element, appliedIndex) === 'wait');
+    if (missing.length === 0) return;
+    const highest = missing.reduce((max, element) => (element.index > max ? element.index : max), 0n);
+    for (;;) {
+      const outcome = await this.#engine.readIndex(group, { timeoutMs: this.#waits.restMs(deadlineMs), signal: call.gone() });
+      if (outcome.kind === 'ok' && BigInt(outcome.index) >= highest) return;
+      if (outcome.kind === 'ok') {
+        const committed = outcome.index;
+        for (const element of missing) {
+          const ruled = afterEvent({ element, ticket: 0, commitIndex: null }, { type: 'commit-index', asked: 1, commitIndex: committed });
+          if (ruled.kind === 'refuse') throw refusalError(element, ruled);
+        }
+      }
+      if (outcome.kind === 'aborted') throw new ClientGone();
+      if (outcome.kind === 'stopping') throw stoppingError();
+      if (!(await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.gone()))) {
+        throw notReached(
+          this.#engine,
+          group,
+          this.position(group),
+          missing,
+          outcome.kind === 'ok' ? `the leader had committed no further than ${outcome.index}` : 'no quorum confirmed the commit index',
+        );
+      }
+    }
+  }
+
+  /** Position that this node has applied in a group. For answers that read nothing. */
+  position(group: string): LogPosition {
+    return this.#proofs.position(group);
+  }
+
+  #plan(place: Place, call: Call): Plan {
+    const view = this.#engine.view(place.group);
+    if (view.condition !== 'ok') throw notReady(place.group, view);
+    const constrained = place.elements.length > 0 || place.appliedMin > 0;
+    const mode = selectMode({ asked: call.consistency.mode, constrained, defaultMode: this.#defaultMode });
+    checkWait(mode, maxWaitOf(call));
+    return { view, mode };
+  }
+
+  /** Whether the replica has applied every element. Throws for an element that can never be served. */
+  #reached({ group, elements, appliedMin }: Place, appliedIndex: number): boolean {
+    return appliedIndex >= appliedMin && elements.every((element) => this.#judge(group, element, appliedIndex) !== 'wait');
+  }
+
+  #judge(group: string, element: TokenElement, appliedIndex: number): 'serve' | 'serve-unproven' | 'wait' {
+    if (element.history !== null) {
+      const identity = this.#engine.identity(group);
+      if (identity === null) throw notReady(group, this.#engine.view(group));
+      const foreign = checkHistory(element, identity);
+      if (foreign !== null) throw refusalError(element, foreign);
+    }
+    const judgement = checkApplied(element, appliedIndex, (index) => this.#proofs.termAt(group, index));
+    if (judgement.kind === 'refuse') throw refusalError(element, judgement);
+    return judgement.kind;
+  }
+
+  /** Whether the position that a read saw covers every element of the place. Counts the elements whose term could not be proven. */
+  #proven({ group, elements, appliedMin }: Place, applied: LogPosition): boolean {
+    this.#proofs.learn(group, applied);
+    if (applied.index < appliedMin) return false;
+    let unproven = 0;
+    for (const element of elements) {
+      const judgement = this.#judge(group, element, applied.index);
+      if (judgement === 'wait') return false;
+      if (judgement === 'serve-unproven') unproven += 1;
+    }
+    this.#belowFloor += unproven;
+    return true;
+  }
+
+  async #quorumIndex(place: Place, call: Call, deadlineMs: number): Promise<number> {
+    const { group } = place;
+    return this.#waits.counted(async () => {
+      for (;;) {
+        const outcome = await this.#engine.readIndex(group, { timeoutMs: this.#waits.restMs(deadlineMs), signal: call.gone() });
+        if (outcome.kind === 'ok') return outcome.index;
+        if (outcome.kind === 'aborted') throw new ClientGone();
+        if (outcome.kind === 'stopping') throw stoppingError();
+        const again = outcome.kind !== 'timeout' && (await this.#waits.pause(LEADER_RETRY_MS, deadlineMs, call.gone()));
+        if (!again) throw afterTimeout(this.#engine, group, call, this.#notConfirmed(place, call));
+      }
+    });
+  }
+
+  /**
+   * Waits until the replica has applied what the place demands. The wait ends early for a refused element, at the deadline, when the client
+   * is gone or the node stops.
+   */
+  async #wait(place: Place, floor: number, call: Call, deadlineMs: number): Promise<void> {
+    const { group, elements } = place;
+    const missing = elements.filter((element) => this.#judge(group, element, this.#engine.view(group).appliedIndex) === 'wait');
+    const index = missing.reduce((max, element) => Math.max(max, safeIndex(element.index)), floor);
+    const restMs = this.#waits.restMs(deadlineMs);
+    if (restMs < WAIT_MS_MIN) {
+      // This read does not wait, but a replica that knows of its readers applies sooner, which helps the next one.
+      void this.#engine.waitApplied(group, index, { timeoutMs: 0 });
+      throw this.#timedOut(place, missing, [], call);
+    }
+    await this.#waits.counted(async () => {
+      const gone = call.gone();
+      const wait = this.#waits.signal(gone);
+      const refusals: ServiceError[] = [];
+      const registrations = missing.map((element) =>
+        this.#inquiry(group).register(element, (refusal: Refusal) => {
+          refusals.push(refusalError(element, refusal));
+          wait.abort();
+        }),
+      );
+      try {
+        const outcome = await this.#engine.waitApplied(group, index, { timeoutMs: restMs, signal: wait.signal });
+        const [refused] = refusals;
+        if (refused !== undefined) throw refused;
+        if (outcome.kind === 'applied') return;
+        if (outcome.kind === 'timeout') throw this.#timedOut(place, missing, registrations, call);
+        if (outcome.kind === 'too-many') throw this.#waits.tooMany();
+        this.#waits.throwIfEnded(gone);
+        throw stoppingError();
+      } finally {
+        wait.release();
+        for (const registration of registrations) this.#inquiry(group).unregister(registration);
+      }
+    });
+  }
+
+  #timedOut(place: Place, missing: Token, registrations: readonly Registration[], call: Call): Error {
+    const { group, appliedMin } = place;
+    const failure = (): ServiceError => {
+      if (missing.length > 0) return notReached(this.#engine, group, this.position(group), missing, reasonOf(registrations));
+      if (this.#engine.view(group).appliedIndex >= appliedMin) return this.#notConfirmed(place, call);
+      return movedNotReached(this.#engine, group, this.position(group), appliedMin);
+    };
+    return afterTimeout(this.#engine, group, call, failure());
+  }
+
+  /**
+   * The problem of a read that needed a quorum and did not get one: the caller asked for it, or its token names versions in other groups.
+   */
+  #notConfirmed({ group, unexplained }: Place, call: Call): ServiceError {
+    if (unexplained.length === 0 || call.consistency.mode === 'linearizable') return quorumNotReached(this.#engine, group);
+    const reason = `it is not certain yet that ${group} still keeps the namespace`;
+    return notReached(this.#engine, group, this.position(group), unexplained, reason);
+  }
+
+  #inquiry(group: string): CommitIndexPoller {
+    let inquiry = this.#inquiries.get(group);
+    if (inquiry === undefined) {
+      inquiry = new CommitIndexPoller(this.#engine, group, () => this.#waits.nowMs());
+      this.#inquiries.set(group, inquiry);
+    }
+    return inquiry;
+  }
+}
+
+/** Why versions did not arrive in time, if the inquiries have found out. */
+function reasonOf(registrations: readonly Registration[]): string | null {
+  for (const { waiter } of registrations) {
+    const outcome = afterEvent(waiter, { type: 'deadline' });
+    if (outcome.kind === 'timed-out' && outcome.reason !== null) return outcome.reason;
+  }
+  return null;
+}
+
+/** Longest time that a call may wait, in milliseconds. */
+export function maxWaitOf(call: Call): number {
+  return call.consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
+}
+
+/** An index as a number. Indexes beyond 2^53-1 are cut to it, which is larger than any log. */
+function safeIndex(index: bigint): number {
+  return index > BigInt(Number.MAX_SAFE_INTEGER) ? Number.MAX_SAFE_INTEGER : Number(index);
+}
+
+function result<N extends QueryName>(
+  group: string,
+  mode: ConsistencyMode,
+  { data, applied, ownershipIndex, guard, rendered }: CachedAnswer<N>,
+  waitedMs: number,
+): ReadResult<AnswerOf<N>> {
+  return { data, group, applied, mode, waitedMs, ownershipIndex, guard, rendered };
+}

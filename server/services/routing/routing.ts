@@ -1,0 +1,52 @@
+/** Builds the objects through which every request reads and writes the state. */
+import type { Engine } from '../../engine/types.ts';
+import type { ServiceSettings } from '../settings.ts';
+import { Places } from './place.ts';
+import { Reads } from './read.ts';
+import { RemoteGroups } from './remote.ts';
+import { ReplicaReads } from './replica-reads.ts';
+import { ShardMap } from './shard-map.ts';
+import { Waits } from './waits.ts';
+import { ValueGate } from '../../features/restricted/gate.ts';
+import { ReadAudit } from '../../features/restricted/read-audit.ts';
+import { Rules } from '../rules/rules.ts';
+
+export interface Routing {
+  readonly engine: Engine;
+  readonly waits: Waits;
+  /** Registry of groups and routes, as this node has applied it. */
+  readonly map: ShardMap;
+  readonly places: Places;
+  /** Reads of namespaces and groups, on whichever node their replicas are. */
+  readonly reads: Reads;
+  /** Reads of the replicas of this node. */
+  readonly replicas: ReplicaReads;
+  /** Reads and proposals for groups that have a replica on other nodes only. */
+  readonly remote: RemoteGroups;
+  readonly rules: Rules;
+  /** Enforces restricted values. Only values that do not come from `reads` have to be passed through it. */
+  readonly gate: ValueGate;
+  readonly readAudit: ReadAudit;
+}
+
+/**
+ * Builds the access objects of one node.
+ *
+ * @param tickMs monotonic clock, milliseconds
+ */
+export function createRouting(
+  engine: Engine,
+  { waitersMax, defaultConsistency }: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency'>,
+  tickMs: () => number,
+): Routing {
+  const waits = new Waits(waitersMax, tickMs);
+  const map = new ShardMap(engine, tickMs);
+  const remote = new RemoteGroups(engine, map, tickMs);
+  const places = new Places(engine, map, waits, remote);
+  const replicas = new ReplicaReads(engine, waits, defaultConsistency);
+  const rules = new Rules(engine, tickMs);
+  const readAudit = new ReadAudit(engine, tickMs);
+  const gate = new ValueGate(rules, waits, readAudit);
+  const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
+  return { engine, waits, map, places, reads, replicas, remote, rules, gate, readAudit };
+}

@@ -1,0 +1,54 @@
+/**
+ * Remembers terms of applied entries, so that the state need not be asked each time. Terms never fall along a log: if two applied entries
+ * have the same term, so has everything between them.
+ */
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { Engine } from '../../engine/types.ts';
+
+interface Stretch {
+  readonly term: number;
+  /** Lowest index that is known to have the term. */
+  readonly from: number;
+  /** Highest index that is known to have the term. */
+  readonly to: number;
+}
+
+export class TermCache {
+  readonly #engine: Engine;
+  /** Entries of the newest term seen in each group. Applied entries never change, so this stays true. */
+  readonly #stretches = new Map<string, Stretch>();
+
+  constructor(engine: Engine) {
+    this.#engine = engine;
+  }
+
+  /** Learns from the applied position that a read returned. */
+  learn(group: string, applied: LogPosition): void {
+    if (applied.index > 0) this.#widen(group, applied.term, applied.index);
+  }
+
+  /** Term of the entry at `index`; the results are those of `Engine.termAt`. */
+  termAt(group: string, index: number): number | 'below-floor' | 'not-applied' {
+    const stretch = this.#stretches.get(group);
+    if (stretch !== undefined && index >= stretch.from && index <= stretch.to) return stretch.term;
+    const term = this.#engine.termAt(group, index);
+    if (typeof term === 'number') this.#widen(group, term, index);
+    return term;
+  }
+
+  /** Position of the last applied entry. */
+  position(group: string): LogPosition {
+    const index = this.#engine.view(group).appliedIndex;
+    const term = index === 0 ? 0 : this.termAt(group, index);
+    // If the state changed between the two look-ups, one query returns index and term of the same state.
+    return typeof term === 'number' ? { term, index } : this.#engine.read(group, { type: 'keyById', id: '' }).applied;
+  }
+
+  #widen(group: string, term: number, index: number): void {
+    const known = this.#stretches.get(group);
+    if (known === undefined || term > known.term) this.#stretches.set(group, { term, from: index, to: index });
+    else if (term === known.term && (index < known.from || index > known.to)) {
+      this.#stretches.set(group, { term, from: Math.min(known.from, index), to: Math.max(known.to, index) });
+    }
+  }
+}

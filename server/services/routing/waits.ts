@@ -1,0 +1,87 @@
+/** Counts and bounds the requests that wait on this node, and ends their waits when the client leaves or the node stops. */
+import { type LinkedSignal, linkedSignal } from '../../../lib/kernel/on-abort.ts';
+import { ClientGone, ServiceError } from '../errors.ts';
+import { stoppingError } from './read-errors.ts';
+
+export class Waits {
+  readonly #waitersMax: number;
+  readonly #tickMs: () => number;
+  readonly #stop = new AbortController();
+  #count = 0;
+
+  constructor(waitersMax: number, tickMs: () => number) {
+    this.#waitersMax = waitersMax;
+    this.#tickMs = tickMs;
+  }
+
+  /** Number of requests that are waiting: gauge `confman_read_waiters`. */
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Ends every wait with `node-stopping`. */
+  stop(): void {
+    this.#stop.abort();
+  }
+
+  nowMs(): number {
+    return this.#tickMs();
+  }
+
+  /** Milliseconds until a deadline; 0 once it has passed. */
+  restMs(deadlineMs: number): number {
+    return Math.max(0, deadlineMs - this.#tickMs());
+  }
+
+  /**
+   * Runs `work` as one of the waiting requests.
+   *
+   * @throws ServiceError `too-many-waiters` if there is no room
+   */
+  async counted<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#count >= this.#waitersMax) throw this.tooMany();
+    this.#count += 1;
+    try {
+      return await work();
+    } finally {
+      this.#count -= 1;
+    }
+  }
+
+  tooMany(): ServiceError {
+    return new ServiceError('too-many-waiters', `${this.#count} reads are already waiting on this node`, { retryAfterMs: 1000 });
+  }
+
+  /** A signal for one wait: aborts when the client is gone or the node stops. */
+  signal(gone: AbortSignal): LinkedSignal {
+    return linkedSignal(gone, this.#stop.signal);
+  }
+
+  /**
+   * Throws if the client is gone or the node stops.
+   *
+   * @throws ClientGone, or ServiceError `node-stopping`
+   */
+  throwIfEnded(gone: AbortSignal): void {
+    if (gone.aborted) throw new ClientGone();
+    if (this.#stop.signal.aborted) throw stoppingError();
+  }
+
+  /** Pauses for `ms`. Returns false at once if the deadline would pass first. */
+  async pause(ms: number, deadlineMs: number, gone: AbortSignal): Promise<boolean> {
+    if (this.restMs(deadlineMs) <= ms) return false;
+    const ends = this.signal(gone);
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(done, ms);
+      function done(): void {
+        clearTimeout(timer);
+        resolve();
+      }
+      ends.signal.addEventListener('abort', done, { once: true });
+      if (ends.signal.aborted) done();
+    });
+    ends.release();
+    this.throwIfEnded(gone);
+    return true;
+  }
+}

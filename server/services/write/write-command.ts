@@ -1,0 +1,244 @@
+/** Proposes commands and reports their fate. */
+import { hash } from 'node:crypto';
+import { must, unreachable } from '../../../lib/kernel/assert.ts';
+import { type ClockValue, compareClock, formatClock } from '../../clock/hlc.ts';
+import type { ProposedCommand, ProposeOptions, ProposeOutcome } from '../../engine/types.ts';
+import type { Applied, CommandBody, CommandResult, Precondition } from '../../state/types.ts';
+import type { Call, WriteCall, WriteResult } from '../call.ts';
+import type { Services } from '../context.ts';
+import { LeaderRedirect, ServiceError } from '../errors.ts';
+import { CLUSTER_GROUP, type Place } from '../routing/place.ts';
+import { type WriteToCheck, checkWrite } from '../../features/write-checks.ts';
+import { stoppingError } from '../routing/read-errors.ts';
+import { clusterWriteEpoch } from '../reauthorize.ts';
+import { checkReplay, encryptBody, encryptIdempotency } from '../../features/encryption/encrypt-command.ts';
+
+const GENERATED_KEY_BYTES = 10;
+const AGAIN_MS = 15;
+/** Idempotency key that this node has made: it begins with the time, milliseconds in hexadecimal. */
+const GENERATED_KEY = /^auto-([0-9a-f]{12})-/;
+
+export type Accepted = Exclude<CommandResult, { kind: 'refused' }>;
+export type Refused = Extract<CommandResult, { kind: 'refused' }>;
+
+/** Result of a command that was applied, whether the state machine accepted or refused it. */
+export interface Written extends WriteResult<Accepted | Refused> {
+  readonly deadlineMs: number;
+}
+
+export interface WriteRequest extends Pick<WriteToCheck, 'right' | 'pointerTo'> {
+  /** Namespace that the command changes; null for what belongs to the whole cluster. */
+  readonly namespace: string | null;
+  readonly body: CommandBody;
+  /** Whether the command frees space, and is accepted when storage is nearly full. */
+  readonly frees: boolean;
+}
+
+/** Deadline of a write on the monotonic clock, milliseconds. */
+export function writeDeadline(services: Services, call: WriteCall): number {
+  const waitMs = call.consistency.maxWaitMs ?? services.settings.writeDeadlineMs;
+  if (waitMs === 0)
+    throw new ServiceError('invalid-parameter', 'X-Confman-Max-Wait is 0s: a write has to wait for a quorum, so allow more, at most 30s');
+  return services.sources.tickMs() + waitMs;
+}
+
+/**
+ * Proposes a command on behalf of a caller and returns the state machine's answer.
+ *
+ * @throws ServiceError if there is no answer, with what is known of the command's fate
+ */
+export async function writeCommand(
+  services: Services,
+  call: WriteCall,
+  request: WriteRequest,
+  deadlineMs = writeDeadline(services, call),
+): Promise<Written> {
+  const { places, rules, sources, waits } = services;
+  const { namespace, frees, right, pointerTo } = request;
+  const key = call.write.idempotencyKey ?? generateKey(sources);
+  const actor = { keyId: call.principal.keyId, name: call.principal.name };
+  const idempotency = { scope: idempotencyScope(call, key), request: call.write.bodyHash };
+  const after = call.write.clock;
+  for (let attempt = 1; ; attempt += 1) {
+    const { epoch, body } =
+      namespace === null
+        ? { epoch: clusterWriteEpoch(services, call), body: request.body }
+        : await checkWrite(services, call, { namespace, body: request.body, right, pointerTo, attempt });
+    const place = await placeOfWrite(services, namespace, call, deadlineMs);
+    const { group } = place;
+    const keyId = namespace === null ? null : rules.encryptionKeyId;
+    const command: ProposedCommand = {
+      actor,
+      requestId: call.requestId,
+      epoch,
+      idempotency: keyId === null ? idempotency : encryptIdempotency(services, keyId, idempotency),
+      body: inTermsOf(group, keyId === null ? body : await encryptBody(services, call, keyId, body)),
+    };
+    const timeoutMs = Math.max(1, deadlineMs - sources.tickMs());
+    const options = { timeoutMs, forward: call.write.forward, frees, after };
+    const outcome = await propose(services, place, command, options, call, deadlineMs);
+    if (outcome.kind === 'key-changed') {
+      await rules.reach(outcome.epoch, { deadlineMs, gone: call.gone() });
+      continue;
+    }
+    if (outcome.kind !== 'applied') throw lostFate(outcome, key);
+    const written = writtenOf(group, checkReplay(services, idempotency, outcome.applied), after, deadlineMs);
+    const { data } = written;
+    // The rules have changed since the command was judged. Whoever changes the rules themselves judges anew in their own loop.
+    if (data.kind === 'refused' && data.code === 'rules-changed' && body.type !== 'put-document') {
+      await rules.reach(data.epoch, { deadlineMs, gone: call.gone() });
+      // The group enforces this epoch already, but this node does not know yet that commands may carry one.
+      if (data.epoch <= epoch) await waits.pause(AGAIN_MS, deadlineMs, call.gone());
+      continue;
+    }
+    // The group does not keep the namespace and has done nothing: the same command goes to the group that keeps it next.
+    if (namespace !== null && written.data.kind === 'moved') await places.hold(namespace, { group }, call, deadlineMs);
+    else return written;
+  }
+}
+
+/** Finds the place of a write. A null namespace means data of the whole cluster. */
+export async function placeOfWrite(
+  { places }: Pick<Services, 'places'>,
+  namespace: string | null,
+  call: Call,
+  deadlineMs: number,
+): Promise<Place> {
+  const { token } = call.consistency;
+  if (namespace !== null) return places.find(namespace, token, call, deadlineMs);
+  await places.ready(token, call, deadlineMs);
+  return places.ofGroup(CLUSTER_GROUP, token);
+}
+
+/** Proposes a command to a group, through another node if this one has no replica of it. */
+async function propose(
+  services: Services,
+  place: Place,
+  command: ProposedCommand,
+  options: ProposeOptions,
+  call: Call,
+  deadlineMs: number,
+): Promise<ProposeOutcome> {
+  const { remote } = services;
+  return remote.isHere(place.group)
+    ? proposeHere(services, place, command, options, call, deadlineMs)
+    : remote.propose(place, command, options, call);
+}
+
+/** Proposes a command to a group that this node has a replica of, once the versions that the call demands are committed. */
+export async function proposeHere(
+  { engine, replicas, waits }: Pick<Services, 'engine' | 'replicas' | 'waits'>,
+  place: Place,
+  command: ProposedCommand,
+  options: ProposeOptions,
+  call: Call,
+  deadlineMs: number,
+): Promise<ProposeOutcome> {
+  await replicas.beforeWrite(place, call, deadlineMs);
+  return engine.propose(place.group, command, { ...options, timeoutMs: Math.max(1, waits.restMs(deadlineMs)) });
+}
+
+/** The command as `group` expects it: preconditions name a version's group only if it is another one. */
+function inTermsOf(group: string, body: CommandBody): CommandBody {
+  switch (body.type) {
+    case 'write':
+      if (body.operations.every(({ ifMatch }) => ifMatch?.group !== group)) return body;
+      return { ...body, operations: body.operations.map((operation) => namedFrom(group, operation)) };
+    case 'restore':
+      return namedFrom(group, body);
+    default:
+      return body;
+  }
+}
+
+function namedFrom<P extends Precondition>(group: string, conditioned: P): P {
+  const { ifMatch } = conditioned;
+  if (ifMatch === undefined || ifMatch.group !== group) return conditioned;
+  return { ...conditioned, ifMatch: { term: ifMatch.term, index: ifMatch.index } };
+}
+
+function generateKey({ nowMs, randomBytes }: Services['sources']): string {
+  const time = Math.max(0, Math.trunc(nowMs())).toString(16).padStart(12, '0');
+  return `auto-${time}-${Buffer.from(randomBytes(GENERATED_KEY_BYTES)).toString('hex')}`;
+}
+
+/**
+ * Scope in which an idempotency key is unique: one API key, method and path. The scope of a key that carries a time begins with that time,
+ * so that neighbours in time are neighbours in the index of every replica, and one transaction touches a page or two instead of one per
+ * write.
+ */
+function idempotencyScope(call: WriteCall, key: string): string {
+  const digest = hash('sha256', JSON.stringify([call.principal.keyId, call.write.resource, key]), 'hex');
+  const time = GENERATED_KEY.exec(key)?.[1] ?? '';
+  return `${time}${digest.slice(time.length)}`;
+}
+
+/**
+ * The result of an applied command. Its stamp shows whether the caller's clock value was followed, whichever node would not take it over.
+ */
+function writtenOf(group: string, applied: Applied, after: ClockValue | null, deadlineMs: number): Written {
+  const data = must(applied.result, 'a proposed command has a result');
+  const clock = applied.stamp === null ? null : formatClock(applied.stamp, applied.stamp.node);
+  const clockIgnored = after !== null && applied.stamp !== null && compareClock(applied.stamp, after) <= 0;
+  const { resultPosition: position, replayed } = applied;
+  return { data, group: applied.resultGroup ?? group, position, replayed, clock, clockIgnored, deadlineMs };
+}
+
+function lostFate(outcome: Exclude<ProposeOutcome, { kind: 'applied' | 'key-changed' }>, idempotencyKey: string): Error {
+  switch (outcome.kind) {
+    case 'no-leader':
+      return new ServiceError('no-leader', 'no leader was found in time; the write was certainly not proposed', {
+        leader: null,
+        retryAfterMs: 500,
+      });
+    case 'not-leader':
+      if (outcome.leader !== null) return new LeaderRedirect(outcome.leader);
+      return new ServiceError('no-leader', 'this node is not the leader and knows of none; the write was not proposed', {
+        leader: null,
+        retryAfterMs: 500,
+      });
+    case 'unknown':
+      return new ServiceError(
+        'write-outcome-unknown',
+        `${LOST[outcome.reason]}: repeat the request with the Idempotency-Key in this problem to learn what became of it, or to have it done`,
+        {
+          idempotencyKey,
+          retryAfterMs: 250,
+        },
+      );
+    case 'refused':
+      return outcome.byStore === true ? refusedByStore(outcome.code === 'storage-full') : refusedByNode(outcome.code);
+  }
+}
+
+const LOST = {
+  'leadership-lost': 'leadership changed before the write was confirmed',
+  'connection-lost': 'the connection to the leader was cut before it answered',
+  deadline: 'the write was not confirmed in time',
+  stopping: 'a node stopped before the write was confirmed',
+} as const;
+
+function refusedByStore(isFull: boolean): ServiceError {
+  return isFull
+    ? new ServiceError('storage-full', 'the log store is full: all writes fail, deletes included, until it has space again')
+    : new ServiceError('node-not-ready', 'the log store refused the write; the cluster status has the cause', { retryAfterMs: 1000 });
+}
+
+function refusedByNode(code: Extract<ProposeOutcome, { kind: 'refused' }>['code']): ServiceError {
+  switch (code) {
+    case 'storage-full':
+      return new ServiceError('storage-full', 'storage is nearly full: reads and deletes go on, other writes do not');
+    case 'too-busy':
+      return new ServiceError('too-busy', 'too many writes are under way; this one was not proposed', { retryAfterMs: 250 });
+    case 'too-large':
+      return new ServiceError('body-too-large', 'the command is larger than the log accepts');
+    case 'stopping':
+      return stoppingError();
+    case 'not-ready':
+      return new ServiceError('node-not-ready', 'the node that was to propose the write is not ready; it was not proposed', {
+        retryAfterMs: 500,
+      });
+    default:
+      return unreachable(code);
+  }
+}
