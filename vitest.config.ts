@@ -20,7 +20,7 @@ const shared = { isolate: false };
  * Files that come first, in this order. Some take a minute or so: a stage that begins with them does not end with one of them alone. The
  * others leave a healthy cluster, with which a later file begins: `snapshot` that of `network`, and the last ones that of any.
  */
-const FIRST = ['snapshot', 'shared-log', 'network', 'seeded', 'held', 'forming', 'leader', 'tokens', 'mishaps'].map(
+const FIRST = ['snapshot', 'external-log', 'network', 'seeded', 'backpressure', 'forming', 'leader', 'tokens', 'node-recovery'].map(
   (name) => `/e2e/faults/${name}.test.ts`,
 );
 

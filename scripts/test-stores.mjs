@@ -14,7 +14,7 @@ const PROJECTS = ['unit', 'cli', 'api', 'faults'];
 /** Debian's package of etcd. */
 const PACKAGE = 'etcd-server';
 /** Parts of the paths of these tests. */
-const FILES = ['shared-log', 'up-with-log'];
+const FILES = ['external-log', 'up-with-log'];
 
 /**
  * @param {import('./tools.mjs').Tool} store

@@ -9,9 +9,9 @@ const ENTRY = entryPath('live', 'live');
 const READS = [ENTRY, `${ENTRY}/history?limit=1`, '/namespaces/live/config', '/configs?prefix=live&search=count'];
 
 /** Until `work` is done, writes a counter, and expects each write in every kind of read and in a watch on every node. */
-export async function expectNoDisruption(bed: EncryptionFixture, work: () => Promise<unknown>): Promise<void> {
-  const { cluster, running } = bed;
-  const watchHeaders = { 'x-api-key': cluster.adminKey, 'last-event-id': (await bed.ok('PUT', ENTRY, { value: 'start' })).token };
+export async function expectNoDisruption(fixture: EncryptionFixture, work: () => Promise<unknown>): Promise<void> {
+  const { cluster, running } = fixture;
+  const watchHeaders = { 'x-api-key': cluster.adminKey, 'last-event-id': (await fixture.ok('PUT', ENTRY, { value: 'start' })).token };
   const watches = await Promise.all(running.map(async ({ url }) => EventReader.open(`${url}/api/v1/watch?values=true`, watchHeaders)));
   const done = new AbortController();
   const writeAndRead = async (): Promise<void> => {

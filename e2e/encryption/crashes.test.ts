@@ -12,7 +12,7 @@ import { Markers } from './markers.ts';
 import { envelopeTraces, findStored } from './traces.ts';
 
 /** Resolves when a node has reached a step. It is called before the work begins. */
-type Step = (node: NodeProcess, bed: EncryptionFixture) => Promise<unknown>;
+type Step = (node: NodeProcess, fixture: EncryptionFixture) => Promise<unknown>;
 
 function fileAppears(pattern: RegExp): Step {
   return async ({ spec }) =>
@@ -32,9 +32,9 @@ function logs(message: string): Step {
 
 /** Polls without a pause, because these steps are short. */
 function rowsLeftBelow(rows: number): Step {
-  return async (_, bed) => {
+  return async (_, fixture) => {
     for (;;) {
-      const { phase, rowsLeft } = await bed.status();
+      const { phase, rowsLeft } = await fixture.status();
       expect(phase, 'the rewrite has ended before the crash').not.toBe('scrubbing');
       if (phase === 'rewriting' && rowsLeft < rows) return;
     }
@@ -50,70 +50,73 @@ const SCRUB_STEPS: Readonly<Record<string, Step>> = {
 const REWRITE_STEPS: Readonly<Record<string, Step>> = { rewriting: rowsLeftBelow(11_000), activating: rowsLeftBelow(Infinity) };
 
 /** Restarts the victims when the leader reaches a step of the work, and waits until the work is done. */
-async function crash(bed: EncryptionFixture, victims: string, step: Step, work: () => Promise<unknown>): Promise<void> {
-  const leader = await bed.cluster.leader();
-  await Promise.all([step(leader, bed).then(async () => bed.restart(victims === 'the leader' ? [leader] : bed.cluster.nodes)), work()]);
-  await bed.until('all three nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === 3);
+async function crash(fixture: EncryptionFixture, victims: string, step: Step, work: () => Promise<unknown>): Promise<void> {
+  const leader = await fixture.cluster.leader();
+  await Promise.all([
+    step(leader, fixture).then(async () => fixture.restart(victims === 'the leader' ? [leader] : fixture.cluster.nodes)),
+    work(),
+  ]);
+  await fixture.until('all three nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === 3);
 }
 
 describe.each(['the leader', 'all nodes'])('kill -9 of %s', (victims) => {
   for (const log of LOGS)
     describe.runIf(log.isInstalled)(log.title, () => {
       test('at each step of a scrub and of a rewrite, under load', async () => {
-        const bed = await EncryptionFixture.start(log);
-        const markers = await Markers.byEveryRoute(bed, 'shop');
+        const fixture = await EncryptionFixture.start(log);
+        const markers = await Markers.byEveryRoute(fixture, 'shop');
         const before = await markers.readAll();
-        await bed.fill(100);
-        const load = bed.load(markers.value('load'));
+        await fixture.fill(100);
+        const load = fixture.load(markers.value('load'));
         const keys = Object.keys(REWRITE_STEPS).map(() => randomBytes(32));
-        for (const node of bed.running) bed.writeKeys(node, keys);
+        for (const node of fixture.running) fixture.writeKeys(node, keys);
 
         const storeSteps = log === RAFT ? {} : { 'making a snapshot for the store': fileAppears(/^side-out-/) };
         for (const [at, [name, step]] of Object.entries<Step>({ ...SCRUB_STEPS, ...storeSteps }).entries()) {
-          const leak = new Markers(bed, `leak-${at}`);
+          const leak = new Markers(fixture, `leak-${at}`);
           await leak.put('password', name);
           await leak.put('password', 'replacement');
-          await crash(bed, victims, step, async () => bed.purge(`leak-${at}`, 'password', [1]));
-          expect(await findStored(bed, leak.tracesOf(name))).toEqual([]);
+          await crash(fixture, victims, step, async () => fixture.purge(`leak-${at}`, 'password', [1]));
+          expect(await findStored(fixture, leak.tracesOf(name))).toEqual([]);
         }
 
-        await bed.restart(bed.running.filter((node) => node.logged('encryption-keys-loaded').length === 0));
+        await fixture.restart(fixture.running.filter((node) => node.logged('encryption-keys-loaded').length === 0));
         for (const [at, [name, step]] of Object.entries(REWRITE_STEPS).entries()) {
-          await crash(bed, victims, step, async () => bed.activate(keys[at] as Buffer));
-          expect(await findStored(bed, [...markers.traces, ...keys.slice(0, at).flatMap(envelopeTraces)]), name).toEqual([]);
+          await crash(fixture, victims, step, async () => fixture.activate(keys[at] as Buffer));
+          expect(await findStored(fixture, [...markers.traces, ...keys.slice(0, at).flatMap(envelopeTraces)]), name).toEqual([]);
         }
         await load.end();
-        await bed.distribute(keys.slice(-1));
+        await fixture.distribute(keys.slice(-1));
         expect(await markers.readAll()).toEqual(before);
-        await expectAllWritten(bed.cluster, load);
+        await expectAllWritten(fixture.cluster, load);
       });
     });
 
   test('while a purge and an activation have reached only some groups', async () => {
-    const bed = await EncryptionFixture.start(RAFT);
-    const { cluster } = bed;
+    const fixture = await EncryptionFixture.start(RAFT);
+    const { cluster } = fixture;
     const [n1, , n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-    await bed.distribute([OLD_KEY]);
-    const markers = new Markers(bed, 'shop');
-    await bed.move('shop', 'slow', [n3.id]);
+    await fixture.distribute([OLD_KEY]);
+    const markers = new Markers(fixture, 'shop');
+    await fixture.move('shop', 'slow', [n3.id]);
     await markers.put('kept');
     await markers.put('password', 'leaked');
-    await bed.move('shop', 'last', [n1.id]);
+    await fixture.move('shop', 'last', [n1.id]);
     await markers.put('password', 'replacement');
     const brief = { 'x-confman-max-wait': '3s' };
     for (const [phase, traces, begin] of [
-      ['purging', markers.tracesOf('leaked'), async () => bed.purge('shop', 'password', [1], brief)],
-      ['rewriting', markers.traces, async () => bed.activate(OLD_KEY, brief)],
+      ['purging', markers.tracesOf('leaked'), async () => fixture.purge('shop', 'password', [1], brief)],
+      ['rewriting', markers.traces, async () => fixture.activate(OLD_KEY, brief)],
     ] as const) {
-      await until('n2 leads', async () => bed.ok('POST', '/api/v1/cluster/groups/default/leader', { node: 'n2' }));
-      await bed.holdApply(n3, true);
+      await until('n2 leads', async () => fixture.ok('POST', '/api/v1/cluster/groups/default/leader', { node: 'n2' }));
+      await fixture.holdApply(n3, true);
       expect((await begin()).json['pending']).toContain('slow');
-      expect((await bed.status()).phase).toBe(phase);
-      const killed = victims === 'the leader' ? [await cluster.leader(bed.running)] : cluster.nodes;
+      expect((await fixture.status()).phase).toBe(phase);
+      const killed = victims === 'the leader' ? [await cluster.leader(fixture.running)] : cluster.nodes;
       await Promise.all(killed.map(async (node) => node.kill()));
-      await Promise.all([bed.restart(killed), until('n3 applies', async () => bed.holdApply(n3, false).then(() => true))]);
-      await bed.idle();
-      expect(await findStored(bed, traces)).toEqual([]);
+      await Promise.all([fixture.restart(killed), until('n3 applies', async () => fixture.holdApply(n3, false).then(() => true))]);
+      await fixture.idle();
+      expect(await findStored(fixture, traces)).toEqual([]);
     }
     expect(await markers.history('password')).toMatchObject([{ value: markers.value('replacement') }, { purged: true }]);
   });

@@ -25,23 +25,23 @@ for (const log of LOGS.filter((kind) => kind !== RAFT))
     const has = async (store: Store, text: string): Promise<boolean> => (await store.dump()).some(([, bytes]) => bytes.includes(text));
 
     test('a purge that is only in the Raft log leaves no trace in the first snapshot', async () => {
-      const bed = await EncryptionFixture.start(RAFT, { nodes: 2 });
-      for (const value of ['hunter2 '.repeat(5000), 'replacement']) await bed.ok('PUT', PATH, { value });
-      const follower = await bed.follower();
-      await bed.cluster.get(follower, 'shop', 'password', LATEST);
-      await bed.holdApply(follower, true);
-      await bed.purge('shop', 'password', [1]);
+      const fixture = await EncryptionFixture.start(RAFT, { nodes: 2 });
+      for (const value of ['hunter2 '.repeat(5000), 'replacement']) await fixture.ok('PUT', PATH, { value });
+      const follower = await fixture.follower();
+      await fixture.cluster.get(follower, 'shop', 'password', LATEST);
+      await fixture.holdApply(follower, true);
+      await fixture.purge('shop', 'password', [1]);
       await follower.kill();
       const store = await storeFrom(follower.spec.data);
       expect([await has(store, 'replacement'), await has(store, 'hunter2')]).toEqual([true, false]);
     });
 
     test('an encrypted backup is restored into the store', async () => {
-      const bed = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
-      await bed.ok('PUT', PATH, { value: 'hunter2' });
-      const { folder, adminKey } = bed.cluster;
+      const fixture = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
+      await fixture.ok('PUT', PATH, { value: 'hunter2' });
+      const { folder, adminKey } = fixture.cluster;
       const [file, data, flags] = [join(folder, 'backup'), join(folder, 'restored'), ['--encryption-key-file', join(folder, 'n1.keys')]];
-      writeFileSync(file, await bed.backup());
+      writeFileSync(file, await fixture.backup());
       expect((await confman(['restore-backup', file, '--data', data, ...flags])).code).toBe(0);
       const store = await storeFrom(data);
       const cluster = await RealCluster.prepare({ nodes: 1, log: store.url, adminKey, flags });
@@ -55,18 +55,18 @@ for (const log of LOGS.filter((kind) => kind !== RAFT))
     });
 
     test('a node that fell behind keeps a key that is only in its memory', async () => {
-      const bed = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
-      const node = await bed.follower();
-      rmSync(join(bed.cluster.folder, `${node.id}.keys`));
-      await bed.holdApply(node, true);
+      const fixture = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
+      const node = await fixture.follower();
+      rmSync(join(fixture.cluster.folder, `${node.id}.keys`));
+      await fixture.holdApply(node, true);
       node.pause();
-      for (const value of ['hunter2', 'replacement']) await bed.ok('PUT', PATH, { value });
-      await bed.purge('shop', 'password', [1]);
-      await until('the log is trimmed', () => bed.running.every((other) => other.logged('scrub-done').length > 0));
+      for (const value of ['hunter2', 'replacement']) await fixture.ok('PUT', PATH, { value });
+      await fixture.purge('shop', 'password', [1]);
+      await until('the log is trimmed', () => fixture.running.every((other) => other.logged('scrub-done').length > 0));
       node.resume();
       await until('the node has restarted or ended', () => node.logged('listening').length === 2 || !node.runs);
       expect(node.runs, node.said).toBe(true);
-      await bed.cluster.ready();
-      expect((await bed.cluster.get(node, 'shop', 'password', LATEST)).json['value']).toBe('replacement');
+      await fixture.cluster.ready();
+      expect((await fixture.cluster.get(node, 'shop', 'password', LATEST)).json['value']).toBe('replacement');
     });
   });

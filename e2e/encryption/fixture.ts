@@ -52,16 +52,16 @@ export class EncryptionFixture {
         env: { NODE_ENV: 'production', CONFMAN_LOG_PASSWORD: STORE_PASSWORD, ...options.env },
       });
     }
-    const bed = new EncryptionFixture(cluster, store);
-    if (keys !== undefined) for (const node of cluster.nodes) bed.writeKeys(node, keys);
-    return bed;
+    const fixture = new EncryptionFixture(cluster, store);
+    if (keys !== undefined) for (const node of cluster.nodes) fixture.writeKeys(node, keys);
+    return fixture;
   }
 
   static async start(log: LogKind, options: BedOptions = {}): Promise<EncryptionFixture> {
-    const bed = await EncryptionFixture.prepare(log, options);
-    const { nodes } = bed.cluster;
-    await bed.restart(nodes.slice(0, nodes.length - (options.joining ?? 0)));
-    return bed;
+    const fixture = await EncryptionFixture.prepare(log, options);
+    const { nodes } = fixture.cluster;
+    await fixture.restart(nodes.slice(0, nodes.length - (options.joining ?? 0)));
+    return fixture;
   }
 
   /** Nodes that run and apply their log. */

@@ -14,29 +14,29 @@ import { envelopeTraces, findTraces } from './traces.ts';
 const FILLER_BYTES = 4 * 2 ** 30;
 
 test('a node whose disk is too full for a scrub says so, keeps serving, and resumes when there is space', async () => {
-  const bed = await EncryptionFixture.start(RAFT, { keys: [OLD_KEY, NEW_KEY] });
-  const markers = await Markers.byEveryRoute(bed, 'shop');
+  const fixture = await EncryptionFixture.start(RAFT, { keys: [OLD_KEY, NEW_KEY] });
+  const markers = await Markers.byEveryRoute(fixture, 'shop');
   const folder = mkdtempSync(join(tmpdir(), 'confman-filler-'));
   const free = (): void => rmSync(folder, { recursive: true, force: true });
   onTestFinished(free);
   execFileSync('fallocate', ['--length', String(FILLER_BYTES), join(folder, 'filler')]);
   const { bavail, bsize } = statfsSync(folder);
   // The first in the order of scrubs, which must not hold up the others.
-  const full = bed.cluster.node('n1');
+  const full = fixture.cluster.node('n1');
   await full.kill();
   full.start({ '--disk-reserve': `${Math.round((bavail * bsize + FILLER_BYTES / 2) / 2 ** 20)}MiB` });
-  const load = bed.load(markers.value('load'));
+  const load = fixture.load(markers.value('load'));
 
-  await bed.activate(NEW_KEY);
-  const status = await bed.until('only n1 is left', ({ nodes }) => nodes.map(({ scrub }) => scrub).join() === 'blocked,done,done');
+  await fixture.activate(NEW_KEY);
+  const status = await fixture.until('only n1 is left', ({ nodes }) => nodes.map(({ scrub }) => scrub).join() === 'blocked,done,done');
   expect(status).toMatchObject({ phase: 'scrubbing', keys: [{ state: 'active' }, { state: 'in-use' }] });
   expect(status.waitingFor.join('\n')).toMatch(/The scrub of n1 has not finished: it needs \d+ MiB .* and \d+ MiB are free/);
   await markers.put('meanwhile');
-  expect((await bed.cluster.get(full, 'shop', 'meanwhile', LATEST)).json['value']).toBe(markers.value('meanwhile'));
+  expect((await fixture.cluster.get(full, 'shop', 'meanwhile', LATEST)).json['value']).toBe(markers.value('meanwhile'));
 
   free();
-  await bed.idle();
+  await fixture.idle();
   await load.end();
-  expect(await findTraces(bed, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
-  await expectAllWritten(bed.cluster, load);
+  expect(await findTraces(fixture, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
+  await expectAllWritten(fixture.cluster, load);
 });

@@ -8,31 +8,31 @@ import { findTraces } from './traces.ts';
 /** Markers that end up in no live entry, and therefore in no search index. */
 const NOT_INDEXED = new Set(['refused', 'proposed', 'edited', 'candidate']);
 
-export async function expectPurgeAndActivationToRemoveTraces(bed: EncryptionFixture): Promise<void> {
-  const markers = await Markers.byEveryRoute(bed, 'shop');
+export async function expectPurgeAndActivationToRemoveTraces(fixture: EncryptionFixture): Promise<void> {
+  const markers = await Markers.byEveryRoute(fixture, 'shop');
   await markers.put('password', 'leaked');
-  const found = (await findTraces(bed, markers.traces)).join('\n');
-  for (const { id } of bed.running)
+  const found = (await findTraces(fixture, markers.traces)).join('\n');
+  for (const { id } of fixture.running)
     for (const { kind, of } of markers.traces) {
-      if (kind === 'value') expect(found).toContain(`value of ${of} in ${bed.store === undefined ? `${id}/log` : 'store'}/`);
+      if (kind === 'value') expect(found).toContain(`value of ${of} in ${fixture.store === undefined ? `${id}/log` : 'store'}/`);
       else if (kind !== 'trigram' || !NOT_INDEXED.has(of)) expect(found).toContain(`${kind} of ${of} in ${id}/state/`);
     }
   for (const kind of ['value', 'crc', 'request-hash']) expect(found).toContain(`${kind} of leaked in backup`);
 
   await markers.put('password', 'replacement');
-  await bed.purge('shop', 'password', [1]);
-  await bed.idle();
-  const left = await findTraces(bed, markers.traces);
+  await fixture.purge('shop', 'password', [1]);
+  await fixture.idle();
+  const left = await findTraces(fixture, markers.traces);
   expect(left.filter((line) => line.includes(' of leaked '))).toEqual([]);
   // Only a snapshot has CRCs, so this shows that the search looks into the snapshots of a store.
-  expect(left.join('\n')).toContain(`crc of replacement in ${bed.store === undefined ? 'n1' : 'store'}/`);
+  expect(left.join('\n')).toContain(`crc of replacement in ${fixture.store === undefined ? 'n1' : 'store'}/`);
 
   const before = await markers.readAll();
-  await bed.distribute([OLD_KEY]);
-  await bed.activate(OLD_KEY);
-  await bed.idle();
-  const later = await Markers.byEveryRoute(bed, 'later');
-  expect(await findTraces(bed, [...markers.traces, ...later.traces])).toEqual([]);
+  await fixture.distribute([OLD_KEY]);
+  await fixture.activate(OLD_KEY);
+  await fixture.idle();
+  const later = await Markers.byEveryRoute(fixture, 'later');
+  expect(await findTraces(fixture, [...markers.traces, ...later.traces])).toEqual([]);
   expect(await markers.readAll()).toEqual(before);
-  await expectEqualContents(bed.running);
+  await expectEqualContents(fixture.running);
 }

@@ -10,16 +10,16 @@ import { findStored, findTraces } from './traces.ts';
 for (const log of LOGS)
   describe.runIf(log.isInstalled)(log.title, () => {
     test('a cluster that is formed with a key file encrypts from its first write', async () => {
-      const bed = await EncryptionFixture.prepare(log, { keys: [OLD_KEY, NEW_KEY] });
-      for (const node of bed.cluster.nodes) node.start();
-      const first = new Markers(bed, 'first');
+      const fixture = await EncryptionFixture.prepare(log, { keys: [OLD_KEY, NEW_KEY] });
+      for (const node of fixture.cluster.nodes) node.start();
+      const first = new Markers(fixture, 'first');
       await first.put('k');
-      expect(await findStored(bed, first.traces)).toEqual([]);
-      await bed.cluster.ready();
-      const markers = await Markers.byEveryRoute(bed, 'shop');
-      expect(await findTraces(bed, [...first.traces, ...markers.traces])).toEqual([]);
-      expect(await bed.status()).toMatchObject({ activeKeyId: idOfKey(OLD_KEY), phase: 'idle' });
-      expect(bed.running.flatMap((node) => node.logged('scrub-copying'))).toEqual([]);
+      expect(await findStored(fixture, first.traces)).toEqual([]);
+      await fixture.cluster.ready();
+      const markers = await Markers.byEveryRoute(fixture, 'shop');
+      expect(await findTraces(fixture, [...first.traces, ...markers.traces])).toEqual([]);
+      expect(await fixture.status()).toMatchObject({ activeKeyId: idOfKey(OLD_KEY), phase: 'idle' });
+      expect(fixture.running.flatMap((node) => node.logged('scrub-copying'))).toEqual([]);
     });
 
     test('a purge and an activation remove every trace from three nodes', async () => {
@@ -27,29 +27,29 @@ for (const log of LOGS)
     });
 
     test('a node that has not applied the activation puts no plaintext in the log', async () => {
-      const bed = await EncryptionFixture.start(log);
-      await bed.distribute([OLD_KEY]);
-      const markers = new Markers(bed, 'shop');
+      const fixture = await EncryptionFixture.start(log);
+      await fixture.distribute([OLD_KEY]);
+      const markers = new Markers(fixture, 'shop');
       const { token } = await markers.put('early');
-      const late = await bed.follower();
-      await bed.cluster.getAt(token, late, 'shop', 'early');
-      await bed.holdApply(late, true);
-      await bed.activate(OLD_KEY);
-      await bed.until('the rewrite is done', ({ phase }) => phase === 'scrubbing');
+      const late = await fixture.follower();
+      await fixture.cluster.getAt(token, late, 'shop', 'early');
+      await fixture.holdApply(late, true);
+      await fixture.activate(OLD_KEY);
+      await fixture.until('the rewrite is done', ({ phase }) => phase === 'scrubbing');
 
       const put = async (wait: string): Promise<string | number> => {
-        const { code, status } = await bed.cluster.put(late, 'shop', 'k', markers.value('late'), {
+        const { code, status } = await fixture.cluster.put(late, 'shop', 'k', markers.value('late'), {
           headers: { 'x-confman-max-wait': wait },
         });
         return code ?? status;
       };
       const waiting = put('30s');
       await expect.poll(async () => put('300ms'), { timeout: 20_000 }).toBe('rules-changed');
-      expect(await findStored(bed, markers.tracesOf('late'))).toEqual([]);
-      await bed.holdApply(late, false);
+      expect(await findStored(fixture, markers.tracesOf('late'))).toEqual([]);
+      await fixture.holdApply(late, false);
       expect(await waiting).toBe(201);
-      await bed.idle();
+      await fixture.idle();
       expect(await markers.history('k')).toMatchObject([{ value: markers.value('late') }]);
-      expect(await findTraces(bed, markers.traces)).toEqual([]);
+      expect(await findTraces(fixture, markers.traces)).toEqual([]);
     });
   });

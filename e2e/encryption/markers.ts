@@ -34,15 +34,15 @@ function storedCrc(namespace: string, key: string, { revision, value, type, vers
 
 export class Markers {
   readonly traces: Trace[] = [];
-  readonly #bed: EncryptionFixture;
+  readonly #fixture: EncryptionFixture;
   readonly #namespace: string;
   readonly #path: string;
   readonly #values = new Map<string, string>();
   readonly #keys = new Set<string>();
   readonly #requests: string[] = [];
 
-  constructor(bed: EncryptionFixture, namespace: string) {
-    this.#bed = bed;
+  constructor(fixture: EncryptionFixture, namespace: string) {
+    this.#fixture = fixture;
     this.#namespace = namespace;
     this.#path = `/api/v1/namespaces/${namespace}`;
   }
@@ -86,13 +86,13 @@ export class Markers {
     this.traces.push({ kind: 'crc', of: name, bytes: storedCrc(this.#namespace, key, newest) });
   }
 
-  async history(key: string, bed = this.#bed): Promise<readonly Revision[]> {
-    return (await bed.ok('GET', `${entryPath(this.#namespace, key)}/history`)).json['items'] as readonly Revision[];
+  async history(key: string, fixture = this.#fixture): Promise<readonly Revision[]> {
+    return (await fixture.ok('GET', `${entryPath(this.#namespace, key)}/history`)).json['items'] as readonly Revision[];
   }
 
   async put(key: string, name = key, headers: Readonly<Record<string, string>> = {}): Promise<RawAnswer> {
     const body = this.#body(name, (value) => ({ value }));
-    const response = await this.#bed.ok('PUT', entryPath(this.#namespace, key), body, headers);
+    const response = await this.#fixture.ok('PUT', entryPath(this.#namespace, key), body, headers);
     await this.#written(key, name);
     return response;
   }
@@ -100,12 +100,12 @@ export class Markers {
   /** Sends a write to an existing key that the state machine refuses, so that it is in the log all the same. */
   async refused(key: string, name: string): Promise<void> {
     const body = this.#body(name, (value) => ({ value }));
-    expect((await this.#bed.send('PUT', entryPath(this.#namespace, key), body, { 'if-none-match': '*' })).status).toBe(412);
+    expect((await this.#fixture.send('PUT', entryPath(this.#namespace, key), body, { 'if-none-match': '*' })).status).toBe(412);
   }
 
   /** Opens a change request. @returns its path */
   async propose(key: string, name: string): Promise<string> {
-    return this.#opened(await this.#bed.ok('POST', `${this.#path}/change-requests`, this.#operations(key, name, { title: 'Change' })));
+    return this.#opened(await this.#fixture.ok('POST', `${this.#path}/change-requests`, this.#operations(key, name, { title: 'Change' })));
   }
 
   #opened({ json }: RawAnswer): string {
@@ -116,56 +116,59 @@ export class Markers {
 
   /** Uses the routes that write entries directly. */
   async writeEntries(): Promise<void> {
-    const bed = this.#bed;
+    const fixture = this.#fixture;
     await this.put('put');
     await this.refused('put', 'refused');
-    await bed.ok('POST', `${this.#path}/batch`, this.#operations('batch', 'batch'));
+    await fixture.ok('POST', `${this.#path}/batch`, this.#operations('batch', 'batch'));
     await this.put('restored');
-    await bed.ok('DELETE', `${this.#path}/config/restored`);
-    await bed.ok('POST', `${this.#path}/config/restored/restore`, { revision: 1 });
-    await bed.ok('PUT', `/v1/kv/${this.#namespace}/kv`, this.#body('kv', String));
+    await fixture.ok('DELETE', `${this.#path}/config/restored`);
+    await fixture.ok('POST', `${this.#path}/config/restored/restore`, { revision: 1 });
+    await fixture.ok('PUT', `/v1/kv/${this.#namespace}/kv`, this.#body('kv', String));
     const transaction = this.#body('txn', (value) => [
       { KV: { Verb: 'set', Key: `${this.#namespace}/txn`, Value: Buffer.from(value).toString('base64') } },
     ]);
-    await bed.ok('PUT', '/v1/txn', transaction);
+    await fixture.ok('PUT', '/v1/txn', transaction);
     for (const key of ['batch', 'restored', 'kv', 'txn']) await this.#written(key);
   }
 
   /** Creates, edits, publishes and reverts a change request, and offers a candidate to an instance. */
   async writeChangeRequests(): Promise<void> {
-    const bed = this.#bed;
+    const fixture = this.#fixture;
     await this.put('reviewed', 'reverted');
     const request = await this.propose('reviewed', 'proposed');
-    await bed.ok('POST', `${request}/edits`, this.#operations('reviewed', 'edited', { iteration: 1 }));
-    await bed.ok('POST', `${request}/publish`, { iteration: 2 });
+    await fixture.ok('POST', `${request}/edits`, this.#operations('reviewed', 'edited', { iteration: 1 }));
+    await fixture.ok('POST', `${request}/publish`, { iteration: 2 });
     await this.#written('reviewed', 'edited');
-    await bed.ok('POST', `${this.#opened(await bed.ok('POST', `${request}/revert`, {}))}/publish`, { iteration: 1 });
+    await fixture.ok('POST', `${this.#opened(await fixture.ok('POST', `${request}/revert`, {}))}/publish`, { iteration: 1 });
     await this.#written('reviewed', 'reverted');
 
-    const instance = await EventReader.open(`${bed.running[0]?.url}/api/v1/watch?namespace=${this.#namespace}&subtree=false&values=true`, {
-      'x-api-key': bed.cluster.adminKey,
-      'x-confman-instance': 'a'.repeat(32),
-    });
-    await until('the instance is connected', async () => (await bed.ok('GET', `${this.#path}/rollout`)).json['instances'] === 1);
+    const instance = await EventReader.open(
+      `${fixture.running[0]?.url}/api/v1/watch?namespace=${this.#namespace}&subtree=false&values=true`,
+      {
+        'x-api-key': fixture.cluster.adminKey,
+        'x-confman-instance': 'a'.repeat(32),
+      },
+    );
+    await until('the instance is connected', async () => (await fixture.ok('GET', `${this.#path}/rollout`)).json['instances'] === 1);
     const rollout = await this.propose('candidate', 'candidate');
-    await bed.ok('POST', `${rollout}/publish`, { iteration: 1, rollout: { stages: [100] } });
+    await fixture.ok('POST', `${rollout}/publish`, { iteration: 1, rollout: { stages: [100] } });
     expect(await instance.next(({ data }) => JSON.stringify(data).includes(this.value('candidate')))).toMatchObject({ event: 'rollout' });
-    await bed.ok('POST', `${rollout}/rollout`, { id: (await bed.ok('GET', `${rollout}/rollout`)).json['id'], action: 'pause' });
+    await fixture.ok('POST', `${rollout}/rollout`, { id: (await fixture.ok('GET', `${rollout}/rollout`)).json['id'], action: 'pause' });
     instance.close();
   }
 
-  static async byEveryRoute(bed: EncryptionFixture, namespace: string): Promise<Markers> {
-    const markers = new Markers(bed, namespace);
+  static async byEveryRoute(fixture: EncryptionFixture, namespace: string): Promise<Markers> {
+    const markers = new Markers(fixture, namespace);
     await markers.writeEntries();
     await markers.writeChangeRequests();
     return markers;
   }
 
   /** The histories of all keys and the changes of all requests. */
-  async readAll(bed = this.#bed): Promise<readonly unknown[]> {
+  async readAll(fixture = this.#fixture): Promise<readonly unknown[]> {
     return Promise.all([
-      ...[...this.#keys].map(async (key) => this.history(key, bed)),
-      ...this.#requests.map(async (path) => (await bed.ok('GET', path)).json['changes']),
+      ...[...this.#keys].map(async (key) => this.history(key, fixture)),
+      ...this.#requests.map(async (path) => (await fixture.ok('GET', path)).json['changes']),
     ]);
   }
 }

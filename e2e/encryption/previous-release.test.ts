@@ -18,11 +18,11 @@ const ONCE = { 'idempotency-key': 'once' };
 
 let previous: Build;
 
-async function upgrade(bed: EncryptionFixture, node: NodeProcess): Promise<void> {
+async function upgrade(fixture: EncryptionFixture, node: NodeProcess): Promise<void> {
   expect((await node.terminate()).code).toBe(0);
   node.program = PROGRAM;
-  bed.writeKeys(node, [OLD_KEY]);
-  await bed.restart([node]);
+  fixture.writeKeys(node, [OLD_KEY]);
+  await fixture.restart([node]);
 }
 
 async function expectLevelTooLow({ cluster }: EncryptionFixture, node: NodeProcess): Promise<void> {
@@ -69,65 +69,67 @@ describe.runIf(hasPreviousRelease())('with the git history of the previous relea
     describe.runIf(log.isInstalled)(log.title, () => {
       test('its data is encrypted under load, while leaders are killed and a node is down', async () => {
         // That release does not pass `log-password` on to PostgreSQL.
-        const bed = await EncryptionFixture.start(log, { program: previous.program, env: { PGPASSWORD: STORE_PASSWORD } });
-        const { cluster } = bed;
+        const fixture = await EncryptionFixture.start(log, { program: previous.program, env: { PGPASSWORD: STORE_PASSWORD } });
+        const { cluster } = fixture;
         const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-        const markers = new Markers(bed, 'shop');
+        const markers = new Markers(fixture, 'shop');
         await markers.writeEntries();
         const first = await markers.put('retried', 'retried', ONCE);
         const expectReplay = async (): Promise<void> => {
           const path = entryPath('shop', 'retried');
-          expect((await bed.ok('PUT', path, { value: markers.value('retried') }, ONCE)).json).toMatchObject(first.json);
-          expect((await bed.send('PUT', path, { value: markers.value('other') }, ONCE)).code).toBe('idempotency-key-reused');
+          expect((await fixture.ok('PUT', path, { value: markers.value('retried') }, ONCE)).json).toMatchObject(first.json);
+          expect((await fixture.send('PUT', path, { value: markers.value('other') }, ONCE)).code).toBe('idempotency-key-reused');
         };
-        await bed.fill();
-        const kinds = (await findTraces(bed, markers.traces)).map((line) => line.split(' ')[0]);
+        await fixture.fill();
+        const kinds = (await findTraces(fixture, markers.traces)).map((line) => line.split(' ')[0]);
         expect(new Set(kinds)).toEqual(new Set(['value', 'trigram', 'crc', 'request-hash']));
 
-        const load = bed.load(markers.value('load'));
-        for (const node of [n1, n2]) await upgrade(bed, node);
-        await expectLevelTooLow(bed, n1);
-        await upgrade(bed, n3);
-        await until('the level has risen', async () => bed.ok('POST', `${entryPath('shop', 'put')}/purge?dryRun=true`, { revisions: [] }));
+        const load = fixture.load(markers.value('load'));
+        for (const node of [n1, n2]) await upgrade(fixture, node);
+        await expectLevelTooLow(fixture, n1);
+        await upgrade(fixture, n3);
+        await until('the level has risen', async () =>
+          fixture.ok('POST', `${entryPath('shop', 'put')}/purge?dryRun=true`, { revisions: [] }),
+        );
         await markers.writeChangeRequests();
         const before = await markers.readAll();
-        expect(await bed.status()).toMatchObject({ activeKeyId: null, phase: 'idle' });
+        expect(await fixture.status()).toMatchObject({ activeKeyId: null, phase: 'idle' });
 
         const down = await cluster.leader();
-        await bed.activate(OLD_KEY);
+        await fixture.activate(OLD_KEY);
         await down.kill();
         await expectReplay();
-        await bed.restart([await cluster.leader(bed.running)]);
-        await bed.until('the running nodes have scrubbed', ({ nodes }) =>
+        await fixture.restart([await cluster.leader(fixture.running)]);
+        await fixture.until('the running nodes have scrubbed', ({ nodes }) =>
           nodes.every(({ id, scrub }) => id === down.id || scrub === 'done'),
         );
-        const places = (await findStored(bed, markers.traces)).map((line) => / in (\w+)/.exec(line)?.[1]);
+        const places = (await findStored(fixture, markers.traces)).map((line) => / in (\w+)/.exec(line)?.[1]);
         expect(new Set(places)).toEqual(new Set([down.id]));
         // With an external log, a node that stays away drops out of the member list.
-        if (log === RAFT) expect((await bed.status()).waitingFor).toEqual([expect.stringContaining(`${down.id} does not respond`)]);
+        if (log === RAFT) expect((await fixture.status()).waitingFor).toEqual([expect.stringContaining(`${down.id} does not respond`)]);
 
-        await bed.restart([down]);
-        await bed.until('all three nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === 3);
+        await fixture.restart([down]);
+        await fixture.until('all three nodes are idle', ({ phase, nodes }) => phase === 'idle' && nodes.length === 3);
         await load.end();
         await expectReplay();
-        expect(await findTraces(bed, markers.traces)).toEqual([]);
+        expect(await findTraces(fixture, markers.traces)).toEqual([]);
         expect(await markers.readAll()).toEqual(before);
         await expectAllWritten(cluster, load);
       });
     });
 
   test('its `run` never starts a program with an empty restricted value', async () => {
-    const bed = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
+    const fixture = await EncryptionFixture.start(RAFT, { nodes: 1, keys: [OLD_KEY] });
     const keyWith = async (reveal: boolean): Promise<string> =>
-      String((await bed.ok('POST', '/api/v1/keys', { name: `reveal-${reveal}`, role: 'viewer', reveal })).json['secret']);
+      String((await fixture.ok('POST', '/api/v1/keys', { name: `reveal-${reveal}`, role: 'viewer', reveal })).json['secret']);
     const [plainKey, permittedKey] = [await keyWith(false), await keyWith(true)];
-    await bed.ok('PUT', entryPath('shop', 'password'), { value: 'first' });
-    const [plain, permitted] = [previousRun(bed, plainKey), previousRun(bed, permittedKey)];
+    await fixture.ok('PUT', entryPath('shop', 'password'), { value: 'first' });
+    const [plain, permitted] = [previousRun(fixture, plainKey), previousRun(fixture, permittedKey)];
     await until('both programs run', () => plain.starts !== '' && permitted.starts !== '');
 
-    await bed.ok('PUT', '/api/v1/namespaces/shop/policy', { restricted: ['password'] });
-    await bed.ok('PUT', entryPath('shop', 'password'), { value: 'second' });
-    const late = previousRun(bed, plainKey);
+    await fixture.ok('PUT', '/api/v1/namespaces/shop/policy', { restricted: ['password'] });
+    await fixture.ok('PUT', entryPath('shop', 'password'), { value: 'second' });
+    const late = previousRun(fixture, plainKey);
     await until(
       'all have seen the change',
       () => permitted.starts.includes('second') && plain.errors.includes('reveal') && late.code !== null,

@@ -17,17 +17,18 @@ import { envelopeTraces, findTraces } from './traces.ts';
 const PASSWORD = entryPath('shop', 'password');
 
 /** Writes the marker `leaked` as revisions 1 and 2, in a closed change request and in a refused write. */
-async function leak(bed: EncryptionFixture, markers: Markers): Promise<{ readonly start: RawAnswer; readonly leaked: RawAnswer }> {
+async function leak(fixture: EncryptionFixture, markers: Markers): Promise<{ readonly start: RawAnswer; readonly leaked: RawAnswer }> {
   const start = await markers.put('kept');
   await markers.put('password', 'leaked');
-  await bed.ok('POST', `${await markers.propose('password', 'leaked')}/close`, {});
-  if (bed.store === undefined) await bed.move('shop', 'removed');
+  await fixture.ok('POST', `${await markers.propose('password', 'leaked')}/close`, {});
+  if (fixture.store === undefined) await fixture.move('shop', 'removed');
   const leaked = await markers.put('password', 'leaked');
   await markers.refused('password', 'leaked');
-  if (bed.store === undefined) {
-    await bed.move('shop', 'last');
-    await changeRegistry(bed.cluster, '/groups/removed', 'DELETE');
-    for (const node of bed.running) await until('the group is gone', async () => (await bed.cluster.status(node)).groups.length === 2);
+  if (fixture.store === undefined) {
+    await fixture.move('shop', 'last');
+    await changeRegistry(fixture.cluster, '/groups/removed', 'DELETE');
+    for (const node of fixture.running)
+      await until('the group is gone', async () => (await fixture.cluster.status(node)).groups.length === 2);
   }
   await markers.put('password', 'replacement');
   return { start, leaked };
@@ -35,7 +36,7 @@ async function leak(bed: EncryptionFixture, markers: Markers): Promise<{ readonl
 
 /** The requests that return the leaked value, on every node. */
 async function leakingReads(
-  bed: EncryptionFixture,
+  fixture: EncryptionFixture,
   markers: Markers,
   { start, leaked }: Awaited<ReturnType<typeof leak>>,
   token: string,
@@ -48,16 +49,16 @@ async function leakingReads(
     `/namespaces/shop/config?at=${encodeURIComponent(String(leaked.json['version']))}`,
   ];
   const found = new Set<string>();
-  for (const node of bed.running) {
+  for (const node of fixture.running) {
     for (const path of paths) {
-      const { status, text } = await bed.cluster.api(node, path, {
+      const { status, text } = await fixture.cluster.api(node, path, {
         headers: { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' },
       });
       expect([200, 410], text).toContain(status);
       if (text.includes(markers.value('leaked'))) found.add(path);
     }
     const watch = await EventReader.open(`${node.url}/api/v1/watch?namespace=shop&values=true`, {
-      'x-api-key': bed.cluster.adminKey,
+      'x-api-key': fixture.cluster.adminKey,
       'last-event-id': start.token,
     });
     const { event } = (await watch.next((one) => one.event === 'compacted' || JSON.stringify(one).includes(markers.value('leaked')))) ?? {};
@@ -83,44 +84,44 @@ function storedEnvelopes({ cluster }: EncryptionFixture): number {
 for (const log of LOGS)
   describe.runIf(log.isInstalled)(`${log.title}${log === RAFT ? ', after moves and the removal of a group' : ''}`, () => {
     test('a purge leaves no plaintext', async () => {
-      const bed = await EncryptionFixture.start(log);
-      const markers = new Markers(bed, 'shop');
-      const versions = await leak(bed, markers);
+      const fixture = await EncryptionFixture.start(log);
+      const markers = new Markers(fixture, 'shop');
+      const versions = await leak(fixture, markers);
       // `at` does not reach back before a move.
-      expect(await leakingReads(bed, markers, versions, (await markers.put('other')).token)).toHaveLength(log === RAFT ? 5 : 6);
-      const { token, json } = await bed.purge('shop', 'password', [1, 2]);
+      expect(await leakingReads(fixture, markers, versions, (await markers.put('other')).token)).toHaveLength(log === RAFT ? 5 : 6);
+      const { token, json } = await fixture.purge('shop', 'password', [1, 2]);
       expect(json).toMatchObject({ pending: [], finishedRequests: [1] });
-      expect(await leakingReads(bed, markers, versions, token)).toEqual([]);
-      await bed.idle();
-      expect(await findTraces(bed, markers.tracesOf('leaked'))).toEqual([]);
+      expect(await leakingReads(fixture, markers, versions, token)).toEqual([]);
+      await fixture.idle();
+      expect(await findTraces(fixture, markers.tracesOf('leaked'))).toEqual([]);
       expect(await markers.history('password')).toMatchObject([
         { value: markers.value('replacement') },
         { purged: true },
         { purged: true },
       ]);
-      await expectEqualContents(bed.running);
+      await expectEqualContents(fixture.running);
     });
 
     test('a purge during a rotation leaves no envelope', async () => {
-      const bed = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
-      const markers = new Markers(bed, 'shop');
-      const versions = await leak(bed, markers);
-      expect(storedEnvelopes(bed)).toBeGreaterThan(2);
+      const fixture = await EncryptionFixture.start(log, { keys: [OLD_KEY] });
+      const markers = new Markers(fixture, 'shop');
+      const versions = await leak(fixture, markers);
+      expect(storedEnvelopes(fixture)).toBeGreaterThan(2);
       // Without the old key the rewrite cannot finish.
-      await bed.restartWithOnly([NEW_KEY]);
-      await bed.activate(NEW_KEY);
-      const { token } = await bed.purge('shop', 'password', [1, 2]);
-      await bed.until('the rewrite is left', ({ phase }) => phase === 'rewriting');
-      await bed.distribute([OLD_KEY, NEW_KEY]);
-      await bed.idle();
-      expect(await leakingReads(bed, markers, versions, token)).toEqual([]);
-      expect(await findTraces(bed, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
-      expect(storedEnvelopes(bed)).toBe(1);
+      await fixture.restartWithOnly([NEW_KEY]);
+      await fixture.activate(NEW_KEY);
+      const { token } = await fixture.purge('shop', 'password', [1, 2]);
+      await fixture.until('the rewrite is left', ({ phase }) => phase === 'rewriting');
+      await fixture.distribute([OLD_KEY, NEW_KEY]);
+      await fixture.idle();
+      expect(await leakingReads(fixture, markers, versions, token)).toEqual([]);
+      expect(await findTraces(fixture, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
+      expect(storedEnvelopes(fixture)).toBe(1);
       expect(await markers.history('password')).toMatchObject([
         { value: markers.value('replacement') },
         { purged: true },
         { purged: true },
       ]);
-      await expectEqualContents(bed.running);
+      await expectEqualContents(fixture.running);
     });
   });

@@ -15,21 +15,21 @@ test.each([
   { behind: 'default', what: 'a rotation', options: { keys: [OLD_KEY] } },
   { behind: 'other', what: 'a rotation', options: { keys: [OLD_KEY] } },
 ])('a recovery completes $what that group $behind has missed', async ({ behind, options }) => {
-  const bed = await EncryptionFixture.start(RAFT, { nodes: 1, ...options });
-  const node = bed.cluster.node('n1');
+  const fixture = await EncryptionFixture.start(RAFT, { nodes: 1, ...options });
+  const node = fixture.cluster.node('n1');
   const { data } = node.spec;
   const named = (dir: string, prefix: string): string[] =>
     readdirSync(dir).flatMap((name) => (name.startsWith(prefix) ? join(dir, name) : []));
   const stateFiles = (): string[] => named(join(data, 'state'), `state-${behind}`);
-  const all = [new Markers(bed, 'shop'), new Markers(bed, 'billing')];
+  const all = [new Markers(fixture, 'shop'), new Markers(fixture, 'billing')];
   for (const markers of all) await markers.put('k');
-  await bed.move('shop', 'other');
+  await fixture.move('shop', 'other');
   await node.terminate();
   const saved = stateFiles().map((file) => [file, readFileSync(file)] as const);
-  bed.writeKeys(node, [OLD_KEY, NEW_KEY]);
-  await bed.restart();
-  await bed.activate(NEW_KEY);
-  await bed.idle();
+  fixture.writeKeys(node, [OLD_KEY, NEW_KEY]);
+  await fixture.restart();
+  await fixture.activate(NEW_KEY);
+  await fixture.idle();
   await node.terminate();
   // The scrub has cut the log, so the recovery cannot bring this state up to date.
   for (const file of stateFiles()) rmSync(file);
@@ -39,26 +39,26 @@ test.each([
   for (const folder of named(data, 'before-')) rmSync(folder, { recursive: true });
 
   if (options.keys !== undefined) {
-    await bed.restartWithOnly([NEW_KEY], [node]);
-    expect((await bed.status()).keys).toContainEqual({ id: idOfKey(OLD_KEY), state: 'in-use', missingOn: ['n1'] });
-    bed.writeKeys(node, [OLD_KEY, NEW_KEY]);
+    await fixture.restartWithOnly([NEW_KEY], [node]);
+    expect((await fixture.status()).keys).toContainEqual({ id: idOfKey(OLD_KEY), state: 'in-use', missingOn: ['n1'] });
+    fixture.writeKeys(node, [OLD_KEY, NEW_KEY]);
   }
-  await bed.restart();
-  expect((await bed.idle()).activeKeyId).toBe(idOfKey(NEW_KEY));
+  await fixture.restart();
+  expect((await fixture.idle()).activeKeyId).toBe(idOfKey(NEW_KEY));
   for (const markers of all) await markers.put('later');
-  expect(await findTraces(bed, [...all.flatMap(({ traces }) => traces), ...envelopeTraces(OLD_KEY)])).toEqual([]);
-  bed.writeKeys(node, [NEW_KEY]);
-  await bed.restart();
+  expect(await findTraces(fixture, [...all.flatMap(({ traces }) => traces), ...envelopeTraces(OLD_KEY)])).toEqual([]);
+  fixture.writeKeys(node, [NEW_KEY]);
+  await fixture.restart();
   for (const markers of all) expect(await markers.history('k')).toMatchObject([{ value: markers.value('k') }]);
 });
 
 test('the status advises erasing a disk only while there is a quorum', async () => {
-  const bed = await EncryptionFixture.start(RAFT);
-  const { cluster } = bed;
-  const markers = new Markers(bed, 'shop');
+  const fixture = await EncryptionFixture.start(RAFT);
+  const { cluster } = fixture;
+  const markers = new Markers(fixture, 'shop');
   for (const name of ['leaked', 'replacement']) await markers.put('password', name);
   await cluster.node('n3').kill();
-  await bed.purge('shop', 'password', [1]);
+  await fixture.purge('shop', 'password', [1]);
   const advice = async (part: string): Promise<string> =>
     until(part, async () => {
       const { text } = await cluster.api(cluster.node('n1'), '/cluster/encryption');

@@ -20,16 +20,16 @@ import { envelopeTraces, findStored, findTraces } from './traces.ts';
 const READS = [entryPath('shop', 'a'), `${entryPath('shop', 'a')}/history`, '/namespaces/shop/config', '/configs?search=marker'];
 
 /** Expects the rotation to finish, and to leave nothing that needs the old key. */
-async function expectRotated(bed: EncryptionFixture, markers: Markers, before: readonly unknown[]): Promise<void> {
-  expect((await bed.idle()).keys).toMatchObject([
+async function expectRotated(fixture: EncryptionFixture, markers: Markers, before: readonly unknown[]): Promise<void> {
+  expect((await fixture.idle()).keys).toMatchObject([
     { id: idOfKey(NEW_KEY), state: 'active' },
     { id: idOfKey(OLD_KEY), state: 'unused' },
   ]);
-  expect(await findTraces(bed, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
-  for (const node of bed.running) bed.writeKeys(node, [NEW_KEY]);
-  await bed.restart();
-  expect(await markers.readAll(bed)).toEqual(before);
-  await expectEqualContents(bed.running);
+  expect(await findTraces(fixture, [...markers.traces, ...envelopeTraces(OLD_KEY)])).toEqual([]);
+  for (const node of fixture.running) fixture.writeKeys(node, [NEW_KEY]);
+  await fixture.restart();
+  expect(await markers.readAll(fixture)).toEqual(before);
+  await expectEqualContents(fixture.running);
 }
 
 async function expectReadsToFail({ cluster }: EncryptionFixture, node: NodeProcess, status: number, code: string): Promise<void> {
@@ -57,45 +57,45 @@ for (const log of LOGS)
   describe.runIf(log.isInstalled)(log.title, () => {
     test.each([1, 3])('a rotation on %i node(s) disrupts no client, and all history is readable without the old key', async (nodes) => {
       // An election on a busy machine would fail a write.
-      const bed = await EncryptionFixture.start(log, { nodes, keys: [OLD_KEY], flags: ['--election-timeout', '4s'] });
-      const markers = await Markers.byEveryRoute(bed, 'shop');
-      await bed.fill();
+      const fixture = await EncryptionFixture.start(log, { nodes, keys: [OLD_KEY], flags: ['--election-timeout', '4s'] });
+      const markers = await Markers.byEveryRoute(fixture, 'shop');
+      await fixture.fill();
       const before = await markers.readAll();
-      for (const trace of envelopeTraces(OLD_KEY)) expect(await findStored(bed, [trace])).not.toEqual([]);
-      await bed.distribute([OLD_KEY, NEW_KEY]);
-      await expectNoDisruption(bed, async () => bed.activate(NEW_KEY).then(async () => bed.idle()));
-      await expectRotated(bed, markers, before);
+      for (const trace of envelopeTraces(OLD_KEY)) expect(await findStored(fixture, [trace])).not.toEqual([]);
+      await fixture.distribute([OLD_KEY, NEW_KEY]);
+      await expectNoDisruption(fixture, async () => fixture.activate(NEW_KEY).then(async () => fixture.idle()));
+      await expectRotated(fixture, markers, before);
     });
 
     test('a node with a wrong or missing key replicates, responds with errors, and recovers', async () => {
-      const bed = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
-      const { cluster } = bed;
+      const fixture = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
+      const { cluster } = fixture;
       const [n1, n2] = cluster.nodes as [NodeProcess, NodeProcess];
-      const markers = new Markers(bed, 'shop');
+      const markers = new Markers(fixture, 'shop');
       await markers.put('a');
       const expectKeyMissing = async (): Promise<void> => {
         // With embedded Raft this needs the vote of n2.
         await until('n1 writes', async () => (await cluster.put(n1, 'shop', 'b', markers.value('b'))).status < 300);
         await until('n2 names the key', async () => (await cluster.get(n2, 'shop', 'b', LATEST)).text.includes(idOfKey(OLD_KEY)));
-        await expectReadsToFail(bed, n2, 503, 'encryption-key-missing');
+        await expectReadsToFail(fixture, n2, 503, 'encryption-key-missing');
         expect((await cluster.put(n2, 'shop', 'a', markers.value('unwritten'))).code).toBe('encryption-key-missing');
         expect(await cluster.api(n2, '/health/ready')).toMatchObject({ status: 503, json: { failing: ['encryption'] } });
         await until('n2 logs the key', () => JSON.stringify(n2.logged('encryption-key-missing')).includes(idOfKey(OLD_KEY)));
-        await bed.until('the status names n2', ({ keys }) => String(keys[0]?.missingOn) === 'n2');
+        await fixture.until('the status names n2', ({ keys }) => String(keys[0]?.missingOn) === 'n2');
       };
 
-      bed.writeKeys(n2, [randomBytes(31)]);
+      fixture.writeKeys(n2, [randomBytes(31)]);
       await until('the reload has failed', () => n2.logged('encryption-keys-not-reloaded').length > 0);
       expect((await cluster.get(n2, 'shop', 'a', LATEST)).json['value']).toBe(markers.value('a'));
       await n2.kill();
       n2.start();
       expect([(await n2.ended()).code, n2.said]).toEqual([2, expect.stringContaining('encryption-key-file')]);
 
-      bed.writeKeys(n2, [NEW_KEY]);
+      fixture.writeKeys(n2, [NEW_KEY]);
       n2.start();
       await expectKeyMissing();
-      expect((await bed.send('PUT', '/api/v1/cluster/encryption', { keyId: idOfKey(NEW_KEY) })).code).toBe('key-not-distributed');
-      await bed.distribute([OLD_KEY]);
+      expect((await fixture.send('PUT', '/api/v1/cluster/encryption', { keyId: idOfKey(NEW_KEY) })).code).toBe('key-not-distributed');
+      await fixture.distribute([OLD_KEY]);
       await cluster.ready();
       expect((await cluster.get(n2, 'shop', 'b', LATEST)).json['value']).toBe(markers.value('b'));
 
@@ -103,52 +103,52 @@ for (const log of LOGS)
       n2.spec = { ...n2.spec, flags: n2.spec.flags.slice(0, n2.spec.flags.indexOf('--encryption-key-file')) };
       n2.start();
       await expectKeyMissing();
-      expect(await findStored(bed, markers.traces)).toEqual([]);
+      expect(await findStored(fixture, markers.traces)).toEqual([]);
     });
 
     test('a leader that lacks a key hands over', async () => {
-      const bed = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
-      await bed.restartWithOnly([NEW_KEY]);
-      const leader = await bed.cluster.leader();
-      await bed.distribute(
+      const fixture = await EncryptionFixture.start(log, { nodes: 2, keys: [OLD_KEY] });
+      await fixture.restartWithOnly([NEW_KEY]);
+      const leader = await fixture.cluster.leader();
+      await fixture.distribute(
         [OLD_KEY],
-        bed.running.filter((node) => node !== leader),
+        fixture.running.filter((node) => node !== leader),
       );
-      await expect.poll(async () => (await bed.cluster.leader()).id, { timeout: 30_000 }).not.toBe(leader.id);
+      await expect.poll(async () => (await fixture.cluster.leader()).id, { timeout: 30_000 }).not.toBe(leader.id);
     });
 
     test('swapped envelopes give errors, and the node stays in service', async () => {
-      const bed = await EncryptionFixture.start(log, { nodes: 1, keys: [OLD_KEY] });
-      const node = bed.cluster.node('n1');
-      const markers = new Markers(bed, 'shop');
+      const fixture = await EncryptionFixture.start(log, { nodes: 1, keys: [OLD_KEY] });
+      const node = fixture.cluster.node('n1');
+      const markers = new Markers(fixture, 'shop');
       const versions = { a: (await markers.put('a')).version, b: (await markers.put('b')).version };
       await node.terminate();
       swapEnvelopes(node, versions);
-      await bed.restart();
-      await expectReadsToFail(bed, node, 500, 'decryption-failed');
-      expect(await bed.send('GET', '/v1/kv/shop/b?raw')).toMatchObject({ status: 500 });
+      await fixture.restart();
+      await expectReadsToFail(fixture, node, 500, 'decryption-failed');
+      expect(await fixture.send('GET', '/v1/kv/shop/b?raw')).toMatchObject({ status: 500 });
 
-      await bed.ok('PUT', entryPath('shop', 'a'), { value: 'repaired' });
-      await bed.purge('shop', 'a', [1]);
-      await bed.idle();
+      await fixture.ok('PUT', entryPath('shop', 'a'), { value: 'repaired' });
+      await fixture.purge('shop', 'a', [1]);
+      await fixture.idle();
       expect(await markers.history('a')).toMatchObject([{ value: 'repaired' }, { purged: true }]);
       expect(node.logged('replica-quarantined')).toEqual([]);
     });
 
     test('a new member and a restored backup finish a rotation that was in progress', async () => {
-      const bed = await EncryptionFixture.start(log, { joining: 1, keys: [OLD_KEY] });
-      const { cluster } = bed;
-      const markers = await Markers.byEveryRoute(bed, 'shop');
-      if (log === RAFT) await bed.move('shop', 'other');
+      const fixture = await EncryptionFixture.start(log, { joining: 1, keys: [OLD_KEY] });
+      const { cluster } = fixture;
+      const markers = await Markers.byEveryRoute(fixture, 'shop');
+      if (log === RAFT) await fixture.move('shop', 'other');
       const before = await markers.readAll();
       // Without the old key the rewrite cannot finish.
-      bed.writeKeys(cluster.node('n3'), [NEW_KEY]);
-      await bed.restartWithOnly([NEW_KEY]);
-      await bed.activate(NEW_KEY);
-      const later = new Markers(bed, 'later');
+      fixture.writeKeys(cluster.node('n3'), [NEW_KEY]);
+      await fixture.restartWithOnly([NEW_KEY]);
+      await fixture.activate(NEW_KEY);
+      const later = new Markers(fixture, 'later');
       await later.put('k');
       const file = join(cluster.folder, 'rotating.confman-backup');
-      writeFileSync(file, await bed.backup());
+      writeFileSync(file, await fixture.backup());
       const restored = await EncryptionFixture.prepare(RAFT, { nodes: 1, adminKey: cluster.adminKey, keys: [OLD_KEY, NEW_KEY] });
       const keyIds = [OLD_KEY, NEW_KEY].map(idOfKey).sort();
       expect((await confman(['verify-backup', file])).out).toContain(`needs encryption keys ${keyIds.join(' and ')}`);
@@ -159,14 +159,14 @@ for (const log of LOGS)
       writeFileSync(file, '');
 
       const n3 = cluster.node('n3');
-      if (log === RAFT) await bed.ok('POST', '/api/v1/cluster/members', { id: n3.id, peer: n3.spec.peer, url: n3.url });
+      if (log === RAFT) await fixture.ok('POST', '/api/v1/cluster/members', { id: n3.id, peer: n3.spec.peer, url: n3.url });
       n3.start();
       await until('n3 has the state', async () => (await cluster.get(n3, 'later', 'k', LATEST)).status === 200);
-      const { phase, waitingFor } = await bed.status();
+      const { phase, waitingFor } = await fixture.status();
       expect([phase, waitingFor.join()]).toEqual(['rewriting', expect.stringContaining(idOfKey(OLD_KEY))]);
-      await bed.distribute([OLD_KEY, NEW_KEY]);
+      await fixture.distribute([OLD_KEY, NEW_KEY]);
       await restored.restart();
-      for (const each of [bed, restored]) {
+      for (const each of [fixture, restored]) {
         await expectRotated(each, markers, before);
         expect(await later.history('k', each)).toMatchObject([{ value: later.value('k') }]);
       }

@@ -70,8 +70,8 @@ export async function findStored({ cluster: { folder }, store }: EncryptionFixtu
 }
 
 /** Searches what is stored now, and again with complete search indexes and a new backup. */
-export async function findTraces(bed: EncryptionFixture, traces: readonly Trace[]): Promise<readonly string[]> {
-  const first = await findStored(bed, traces);
-  await buildIndexes(bed);
-  return [...new Set([...first, ...(await findStored(bed, traces)), ...matches(traces, 'backup', await bed.backup())])];
+export async function findTraces(fixture: EncryptionFixture, traces: readonly Trace[]): Promise<readonly string[]> {
+  const first = await findStored(fixture, traces);
+  await buildIndexes(fixture);
+  return [...new Set([...first, ...(await findStored(fixture, traces)), ...matches(traces, 'backup', await fixture.backup())])];
 }

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { checkStatus } from '../nemesis/status-watch.ts';
 import type { RecordedOperation } from '../../server/history/record.ts';
 import { mutate } from '../../server/sim/mutant-simulation.ts';
-import { judge } from '../nemesis/checker.ts';
+import { checkEvidence } from '../nemesis/checker.ts';
 import type { Evidence, Finding } from '../nemesis/checker.ts';
 import { PROCESS_MUTANTS } from '../nemesis/mutants.ts';
 
@@ -101,7 +101,7 @@ const also = (evidence: Evidence, ...records: readonly RecordedOperation[]): Evi
 });
 
 test('finds nothing in an honest run', () => {
-  expect(judge(honest())).toEqual([]);
+  expect(checkEvidence(honest())).toEqual([]);
 });
 
 describe('finds', () => {
@@ -196,7 +196,7 @@ describe('finds', () => {
   ];
 
   test.each(mistakes)('%s', (_name, rule, text, change) => {
-    const findings = judge(change(honest())).filter((finding) => finding.rule === rule);
+    const findings = checkEvidence(change(honest())).filter((finding) => finding.rule === rule);
     expect(findings.map((finding) => finding.text).join('\n')).toMatch(text);
   });
 });

@@ -212,6 +212,6 @@ function* replicasEqual({ contents }: Evidence): Iterable<Finding> {
 const RULES: readonly Rule[] = [linearizable, sessions, exactlyOnce, audited, batchesWhole, watchedAll, replicasEqual];
 
 /** Returns every broken promise. A good run has none. */
-export function judge(evidence: Evidence): readonly Finding[] {
+export function checkEvidence(evidence: Evidence): readonly Finding[] {
   return RULES.flatMap((rule) => [...rule(evidence)]);
 }

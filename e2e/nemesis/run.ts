@@ -12,7 +12,7 @@ import { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 import { collectEvidence, leftovers, unexpectedEnds } from './collect-evidence.ts';
-import { judge } from './checker.ts';
+import { checkEvidence } from './checker.ts';
 import type { Evidence, Finding } from './checker.ts';
 import { Nemesis } from './nemesis.ts';
 import type { Fault } from './nemesis.ts';
@@ -114,7 +114,7 @@ class Run {
     const behind = await workload.endConsumers(token.slice(token.lastIndexOf('/') + 1));
     this.evidence = await collectEvidence(cluster, this.recorder, whole, token);
     const watch = behind.map((text): Finding => ({ rule: 'watch', text }));
-    return [...watch, ...judge(this.evidence), ...(await this.#otherwise(whole))];
+    return [...watch, ...checkEvidence(this.evidence), ...(await this.#otherwise(whole))];
   }
 
   async #otherwise(whole: readonly NodeProcess[]): Promise<readonly Finding[]> {

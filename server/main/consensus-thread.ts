@@ -12,7 +12,17 @@ import { EngineHost } from '../node/threads/engine-host.ts';
 import { ConsensusNode } from '../replica/consensus-node.ts';
 import { LOG_TAIL_LIMITS } from '../replica/loop/log-compactor.ts';
 import { UnreadableLog } from '../replica/loop/unreadable-log.ts';
-import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, onMainThreadMessage, tell, transportOf } from './engine-thread.ts';
+import {
+  backupsOf,
+  fatal,
+  logger,
+  openFiles,
+  retentionOf,
+  runtime,
+  onMainThreadMessage,
+  postToMainThread,
+  transportOf,
+} from './engine-thread.ts';
 import { findPeers } from './find-peers.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
 import { startEncryption } from './start-encryption.ts';
@@ -90,7 +100,7 @@ async function start(): Promise<void> {
       fatal,
     },
     relayServer: (request) => engine.serveRelay(request),
-    onRemoved: (reason) => tell({ type: 'removed', reason }),
+    onRemoved: (reason) => postToMainThread({ type: 'removed', reason }),
   });
   const engine: EngineHost = new EngineHost({
     nodeId: settings.id,

@@ -25,15 +25,15 @@ import { DiskWatch } from './disk-watch.ts';
 import { PeerCertificates, readTls } from './peer-tls.ts';
 import type { ConsensusThreadData, FromConsensus, ToConsensus } from './thread-messages.ts';
 
-export function tell(message: FromConsensus): void {
+export function postToMainThread(message: FromConsensus): void {
   parentPort?.postMessage(message);
 }
 
-export const logger: Logger = (level, event, fields = {}) => tell({ type: 'log', level, event, fields });
+export const logger: Logger = (level, event, fields = {}) => postToMainThread({ type: 'log', level, event, fields });
 
 /** Reports an error after which this process must do nothing more (rules D5, D6). The main thread ends the process. */
 export function fatal(reason: string, error: Error): never {
-  tell({ type: 'fatal', message: `${reason}: ${describeFailure(error)}` });
+  postToMainThread({ type: 'fatal', message: `${reason}: ${describeFailure(error)}` });
   process.exit(1);
 }
 
@@ -146,7 +146,7 @@ export function onMainThreadMessage(
 ): void {
   const end = async (graceMs: number): Promise<void> => {
     await stop(graceMs);
-    tell({ type: 'stopped' });
+    postToMainThread({ type: 'stopped' });
     parentPort?.close();
   };
   const { peerTls: files, advertisePeer } = settings;
@@ -154,7 +154,7 @@ export function onMainThreadMessage(
   parentPort?.on('message', (message: ToConsensus) => {
     switch (message.type) {
       case 'connect':
-        tell({ type: 'connected', id: message.id, init: engine.connect(message.port) });
+        postToMainThread({ type: 'connected', id: message.id, init: engine.connect(message.port) });
         return;
       case 'reload-tls':
         void certificates?.reload();
@@ -163,5 +163,5 @@ export function onMainThreadMessage(
         void end(message.graceMs);
     }
   });
-  tell({ type: 'started', peer: formatHostPort(settings.peerListen) });
+  postToMainThread({ type: 'started', peer: formatHostPort(settings.peerListen) });
 }

@@ -6,7 +6,17 @@ import { CHECKPOINT_LIMITS } from '../node/snapshots/checkpoints.ts';
 import { EngineHost } from '../node/threads/engine-host.ts';
 import { LogNode } from '../external-log/log-node.ts';
 import { completenessOf } from './data-directory.ts';
-import { backupsOf, fatal, logger, openFiles, retentionOf, runtime, onMainThreadMessage, tell, transportOf } from './engine-thread.ts';
+import {
+  backupsOf,
+  fatal,
+  logger,
+  openFiles,
+  retentionOf,
+  runtime,
+  onMainThreadMessage,
+  postToMainThread,
+  transportOf,
+} from './engine-thread.ts';
 import { openStore } from './open-store.ts';
 import { compression } from './compression.ts';
 import type { ConsensusThreadData } from './thread-messages.ts';
@@ -57,7 +67,7 @@ async function start(): Promise<void> {
       fatal,
       beginAnew: (reason) => {
         disk.forgetState(DEFAULT_GROUP);
-        tell({ type: 'begin-anew', reason });
+        postToMainThread({ type: 'begin-anew', reason });
       },
     },
     relayServer: (request) => engine.serveRelay(request),

@@ -339,7 +339,7 @@ function groupReasons(group: GroupStatus, electionTimeoutMs: number): readonly R
   ];
 }
 
-/** Role in the status, from condition and role on the board. */
+/** Role in the status, from condition and role in the shared status. */
 export function replicaRole(condition: string, role: string): ReplicaRole {
   if (condition === 'quarantined') return 'quarantined';
   if (condition === 'joining') return 'learner';

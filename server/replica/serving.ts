@@ -36,7 +36,7 @@ export class Serving {
   readonly status: StatusCollector;
   readonly comparisons: Comparisons | null;
   readonly #options: ServingOptions;
-  readonly #keeper: GroupManager;
+  readonly #groupManager: GroupManager;
   readonly #maintenance = new Map<string, Maintenance>();
   readonly #spread: LeaderSpread;
   readonly #handover: StorageHandover;
@@ -57,7 +57,7 @@ export class Serving {
       received: (group) => noteReceived(identity, group),
       firstMembers: members,
     });
-    this.#keeper = new GroupManager({
+    this.#groupManager = new GroupManager({
       name: options.name,
       host: this.host,
       identity,
@@ -78,7 +78,7 @@ export class Serving {
     this.#addresses = new MemberAddresses(parts);
     this.status = new StatusCollector({
       ...parts,
-      groups: () => this.#keeper.listed(),
+      groups: () => this.#groupManager.listed(),
       replica: (group) => replicaReport(this.host, group, electionTimeoutMs),
       cluster: { id: clusterId ?? '', lineage: lineageId ?? '', name: clusterName },
       electionTimeoutMs,
@@ -93,7 +93,7 @@ export class Serving {
 
   /** Opens this node's groups, and begins those that it should have. */
   async open(): Promise<void> {
-    await this.#keeper.start();
+    await this.#groupManager.start();
     const { signal, timing, identity } = this.#options;
     if (signal.aborted) return;
     this.#members = new Members({
@@ -102,14 +102,14 @@ export class Serving {
       host: this.host,
       identity: () => identity.current,
       mainGroup: DEFAULT_GROUP,
-      groups: () => this.#keeper.listed(),
+      groups: () => this.#groupManager.listed(),
     });
   }
 
   /** @param ticks number of ticks since the last call, at least 1 */
   tick(ticks: number): void {
     this.host.tick(ticks);
-    this.#keeper.look();
+    this.#groupManager.look();
     this.#members?.tick();
     for (const maintenance of this.#maintenance.values()) maintenance.tick();
     this.comparisons?.tick();
@@ -138,7 +138,7 @@ export class Serving {
       ...observer,
       published: (group) => {
         observer.published(group);
-        if (group === DEFAULT_GROUP) this.#keeper.look();
+        if (group === DEFAULT_GROUP) this.#groupManager.look();
       },
       roleChanged: (group) => {
         observer.roleChanged(group);

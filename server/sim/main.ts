@@ -10,7 +10,7 @@ npm run sim -- --seeds N [--from 1]          many seeds; stops at the first alar
   --state sqlite|reference                   the state machine of all seeds, instead of a drawn one
   --groups 2                                 so many groups besides the main one, instead of none
   --moves                                    data moves between the groups, of which there are two more unless told otherwise
-  --shared-log honest|losses|wrong-states    clusters whose log is kept by a store that lies; it may lose entries, or nodes may apply them wrongly
+  --external-log honest|losses|wrong-states    clusters whose log is kept by a store that lies; it may lose entries, or nodes may apply them wrongly
   --members                                  disks are lost and replaced, members removed and added again
   --without pause,split                      leaves kinds of faults out (${FAULT_KINDS.join(', ')})`;
 
@@ -48,16 +48,16 @@ async function main(): Promise<number> {
       groups: { type: 'string' },
       moves: { type: 'boolean' },
       members: { type: 'boolean' },
-      'shared-log': { type: 'string' },
+      'external-log': { type: 'string' },
       without: { type: 'string' },
       help: { type: 'boolean' },
     },
   });
-  const world = LOG_WORLDS.find((each) => each === values['shared-log']);
+  const world = LOG_WORLDS.find((each) => each === values['external-log']);
   const without = (values.without ?? '').split(',').filter((word) => word !== '');
   const kind = values.state;
   const known = kind === undefined || kind === 'sqlite' || kind === 'reference';
-  if (values.help === true || !without.every(isFault) || !known || (values['shared-log'] !== undefined && world === undefined)) {
+  if (values.help === true || !without.every(isFault) || !known || (values['external-log'] !== undefined && world === undefined)) {
     console.log(USAGE);
     return 2;
   }

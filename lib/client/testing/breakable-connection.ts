@@ -2,7 +2,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 
 /** A connection to the cluster that tests can cut. */
-export class Line {
+export class BreakableConnection {
   readonly #sockets = new Set<Socket>();
   readonly #target: () => string;
   #open = true;

@@ -5,7 +5,7 @@ import { systemEnvironment } from '../../../lib/client/environment.ts';
 import type { SubscribeOptions, View } from '../../../lib/client/view/view.ts';
 import { REPORT_MS } from '../../../lib/contract/rollouts.ts';
 import { type RolloutFixture, rolloutFixture } from './testing/rollout-fixture.ts';
-import { Line } from '../../../lib/client/testing/breakable-connection.ts';
+import { BreakableConnection } from '../../../lib/client/testing/breakable-connection.ts';
 import { EXPIRE_NOTHING } from '../../state/testing/harness.ts';
 
 const prepared = rolloutFixture();
@@ -88,7 +88,7 @@ test('reports that it leaves when it is closed', async () => {
 test('keeps the candidate while it is disconnected, and drops it with the list after compaction', async ({ onTestFinished }) => {
   const r = await prepared();
   const { bed, path } = r.n;
-  const line = new Line(() => bed.urls[1]!);
+  const line = new BreakableConnection(() => bed.urls[1]!);
   await line.start();
   onTestFinished(() => line.stop());
   const applied: unknown[] = [];

@@ -5,19 +5,19 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import * as z from 'zod';
 import { createNodeClient } from '../../../lib/client/node/create-node-client.ts';
-import { Line } from '../../../lib/client/testing/breakable-connection.ts';
+import { BreakableConnection } from '../../../lib/client/testing/breakable-connection.ts';
 import { shardsFixture } from '../shards/testing/shards-fixture.ts';
 import type { NodeClient, NodeClientOptions, Notice, Snapshot } from '../../../lib/client/node/index.ts';
 
 const bed = shardsFixture();
 const opened: NodeClient[] = [];
 let folder = '';
-let line: Line;
+let line: BreakableConnection;
 let writer: NodeClient['client'];
 
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'confman-view-'));
-  line = new Line(() => bed().urls[2]!);
+  line = new BreakableConnection(() => bed().urls[2]!);
   await line.start();
   writer = open({ endpoints: [bed().urls[0]!] }).client;
   await put('v', '1');

@@ -12,28 +12,28 @@ const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation:
 let channel: MessageChannel;
 afterEach(() => channel.port1.close());
 
-test('a new state that is on the board before its path has arrived is none to read yet', async () => {
-  const board = new SharedStatus();
+test('a new state that is in the shared status before its path has arrived is none to read yet', async () => {
+  const sharedStatus = new SharedStatus();
   channel = new MessageChannel();
   const client = new EngineClient({
     port: channel.port2,
-    init: { nodeId: 'n1', client: 0, board: board.buffer, hasOneGroup: false, lab: false, staleAfterMs: 1, waitersMax: 1 },
+    init: { nodeId: 'n1', client: 0, sharedStatus: sharedStatus.buffer, hasOneGroup: false, lab: false, staleAfterMs: 1, waitersMax: 1 },
     openReader: () => expect.unreachable('there is no path to open'),
     keyring: new Keyring(),
     scans: { close: () => undefined } as ScanClient,
   });
   channel.port1.postMessage([{ type: 'opened', opened: OPENED }] satisfies HostMessage[]);
   await vi.waitFor(() => expect(client.groups()).toEqual(['default']));
-  board.write(0, { ...board.read(0), condition: 'ok', appliedIndex: 93 });
+  sharedStatus.write(0, { ...sharedStatus.read(0), condition: 'ok', appliedIndex: 93 });
   expect(client.view('default').condition).toBe('joining');
   expect(() => client.read('default', { type: 'registry' })).toThrow('no readable state: joining');
 });
 
-async function serving(board: SharedStatus, opening: (path: string) => void = () => undefined): Promise<EngineClient> {
+async function serving(sharedStatus: SharedStatus, opening: (path: string) => void = () => undefined): Promise<EngineClient> {
   channel = new MessageChannel();
   const client = new EngineClient({
     port: channel.port2,
-    init: { nodeId: 'n1', client: 0, board: board.buffer, hasOneGroup: false, lab: false, staleAfterMs: 1, waitersMax: 1 },
+    init: { nodeId: 'n1', client: 0, sharedStatus: sharedStatus.buffer, hasOneGroup: false, lab: false, staleAfterMs: 1, waitersMax: 1 },
     openReader: (path) => {
       opening(path);
       return { read: () => path, close: () => undefined } as never;
@@ -48,11 +48,11 @@ async function serving(board: SharedStatus, opening: (path: string) => void = ()
   return client;
 }
 
-test('a replaced state file is not read once the board names its successor', async () => {
-  const board = new SharedStatus();
-  const client = await serving(board);
+test('a replaced state file is not read once the shared status names its successor', async () => {
+  const sharedStatus = new SharedStatus();
+  const client = await serving(sharedStatus);
   expect(client.read('default', { type: 'guard' })).toBe('state/state-default-1.db');
-  board.write(0, { ...board.read(0), generation: 3 });
+  sharedStatus.write(0, { ...sharedStatus.read(0), generation: 3 });
   expect(client.read('default', { type: 'guard' })).toBe('state/state-default-3.db');
 });
 
@@ -62,12 +62,12 @@ test.each([
   ['scan', 'stale'],
   ['scan', 'damaged'],
 ] as const)('a %s uses the successor of a file that looks %s because it is removed while being opened', async (method, looks) => {
-  const board = new SharedStatus();
+  const sharedStatus = new SharedStatus();
   // A scan opens the file on this thread first.
   let opensBefore = method === 'scan' ? 1 : 0;
-  const client = await serving(board, () => {
+  const client = await serving(sharedStatus, () => {
     if (opensBefore-- !== 0) return;
-    board.write(0, { ...board.read(0), generation: 2 });
+    sharedStatus.write(0, { ...sharedStatus.read(0), generation: 2 });
     if (looks === 'damaged') throw new StateCorruptionError('the file lacks its write-ahead log');
   });
   expect(await client[method]('default', { type: 'guard' })).toBe('state/state-default-2.db');

@@ -1,6 +1,6 @@
 /**
  * The engine as the API sees it. Each thread has one such object: it reads the state through its own read-only connection, looks at the
- * shared board, and asks the consensus thread for everything else.
+ * shared status, and asks the consensus thread for everything else.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
@@ -51,7 +51,7 @@ export class EngineClient implements Engine {
   readonly keyring: Engine['keyring'];
   readonly lab: Engine['lab'];
   readonly #init: EngineClientInit;
-  readonly #board: SharedStatus;
+  readonly #sharedStatus: SharedStatus;
   readonly #out: PortBatch<ClientMessage>;
   readonly #port: MessagePort;
   readonly #scans: ScanClient;
@@ -67,11 +67,11 @@ export class EngineClient implements Engine {
     this.#init = options.init;
     this.nodeId = options.init.nodeId;
     this.hasOneGroup = options.init.hasOneGroup;
-    this.#board = new SharedStatus(options.init.board);
+    this.#sharedStatus = new SharedStatus(options.init.sharedStatus);
     this.#port = options.port;
     this.#out = new PortBatch(options.port, true);
     const { client, waitersMax } = options.init;
-    this.#groups = new OpenGroups({ board: this.#board, client, waitersMax, openReader: options.openReader });
+    this.#groups = new OpenGroups({ sharedStatus: this.#sharedStatus, client, waitersMax, openReader: options.openReader });
     this.keyring = options.keyring;
     this.#scans = options.scans;
     this.lab = options.init.lab ? { state: () => this.#ask('labState', {}), set: (change) => this.#ask('labSet', { change }) } : null;
@@ -161,7 +161,7 @@ export class EngineClient implements Engine {
         contactMs: null,
         stale: true,
       };
-    const row = this.#board.read(open.opened.slot);
+    const row = this.#sharedStatus.read(open.opened.slot);
     const leader = row.leader === null ? undefined : this.#nodes[row.leader];
     const contactMs = row.contactAtMs === null ? null : Math.max(0, Math.round(processNowMs() - row.contactAtMs));
     return {
@@ -194,7 +194,7 @@ export class EngineClient implements Engine {
   /** Command level of a group. */
   #levelOf(group: string): number {
     const open = this.#groups.get(group);
-    return open === undefined ? 1 : Math.max(1, this.#board.level(open.opened.slot));
+    return open === undefined ? 1 : Math.max(1, this.#sharedStatus.level(open.opened.slot));
   }
 
   // ------------------------------------------------------------------------------------------------------- writes and questions
@@ -284,7 +284,7 @@ export class EngineClient implements Engine {
   #readable(group: string): StateReader {
     const open = this.#groups.get(group);
     if (open === undefined) throw new ReplicaUnavailableError('joining');
-    const condition = conditionOf(open, this.#board.condition(open.opened.slot));
+    const condition = conditionOf(open, this.#sharedStatus.condition(open.opened.slot));
     const reader = condition === 'ok' ? this.#openOrNothing(group, open) : null;
     if (reader === null) throw new ReplicaUnavailableError(condition === 'ok' ? 'joining' : condition);
     return reader;
@@ -375,9 +375,9 @@ function within<T>(asked: Promise<T>, options: WaitOptions, late: T, stopping: T
 }
 
 /**
- * Condition of a group's replica on this thread. The board says that there is a new state before the message with its path has arrived, and
- * until then there is nothing to read.
+ * Condition of a group's replica on this thread. The shared status says that there is a new state before the message with its path has
+ * arrived, and until then there is nothing to read.
  */
-function conditionOf({ opened }: OpenGroup, onBoard: ReplicaCondition): ReplicaCondition {
-  return onBoard === 'ok' && opened.path === null ? 'joining' : onBoard;
+function conditionOf({ opened }: OpenGroup, shared: ReplicaCondition): ReplicaCondition {
+  return shared === 'ok' && opened.path === null ? 'joining' : shared;
 }

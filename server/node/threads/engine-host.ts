@@ -1,4 +1,4 @@
-/** The consensus thread's side of the engine: answers the questions of other threads, writes the board, and wakes threads that wait. */
+/** The consensus thread's side of the engine: answers other threads, writes the shared status, and wakes threads that wait. */
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
@@ -37,12 +37,12 @@ const RELAY_MS_MAX = 60_000;
 
 export class EngineHost {
   readonly #options: EngineHostOptions;
-  readonly #board = new SharedStatus();
-  /** Clients by their place on the board; null if the thread has ended and its place is free. */
+  readonly #sharedStatus = new SharedStatus();
+  /** Clients by their place in the shared status; null if the thread has ended and its place is free. */
   readonly #clients: (Client | null)[] = [];
   readonly #slots = new Map<string, number>();
   readonly #opened = new Map<string, GroupOpened>();
-  /** Known nodes. The list only grows, because the board refers to positions in it. */
+  /** Known nodes. The list only grows, because the shared status refers to positions in it. */
   #nodes: readonly NodePlace[] = [];
   readonly #relays = new Map<number, { readonly client: Client; readonly settle: (answer: RelayAnswer | null) => void }>();
   #nextRelay = 1;
@@ -76,14 +76,14 @@ export class EngineHost {
     client.out.send({ type: 'nodes', nodes: this.#nodes });
     for (const opened of this.#opened.values()) client.out.send({ type: 'opened', opened });
     const { nodeId, hasOneGroup, lab, staleAfterMs, waitersMax } = this.#options;
-    return { nodeId, client: index, board: this.#board.buffer, hasOneGroup, lab, staleAfterMs, waitersMax };
+    return { nodeId, client: index, sharedStatus: this.#sharedStatus.buffer, hasOneGroup, lab, staleAfterMs, waitersMax };
   }
 
   /** Forgets a thread that has ended. Requests that wait for its answers end at once. */
   #disconnected(index: number, client: Client): void {
     if (this.#clients[index] !== client) return;
     this.#clients[index] = null;
-    for (const slot of this.#slots.values()) this.#board.want(slot, index, null);
+    for (const slot of this.#slots.values()) this.#sharedStatus.want(slot, index, null);
     for (const [id, relay] of this.#relays) {
       if (relay.client !== client) continue;
       this.#relays.delete(id);
@@ -121,7 +121,7 @@ export class EngineHost {
 
   #slot(group: string): number {
     const slot = this.#slots.get(group) ?? this.#slots.size;
-    if (slot >= GROUPS_MAX) throw new Error(`there is no place on the board for group ${group}`);
+    if (slot >= GROUPS_MAX) throw new Error(`there is no place in the shared status for group ${group}`);
     this.#slots.set(group, slot);
     return slot;
   }
@@ -134,7 +134,7 @@ export class EngineHost {
     this.#toAll({ type: 'nodes', nodes: this.#nodes });
   }
 
-  /** Writes the present view of a group to the board, and wakes the threads that waited for it. */
+  /** Writes the present view of a group to the shared status, and wakes the threads that waited for it. */
   publish(group: string): void {
     const view = this.#options.services.view(group);
     const slot = this.#slot(group);
@@ -154,16 +154,16 @@ export class EngineHost {
       contactAtMs,
       generation,
     };
-    // A client whose index was applied already finds that out when it looks at the board again.
-    if (this.#board.write(slot, row))
-      for (const client of this.#board.takeWakes(slot)) this.#clients[client]?.out.send({ type: 'wake', slot });
+    // A client whose index was applied already finds that out when it looks at the shared status again.
+    if (this.#sharedStatus.write(slot, row))
+      for (const client of this.#sharedStatus.takeWakes(slot)) this.#clients[client]?.out.send({ type: 'wake', slot });
     // The turn ends here, so answers and wake-ups are sent without waiting for the event loop.
     for (const one of this.#clients) one?.out.flush();
   }
 
   /** Whether any thread waits for entries of a group that are not applied yet. */
   awaited(group: string): boolean {
-    return this.#board.awaited(this.#slot(group));
+    return this.#sharedStatus.awaited(this.#slot(group));
   }
 
   // ------------------------------------------------------------------------------------------------------- questions

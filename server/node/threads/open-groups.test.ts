@@ -18,14 +18,14 @@ const ROW: SharedStatusRow = {
 const OPENED: GroupOpened = { group: 'default', slot: 0, path: null, generation: 0, identity: null };
 
 function groups() {
-  const board = new SharedStatus();
-  const open = new OpenGroups({ board, client: 0, waitersMax: 10, openReader: () => expect.unreachable('nothing is read here') });
+  const sharedStatus = new SharedStatus();
+  const open = new OpenGroups({ sharedStatus, client: 0, waitersMax: 10, openReader: () => expect.unreachable('nothing is read here') });
   /** Applies an index as the consensus thread does. */
   const apply = (index: number): void => {
-    board.write(0, { ...ROW, commitIndex: index, appliedIndex: index });
-    if (board.takeWakes(0).includes(0)) open.wake(0);
+    sharedStatus.write(0, { ...ROW, commitIndex: index, appliedIndex: index });
+    if (sharedStatus.takeWakes(0).includes(0)) open.wake(0);
   };
-  return { board, open, apply };
+  return { sharedStatus, open, apply };
 }
 
 test('a listener that comes before its group hears what is applied there later', () => {
@@ -53,16 +53,16 @@ test('a listener goes on when the state of its group is replaced', () => {
 });
 
 test('the consensus thread learns that a request waits, or would have had to', async () => {
-  const { board, open, apply } = groups();
+  const { sharedStatus, open, apply } = groups();
   open.opened(OPENED);
-  expect(board.awaited(0)).toBe(false);
+  expect(sharedStatus.awaited(0)).toBe(false);
   expect(await open.waitApplied('default', 3, { timeoutMs: 0 })).toEqual({ kind: 'timeout' });
-  expect(board.awaited(0)).toBe(true);
+  expect(sharedStatus.awaited(0)).toBe(true);
   apply(3);
-  expect(board.awaited(0)).toBe(false);
+  expect(sharedStatus.awaited(0)).toBe(false);
   const waiting = open.waitApplied('default', 4, { timeoutMs: 1_000 });
-  expect(board.awaited(0)).toBe(true);
+  expect(sharedStatus.awaited(0)).toBe(true);
   apply(4);
   expect(await waiting).toEqual({ kind: 'applied' });
-  expect(board.awaited(0)).toBe(false);
+  expect(sharedStatus.awaited(0)).toBe(false);
 });

@@ -20,8 +20,8 @@ export interface OpenGroup {
 }
 
 export interface OpenGroupsOptions {
-  readonly board: SharedStatus;
-  /** Place of this thread on the board. */
+  readonly sharedStatus: SharedStatus;
+  /** Place of this thread in the shared status. */
   readonly client: number;
   readonly waitersMax: number;
   readonly openReader: (path: string) => StateReader;
@@ -90,8 +90,8 @@ export class OpenGroups {
   reader(open: OpenGroup): StateReader | null {
     if (open.opened.path === null) return null;
     let { path } = open.opened;
-    // The board announces a new file before the message does. The old one lacks what the board says is applied.
-    const generation = this.#options.board.generation(open.opened.slot);
+    // The shared status announces a new file before the message does. The old one lacks what the shared status says is applied.
+    const generation = this.#options.sharedStatus.generation(open.opened.slot);
     if (generation > open.opened.generation) {
       path = statePath(dirname(path), open.opened.group, generation);
       open.opened = { ...open.opened, path, generation };
@@ -110,7 +110,7 @@ export class OpenGroups {
 
   /** Whether a state file has a successor. If it was opened during its removal, it may lack its WAL, and look stale or damaged. */
   isReplaced({ slot, generation }: GroupOpened): boolean {
-    return this.#options.board.generation(slot) > generation;
+    return this.#options.sharedStatus.generation(slot) > generation;
   }
 
   /** Ends every wait. */
@@ -125,7 +125,7 @@ export class OpenGroups {
 
   waitApplied(group: string, index: number, options: WaitOptions): Promise<WaitOutcome> {
     const open = this.#groups.get(group);
-    if (open !== undefined && this.#options.board.applied(open.opened.slot) >= index) return Promise.resolve({ kind: 'applied' });
+    if (open !== undefined && this.#options.sharedStatus.applied(open.opened.slot) >= index) return Promise.resolve({ kind: 'applied' });
     if (options.signal?.aborted === true) return Promise.resolve({ kind: 'aborted' });
     if (open === undefined) return Promise.resolve({ kind: 'timeout' });
     if (options.timeoutMs <= 0) {
@@ -167,28 +167,28 @@ export class OpenGroups {
   }
 
   /**
-   * Tells the board the smallest index that this thread waits for. Then it checks once more what is applied, because an index that was
-   * applied in between wakes nobody.
+   * Tells the shared status the smallest index that this thread waits for. Then it checks once more what is applied, because an index
+   * that was applied in between wakes nobody.
    *
    * @param missed index that a request would have needed that does not wait
    */
   #want(group: string, missed: number | null = null): void {
     const open = this.#groups.get(group);
     if (open === undefined) return;
-    const { board, client } = this.#options;
+    const { sharedStatus, client } = this.#options;
     const { slot } = open.opened;
-    const seen = board.applied(slot);
+    const seen = sharedStatus.applied(slot);
     const next = this.#listeners.has(group) ? seen + 1 : (open.waiters.next() ?? missed);
-    board.want(slot, client, next);
-    if (next !== null && board.applied(slot) >= next) setImmediate(() => this.wake(slot));
+    sharedStatus.want(slot, client, next);
+    if (next !== null && sharedStatus.applied(slot) >= next) setImmediate(() => this.wake(slot));
   }
 
-  /** Ends the waits that a group's applied index has reached. Called when the board wakes this thread. */
+  /** Ends the waits that a group's applied index has reached. Called when the shared status wakes this thread. */
   wake(slot: number): void {
     const group = this.#bySlot.get(slot);
     const open = group === undefined ? undefined : this.#groups.get(group);
     if (group === undefined || open === undefined) return;
-    const applied = this.#options.board.applied(slot);
+    const applied = this.#options.sharedStatus.applied(slot);
     for (const waiter of open.waiters.takeUpTo(applied)) waiter.settle({ kind: 'applied' });
     for (const listener of this.#listeners.get(group) ?? []) listener(applied);
     this.#want(group);

@@ -87,7 +87,7 @@ export type HostMessage =
   | { readonly type: 'opened'; readonly opened: GroupOpened }
   /** Tells that a group was removed from this node. */
   | { readonly type: 'closed'; readonly group: string }
-  /** Known nodes. A position in this list never changes its name, so the board can refer to it. */
+  /** Known nodes. A position in this list never changes its name, so the shared status can refer to it. */
   | { readonly type: 'nodes'; readonly nodes: readonly NodePlace[] }
   | { readonly type: 'relay'; readonly id: number; readonly request: RelayRequest };
 
@@ -95,7 +95,7 @@ export type HostMessage =
 export interface EngineClientInit {
   readonly nodeId: string;
   readonly client: number;
-  readonly board: SharedArrayBuffer;
+  readonly sharedStatus: SharedArrayBuffer;
   readonly hasOneGroup: boolean;
   readonly lab: boolean;
   /** Time without contact after which a replica's knowledge counts as stale. */

@@ -25,22 +25,22 @@ test('shows in another thread what the consensus thread has written', () => {
 });
 
 test('wakes a client once when what it wants is applied, and nobody else', () => {
-  const board = new SharedStatus();
-  board.want(0, 1, 42);
-  board.want(0, 2, 43);
-  board.write(0, row);
-  expect(board.takeWakes(0)).toEqual([]);
-  board.write(0, { ...row, appliedIndex: 42 });
-  expect(board.takeWakes(0)).toEqual([1]);
-  expect(board.takeWakes(0)).toEqual([]);
-  board.want(0, 2, null);
-  board.write(0, { ...row, appliedIndex: 50 });
-  expect(board.takeWakes(0)).toEqual([]);
+  const sharedStatus = new SharedStatus();
+  sharedStatus.want(0, 1, 42);
+  sharedStatus.want(0, 2, 43);
+  sharedStatus.write(0, row);
+  expect(sharedStatus.takeWakes(0)).toEqual([]);
+  sharedStatus.write(0, { ...row, appliedIndex: 42 });
+  expect(sharedStatus.takeWakes(0)).toEqual([1]);
+  expect(sharedStatus.takeWakes(0)).toEqual([]);
+  sharedStatus.want(0, 2, null);
+  sharedStatus.write(0, { ...row, appliedIndex: 50 });
+  expect(sharedStatus.takeWakes(0)).toEqual([]);
 });
 
 test('wakes a client that asks for what is applied already', () => {
-  const board = new SharedStatus();
-  board.write(0, row);
-  board.want(0, 0, 41);
-  expect(board.takeWakes(0)).toEqual([0]);
+  const sharedStatus = new SharedStatus();
+  sharedStatus.write(0, row);
+  sharedStatus.want(0, 0, 41);
+  expect(sharedStatus.takeWakes(0)).toEqual([0]);
 });

@@ -40,7 +40,7 @@ export interface SharedStatusRow {
   readonly level: number;
 }
 
-/** The board of a node, shared by all its threads. The consensus thread gives each group a slot. */
+/** The status of a node's groups, shared by all its threads. The consensus thread gives each group a slot. */
 export class SharedStatus {
   readonly buffer: SharedArrayBuffer;
   readonly #longs: BigInt64Array;

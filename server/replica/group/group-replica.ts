@@ -2,8 +2,8 @@
  * One Raft group on this node: its core, its state machine, and the requests that wait for them.
  *
  * In each turn the host calls `drain` (inputs into the core), `collect` (effects out of the core), `applySome` (committed entries into the
- * state) and `view` (for the board), in this order. Nothing here waits. Work that takes time, such as disk writes, messages and copies, is
- * handed out, and its result comes back as input of a later turn.
+ * state) and `view` (for the shared status), in this order. Nothing here waits. Work that takes time, such as disk writes, messages and
+ * copies, is handed out, and its result comes back as input of a later turn.
  */
 import { assert } from '../../../lib/kernel/assert.ts';
 import type { ProposeOutcome, ReplicaCondition } from '../../engine/types.ts';

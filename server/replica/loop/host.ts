@@ -499,7 +499,7 @@ export class ReplicaHost implements NodeGroups {
     return replica.condition === 'ok' && replica.machine.applied().index === 0 ? 'joining' : replica.condition;
   }
 
-  /** View of a group for the board, with leader and contact as this node knows them. */
+  /** View of a group for the shared status, with leader and contact as this node knows them. */
   view(group: string): ReplicaView {
     const { self, transport, runtime } = this.#options;
     return viewOf(group, this.#replicas.get(group) ?? null, this.condition(group), { self, transport, nowMs: runtime.nowMs() });

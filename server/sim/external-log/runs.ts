@@ -41,5 +41,5 @@ export async function replayLog(options: LogSimulationOptions, lines: number, sa
 }
 
 export function replayLogCommand(seed: number, world: LogWorld): string {
-  return `npm run sim -- --shared-log ${world} --seed ${seed}`;
+  return `npm run sim -- --external-log ${world} --seed ${seed}`;
 }

@@ -1,6 +1,6 @@
 /**
  * All statements of `apply`, each prepared once per connection when it is first needed, because building one per call would take fifteen
- * times as long. The driver itself runs those that every put needs (`direct.ts`). Their names say what they do to which table.
+ * times as long. The driver itself runs those that every put needs (`direct-statements.ts`). Their names say what they do to which table.
  */
 import { and, asc, eq, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';

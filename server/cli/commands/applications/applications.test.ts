@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createClient } from '../../../../lib/client/create-client.ts';
-import { Line } from '../../../../lib/client/testing/breakable-connection.ts';
+import { BreakableConnection } from '../../../../lib/client/testing/breakable-connection.ts';
 import { shardsFixture } from '../../../features/shards/testing/shards-fixture.ts';
 import { runBuiltCli } from '../../testing/built-cli.ts';
 import { captureIo, TestWorkspace } from '../../testing/test-io.ts';
@@ -16,12 +16,12 @@ const running: Promise<Ended>[] = [];
 /** Keeps a shell running until its test ends. */
 const idle = 'until test -e stop; do sleep 0.1; done';
 let bed: TestWorkspace;
-let line: Line;
+let line: BreakableConnection;
 let client: ConfmanClient;
 
 beforeEach(async () => {
   bed = new TestWorkspace();
-  line = new Line(() => nodes().urls[2]!);
+  line = new BreakableConnection(() => nodes().urls[2]!);
   await line.start();
   client = createClient({ endpoints: nodes().urls, key: nodes().apis.adminKey });
   await put('v', '1');

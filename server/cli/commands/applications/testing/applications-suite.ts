@@ -4,7 +4,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, st
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { Line } from '../../../../../lib/client/testing/breakable-connection.ts';
+import { BreakableConnection } from '../../../../../lib/client/testing/breakable-connection.ts';
 import { entryPath } from '../../../../../lib/contract/api-paths.ts';
 import { builtPrograms } from '../../../testing/built-cli.ts';
 import type { ChildProcess } from 'node:child_process';
@@ -24,7 +24,7 @@ let drawn = 0;
 
 export function runApplicationsSuite(target: ApplicationsTarget): void {
   const folder = mkdtempSync(join(tmpdir(), 'confman-following-'));
-  const line = new Line(() => target.endpoints()[0] ?? '');
+  const line = new BreakableConnection(() => target.endpoints()[0] ?? '');
   const started: Started[] = [];
   let namespace = '';
 
