@@ -27,7 +27,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
-import { requireMayGrant, requireScopeLevel } from './issuing.ts';
+import { requireMayGrant, requireScopeLevel } from '../../services/credential-guards.ts';
 
 const RULES_MAX = 500;
 const DOCUMENTS = { type: 'documents', kind: 'access-rule' } as const;

@@ -16,7 +16,7 @@ import { namedUsers } from '../../auth/access-rules.ts';
 import { hashSecret, mintSecret } from '../../auth/secret.ts';
 import type { LocalUserRow, UserCommandBody } from '../../state/users/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { requireMayGrant, requireMayIssue, requireScopeLevel } from './issuing.ts';
+import { requireMayGrant, requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { type Written, writeCommand } from '../../services/write/write-command.ts';

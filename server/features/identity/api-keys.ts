@@ -16,7 +16,7 @@ import type { ApiKey } from '../../../lib/contract/model.ts';
 import type { Claims } from '../../auth/access-rules.ts';
 import { limitedTo, summaryOf, revealField } from '../../auth/principal.ts';
 import type { ApiKeyRow } from '../../state/types.ts';
-import { requireMayIssue, requireScopeLevel } from './issuing.ts';
+import { requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
 
 const GROUP = CLUSTER_GROUP;
 const NOTHING = { namespace: '', keys: [] };

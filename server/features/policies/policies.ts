@@ -21,7 +21,7 @@ import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
 import { effectOf } from './effect.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
-import { cancelAutoPublish, releasedRequests } from '../change-requests/cancel-auto-publish.ts';
+import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 

@@ -5,10 +5,10 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { type PolicyEdit, weakened } from '../policies/weakened.ts';
-import { Approvals, policyName } from './approvals.ts';
-import { placeOf, scanRequests } from './read.ts';
-import { driverCall, stepBody, submit } from './submit.ts';
+import { type PolicyEdit, weakened } from './weakened.ts';
+import { Approvals, policyName } from '../change-requests/approvals.ts';
+import { placeOf, scanRequests } from '../change-requests/read.ts';
+import { driverCall, stepBody, submit } from '../change-requests/submit.ts';
 
 const PAGE_ROWS = 200;
 

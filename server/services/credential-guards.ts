@@ -1,14 +1,14 @@
 /** Checks before a credential or a grant is issued. */
-import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { fits } from '../../auth/access-rules.ts';
-import type { Principal } from '../../auth/principal.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
-import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
-import { timeOf } from '../../services/rows.ts';
-import { hasWildcard } from '../../../lib/contract/scope.ts';
-import type { Call } from '../../services/call.ts';
-import { requireDocuments } from '../../services/rules/documents.ts';
+import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
+import { fits } from '../auth/access-rules.ts';
+import type { Principal } from '../auth/principal.ts';
+import { CLUSTER_GROUP } from './routing/place.ts';
+import type { Services } from './context.ts';
+import { ServiceError } from './errors.ts';
+import { timeOf } from './rows.ts';
+import { hasWildcard } from '../../lib/contract/scope.ts';
+import type { Call } from './call.ts';
+import { requireDocuments } from './rules/documents.ts';
 
 const INSTEAD = 'sign in as a user, or use an admin API key without expiry';
 
