@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
-import { createProgram } from './declaration.ts';
+import { createProgram } from './program.ts';
 import { captureIo, TestWorkspace } from './testing/test-io.ts';
 
 const bed = new TestWorkspace();

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
-import { COMMANDS } from './help/catalogue.ts';
+import { COMMANDS } from './program.ts';
 import { CliFixture } from './testing/cli-fixture.ts';
 import { apiKey } from './testing/test-node.ts';
 
@@ -29,7 +29,7 @@ afterEach(() => {
 test('no client command needs a home directory', async () => {
   cli.write({ 'config/eu/prod.env': 'A=1' });
   const ending = COMMANDS.filter(({ kind, name }) => kind !== 'server' && kind !== 'settings' && !/^(?:watch|run|render)$/.test(name));
-  for (const { examples } of ending) expect((await cli.confman(examples[0]!, homeless)).stderr, examples[0]).not.toContain('uv_os_');
+  for (const { examples } of ending) expect((await cli.confman(examples[0], homeless)).stderr, examples[0]).not.toContain('uv_os_');
 });
 
 test('reads and writes work, with one warning about the version token', async () => {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createProgram } from './declaration.ts';
+import { createProgram } from './program.ts';
 import { captureIo } from './testing/test-io.ts';
 import { separateProgram } from './run-arguments.ts';
 

@@ -3,8 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommanderError } from 'commander';
 import { exitCodeOf, EXIT, explain, NOT_STARTED, UsageError } from './exit.ts';
+import { examplesText } from './help/add-help.ts';
 import { hideValues } from './hidden-values.ts';
-import { createProgram } from './declaration.ts';
+import { COMMANDS, createProgram } from './program.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import type { Io } from './io.ts';
 
@@ -20,13 +21,13 @@ export async function runCli(argv: readonly string[], io: Io): Promise<number> {
     if (argv[0] === 'node') {
       const { describeNodeSettings, runNodeCommand } = await import('./commands/cluster/node.ts');
       if (!isHelp(argv)) return await runNodeCommand(argv.slice(1), io);
-      await io.stdout.write(describeNodeSettings());
+      await io.stdout.write(`${describeNodeSettings()}\n${examplesText(COMMANDS, 'node')}\n`);
       return EXIT.ok;
     }
     if (argv[0] === 'restore-backup') {
       const { describeRestoreBackup, runRestoreBackup } = await import('./commands/cluster/backup/restore-backup.ts');
       if (!isHelp(argv)) return await runRestoreBackup(argv.slice(1), io);
-      await io.stdout.write(describeRestoreBackup());
+      await io.stdout.write(`${describeRestoreBackup()}\n${examplesText(COMMANDS, 'restore-backup')}\n`);
       return EXIT.ok;
     }
     if (argv[0] === 'config' && argv[1] === 'check' && !isHelp(argv)) {

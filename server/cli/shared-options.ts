@@ -7,14 +7,23 @@ export const limitOption = ['--limit <n>', 'at most this many'] as const;
 export const yesOption = ['-y, --yes', 'do not ask for confirmation'] as const;
 export const revealOption = ['--reveal', 'show secrets, which are otherwise masked on a terminal'] as const;
 export const exitCodeOption = ['--exit-code', 'exit with 8 if there are differences'] as const;
+export const dryRunOption = ['--dry-run', 'only validate, and show what would change'] as const;
+export const iterationOption = ['--iteration <n>', 'the iteration that you have read; needed once the request was edited'] as const;
+export const confirmOption = repeated(
+  '--confirm <namespace>',
+  'confirm a mass deletion in this protected namespace; may be given several times',
+);
 
 /** Returns an option that may be given several times. */
 export function repeated(flags: string, description: string): Option {
   return new Option(flags, description).argParser((text: string, before: readonly string[] | undefined) => [...(before ?? []), text]);
 }
 
-export function confirmOption(): Option {
-  return repeated('--confirm <namespace>', 'confirm a mass deletion in this protected namespace; may be given several times');
+/** Returns an option that may be repeated or contain commas. */
+export function commaSeparated(flags: string, description: string): Option {
+  return new Option(flags, description).argParser((text: string, before: string | undefined) =>
+    before === undefined ? text : `${before},${text}`,
+  );
 }
 
 /** Converts the sentences that describe a setting to the style of all other options: lower case, and no full stops. */

@@ -1,11 +1,11 @@
-/** Applies the catalogue to the program: grouped help, examples, and the check of global options. */
+/** Adds grouped help, examples and the check of global options to the program. */
 import { COMMAND } from '../../config/command-name.ts';
-import { COMMANDS } from './catalogue.ts';
 import { checkGlobalOptions, unusedOptions } from './global-options.ts';
+import { SECTIONS } from './sections.ts';
 import type { Command } from 'commander';
 import type { Flags } from '../connect.ts';
 import type { Io } from '../io.ts';
-import type { CommandInfo } from './catalogue.ts';
+import type { CommandInfo } from './list-commands.ts';
 
 /** Returns the commands below one, by their full names. */
 export function commandsByName(parent: Command, prefix = ''): ReadonlyMap<string, Command> {
@@ -15,12 +15,12 @@ export function commandsByName(parent: Command, prefix = ''): ReadonlyMap<string
 }
 
 /** Returns the rows of a command, or those of its subcommands. */
-function rowsOf(name: string): readonly CommandInfo[] {
-  return COMMANDS.filter((row) => row.name === name || row.name.startsWith(`${name} `));
+function rowsOf(commands: readonly CommandInfo[], name: string): readonly CommandInfo[] {
+  return commands.filter((row) => row.name === name || row.name.startsWith(`${name} `));
 }
 
-export function examplesText(name: string): string {
-  return `\nExamples:\n${rowsOf(name)
+export function examplesText(commands: readonly CommandInfo[], name: string): string {
+  return `\nExamples:\n${rowsOf(commands, name)
     .flatMap(({ examples }) => examples.map((line) => `  ${COMMAND} ${line}`))
     .join('\n')}`;
 }
@@ -30,8 +30,8 @@ function globalsText(unused: readonly string[]): string {
   return some.length === 0 ? '' : `\nGlobal options (${some.map((option) => `--${option}`).join(', ')}, …): see ${COMMAND} --help`;
 }
 
-export function addHelp(program: Command, io: Io, flags: () => Flags): void {
-  const sections = [...new Set(COMMANDS.map(({ section }) => `${section}:`))];
+export function addHelp(program: Command, commands: readonly CommandInfo[], io: Io, flags: () => Flags): void {
+  const sections = SECTIONS.map((section) => `${section}:`);
   program.commandsGroup(sections.at(-1) ?? '').helpCommand('help [command]', 'show the options and examples of a command');
   program.configureHelp({
     subcommandTerm: (command) => command.name(),
@@ -42,10 +42,10 @@ export function addHelp(program: Command, io: Io, flags: () => Flags): void {
       ),
   });
   for (const [name, command] of commandsByName(program)) {
-    const [row] = rowsOf(name);
+    const [row] = rowsOf(commands, name);
     if (row === undefined) continue;
     if (command.parent === program) command.helpGroup(`${row.section}:`);
-    command.addHelpText('after', () => `${examplesText(name)}\n${globalsText(row.name === name ? unusedOptions(row.kind) : [])}`);
+    command.addHelpText('after', () => `${examplesText(commands, name)}\n${globalsText(row.name === name ? unusedOptions(row.kind) : [])}`);
     if (row.name !== name) continue;
     command.hook('preAction', async () => {
       if (program.getOptionValue('version') === true) await io.stderr.write(`confman: --version has no effect on ${name}\n`);

@@ -2,11 +2,10 @@
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { problem, ScriptedServer } from '../../../lib/client/testing/scripted-server.ts';
-import { createProgram } from '../declaration.ts';
+import { COMMANDS, createProgram } from '../program.ts';
 import { CliFixture } from '../testing/cli-fixture.ts';
 import { captureIo } from '../testing/test-io.ts';
 import { apiKey } from '../testing/test-node.ts';
-import { COMMANDS } from './catalogue.ts';
 import type { Asked } from '../../../lib/client/testing/scripted-server.ts';
 import type { Ended } from '../testing/test-io.ts';
 
@@ -87,7 +86,7 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
       onTestFinished(() => proxy.stop());
       // These commands retry until --wait is over.
       const wait = option === 'timeout' && ['run', 'render'].includes(name) ? ' --wait 200ms' : '';
-      const line = `${name}${wait} --${option} ${value.replace('FILE', cli.path('credential'))}${(INVOCATIONS[name] ?? examples[0])?.slice(name.length)}`;
+      const line = `${name}${wait} --${option} ${value.replace('FILE', cli.path('credential'))}${(INVOCATIONS[name] ?? examples[0]).slice(name.length)}`;
       const env = { CONFMAN_ENDPOINT: proxy.url, EDITOR: 'echo 50 >', ...(option === 'token-file' ? { CONFMAN_KEY: '' } : {}) };
       const ended = await cli.confman(line, {
         env,

@@ -1,13 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createProgram } from '../declaration.ts';
+import { COMMANDS, createProgram } from '../program.ts';
 import { runBuiltCli } from '../testing/built-cli.ts';
 import { captureIo } from '../testing/test-io.ts';
 import { commandsByName } from './add-help.ts';
-import { COMMANDS } from './catalogue.ts';
 import { unusedOptions } from './global-options.ts';
 import type { Command } from 'commander';
-import type { CommandInfo } from './catalogue.ts';
+import type { CommandInfo } from './list-commands.ts';
 
 const page = new URL('../../../docs/reference/cli.md', import.meta.url);
 const START = '<!-- Generated from the commands: CONFMAN_REWRITE=1 npx vitest run --project cli reference -->';
@@ -46,7 +45,7 @@ async function help(name: string): Promise<string> {
   return ended(await runBuiltCli(`${name} --help`.trim().split(' '), io)).stdout;
 }
 
-test('the catalogue has a row for every command', () => {
+test('every command is documented', () => {
   const names = [...commands].filter(([, command]) => command.commands.length === 0).map(([name]) => name);
   expect(COMMANDS.map(({ name }) => name).toSorted()).toEqual(names.toSorted());
 });
@@ -56,6 +55,7 @@ test('the help is grouped, and each command has examples that use its own option
   for (const { name, kind, examples } of COMMANDS) {
     const [options, shown] = (await help(name)).split('\nExamples:\n');
     for (const example of examples) expect(shown).toContain(example);
+    expect(examples.filter((example) => !`${example} `.startsWith(`${name} `))).toEqual([]);
     const flags = kind === 'settings' ? [] : (examples.join(' ').match(/--[a-z-]+/g) ?? []);
     for (const flag of flags.filter((each) => !program.options.some(({ long }) => long === each))) expect(options).toContain(flag);
   }

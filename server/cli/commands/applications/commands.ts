@@ -1,34 +1,35 @@
-/** Commands that give values to programs and follow changes while these run. */
 import { COMMAND } from '../../../config/command-name.ts';
 import { repeated } from '../../shared-options.ts';
-import type { Register } from '../../declaration.ts';
+import type { Declaration } from '../../declaration.ts';
 
-export function addFollowingCommands(command: Register): void {
-  const common = [
-    repeated('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
-    ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
-    ['--once', 'do not follow changes'],
-    ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
-    ['--splay <duration>', 'add a random time up to this, so that a fleet does not act at once (0)'],
-    ['--state <file>', 'save the last known good values here, for a start without a cluster'],
-    ['--no-state', 'neither save nor use last known good values'],
-    ['--state-max-age <duration>', 'do not start from last known good values older than this'],
-    ['--wait <duration>', 'fail if there are no values to start with after this long'],
-    ['--name <text>', 'how the console lists this reader; by default host and process'],
-    ['--mode <octal>', 'mode of files that are new (0600)'],
-    ['--in-place', 'write into files that cannot be replaced; readers may see half of one'],
-    repeated('--validate <[file:]command>', 'replace a file only if this succeeds; {} is the new file: "nginx -t -c {}"'),
-    ['--command-timeout <duration>', 'how long a reload or validation command may take (30s)'],
-    ['--health-command <command>', 'during a rollout, run this every 5s; three failures in a row reject the new values'],
-    ['--no-rollout', 'take no part in rollouts: get new values only when they are published'],
-    ['--hand-on-key', 'pass CONFMAN_KEY on to programs and commands'],
-  ] as const;
-  command(
-    'run <program...>',
-    `run a program with entries as its environment: ${COMMAND} run -n shop/prod -- node server.js`,
-    async () => (await import('./run/run.ts')).runProgram,
-    [
-      ...common,
+const commonOptions = [
+  repeated('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
+  ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
+  ['--once', 'do not follow changes'],
+  ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
+  ['--splay <duration>', 'add a random time up to this, so that a fleet does not act at once (0)'],
+  ['--state <file>', 'save the last known good values here, for a start without a cluster'],
+  ['--no-state', 'neither save nor use last known good values'],
+  ['--state-max-age <duration>', 'do not start from last known good values older than this'],
+  ['--wait <duration>', 'fail if there are no values to start with after this long'],
+  ['--name <text>', 'how the console lists this reader; by default host and process'],
+  ['--mode <octal>', 'mode of files that are new (0600)'],
+  ['--in-place', 'write into files that cannot be replaced; readers may see half of one'],
+  repeated('--validate <[file:]command>', 'replace a file only if this succeeds; {} is the new file: "nginx -t -c {}"'),
+  ['--command-timeout <duration>', 'how long a reload or validation command may take (30s)'],
+  ['--health-command <command>', 'during a rollout, run this every 5s; three failures in a row reject the new values'],
+  ['--no-rollout', 'take no part in rollouts: get new values only when they are published'],
+  ['--hand-on-key', 'pass CONFMAN_KEY on to programs and commands'],
+] as const;
+
+export const applicationCommands: readonly Declaration[] = [
+  {
+    usage: 'run <program...>',
+    description: `run a program with entries as its environment: ${COMMAND} run -n shop/prod -- node server.js`,
+    section: 'Applications',
+    kind: 'text',
+    options: [
+      ...commonOptions,
       ['--prefix <text>', 'put this in front of every name'],
       repeated('--only <pattern>', 'only keys like this, such as "db/*"'),
       repeated('--map <name=key>', 'give the variable NAME the value of KEY'),
@@ -40,11 +41,16 @@ export function addFollowingCommands(command: Register): void {
       ['--grace <duration>', 'how long the program has after SIGTERM (10s)'],
       ['--min-uptime <duration>', 'values count as working once the program has run this long with them (10s)'],
     ],
-  );
-  command(
-    'render <template:file[:command]...>',
-    'write files from templates, and run a command when one has changed; the file "-" is standard output',
-    async () => (await import('./render/render.ts')).render,
-    [...common, ['--check', 'print what would change, write nothing, and exit with 1 if anything would']],
-  );
-}
+    examples: ['run -n shop/prod -- node server.js'],
+    load: async () => (await import('./run/run.ts')).runProgram,
+  },
+  {
+    usage: 'render <template:file[:command]...>',
+    description: 'write files from templates, and run a command when one has changed; the file "-" is standard output',
+    section: 'Applications',
+    kind: 'text',
+    options: [...commonOptions, ['--check', 'print what would change, write nothing, and exit with 1 if anything would']],
+    examples: ['render -n shop/prod --once app.liquid:app.conf', "render -n shop/prod 'nginx.liquid:nginx.conf:nginx -s reload'"],
+    load: async () => (await import('./render/render.ts')).render,
+  },
+];

@@ -1,32 +1,155 @@
+import { Option } from 'commander';
 import { COMMAND } from '../../../config/command-name.ts';
-import type { Register } from '../../declaration.ts';
-import { yesOption } from '../../shared-options.ts';
+import { logTable } from '../../../config/log-table.ts';
+import { upTable } from '../../../config/up-table.ts';
+import { settingOption, yesOption } from '../../shared-options.ts';
+import type { Declaration } from '../../declaration.ts';
 
-/** Adds the commands for backup and disaster recovery. */
-export function addBackupCommands(command: Register): void {
-  command(
-    'backup <file>',
-    'save a backup of the whole cluster; "-" writes it to standard output',
-    async () => (await import('./backup/backup.ts')).backup,
-    [
+const peerOption = ['--peer <host:port>', 'address of its peer port, as the other nodes reach it'] as const;
+const urlOption = ['--url <url>', 'base URL of its public port, as clients reach it'] as const;
+
+export const clusterCommands: readonly Declaration[] = [
+  {
+    usage: 'up',
+    description: 'run a cluster on this machine',
+    section: 'Cluster',
+    kind: 'server',
+    options: Object.entries(upTable)
+      .filter(([, setting]) => !setting.secret)
+      .map(settingOption),
+    examples: ['up --nodes 3', 'up --demo', 'up --encryption-key-file encryption-keys'],
+    load: async () => (await import('./up/up.ts')).up,
+  },
+  {
+    usage: 'node',
+    description: `run one node; see ${COMMAND} node --help for its settings`,
+    section: 'Cluster',
+    kind: 'settings',
+    examples: ['node --config node.yaml'],
+    load: async () => (await import('./node.ts')).misplacedFlags,
+  },
+  {
+    usage: 'status',
+    description: 'show the cluster and its health',
+    section: 'Cluster',
+    kind: 'read',
+    options: [['--check', 'exit with 1 if the cluster is degraded, and with 5 if it is unavailable']],
+    examples: ['status'],
+    load: async () => (await import('./status.ts')).status,
+  },
+  {
+    usage: 'transfer-leader <node>',
+    description: 'transfer leadership to a node',
+    section: 'Cluster',
+    kind: 'membership',
+    options: [['--group <group>', 'the Raft group, if not "default"']],
+    examples: ['transfer-leader n2'],
+    load: async () => (await import('./members.ts')).transferLeader,
+  },
+  {
+    usage: 'members',
+    description: 'list and manage the nodes of the cluster',
+    section: 'Cluster',
+    commands: [
+      {
+        usage: 'list',
+        description: 'list the nodes with their roles and lag',
+        isDefault: true,
+        kind: 'read',
+        examples: ['members list'],
+        load: async () => (await import('./members.ts')).listMembers,
+      },
+      {
+        usage: 'add <id>',
+        description: 'add a node, and show how to start it',
+        kind: 'membership',
+        options: [
+          new Option(...peerOption).makeOptionMandatory(),
+          new Option(...urlOption).makeOptionMandatory(),
+          ['--replaces <id>', 'take the place of this member once it has caught up'],
+        ],
+        examples: ['members add n4 --peer n4.example.com:6101 --url https://n4.example.com'],
+        load: async () => (await import('./members.ts')).addMember,
+      },
+      {
+        usage: 'rm <id>',
+        description: 'remove a node permanently',
+        kind: 'membership',
+        options: [yesOption],
+        examples: ['members rm n4'],
+        load: async () => (await import('./members.ts')).removeMember,
+      },
+      {
+        usage: 'replace <id>',
+        description: 'give a node whose disk is lost a new one, or let another node take its place',
+        kind: 'membership',
+        options: [['--by <id>', 'another node; without it the same one, with an empty disk'], peerOption, urlOption, yesOption],
+        examples: ['members replace n2'],
+        load: async () => (await import('./members.ts')).replaceMember,
+      },
+    ],
+  },
+];
+
+export const backupCommands: readonly Declaration[] = [
+  {
+    usage: 'backup <file>',
+    description: 'save a backup of the whole cluster; "-" writes it to standard output',
+    section: 'Backup and disaster recovery',
+    kind: 'download',
+    options: [
       ['--force', 'replace the file if it exists'],
       ['--keep <n>', 'treat <file> as a directory: add a timestamped backup, and keep the newest n'],
     ],
-  );
-  command(
-    'verify-backup <file>',
-    'verify the checksums of a backup; offline',
-    async () => (await import('./backup/backup.ts')).verifyBackup,
-  );
-  command(
-    'restore-backup',
-    `create the data directory of a new one-node cluster from a backup; offline. See ${COMMAND} restore-backup --help`,
-    async () => (await import('./backup/restore-backup.ts')).misplacedFlags,
-  );
-  command(
-    'recover',
-    'create a one-node cluster from the data directory of a survivor; offline, when the majority is permanently lost',
-    async () => (await import('./backup/recover.ts')).recover,
-    [['--data <dir>', 'data directory of the survivor'], yesOption],
-  );
-}
+    examples: ['backup confman.backup', 'backup backups --keep 14'],
+    load: async () => (await import('./backup/backup.ts')).backup,
+  },
+  {
+    usage: 'verify-backup <file>',
+    description: 'verify the checksums of a backup; offline',
+    section: 'Backup and disaster recovery',
+    kind: 'file',
+    examples: ['verify-backup confman.backup'],
+    load: async () => (await import('./backup/backup.ts')).verifyBackup,
+  },
+  {
+    usage: 'restore-backup',
+    description: `create the data directory of a new one-node cluster from a backup; offline. See ${COMMAND} restore-backup --help`,
+    section: 'Backup and disaster recovery',
+    kind: 'settings',
+    examples: ['restore-backup confman.backup --data data'],
+    load: async () => (await import('./backup/restore-backup.ts')).misplacedFlags,
+  },
+  {
+    usage: 'recover',
+    description: 'create a one-node cluster from the data directory of a survivor; offline, when the majority is permanently lost',
+    section: 'Backup and disaster recovery',
+    kind: 'local',
+    options: [['--data <dir>', 'data directory of the survivor'], yesOption],
+    examples: ['recover --data data'],
+    load: async () => (await import('./backup/recover.ts')).recover,
+  },
+];
+
+export const externalLogCommands: readonly Declaration[] = [
+  {
+    usage: 'log',
+    description: 'manage an external log in PostgreSQL or etcd',
+    section: 'Cluster',
+    commands: [
+      {
+        usage: 'create',
+        description: 'create the log of a cluster; nodes never create one',
+        kind: 'server',
+        options: [
+          ...(['log', 'cluster-name'] as const).map((name) => settingOption([name, logTable[name]])),
+          ['--log-password-file <file>', 'file with the password of the user in --log'],
+          ['--from <dir>', 'continue from the data directory of a stopped node, or of a restored backup'],
+          ['--print-sql', 'only print the statements that create the tables in PostgreSQL'],
+        ],
+        examples: ['log create --log postgres://confman@db.example.com/confman'],
+        load: async () => (await import('./external-log.ts')).createLog,
+      },
+    ],
+  },
+];

@@ -4,7 +4,6 @@ import { loadNodeSettings } from '../../../config/load-node-settings.ts';
 import { nodeTable } from '../../../config/node-table.ts';
 import { variableName } from '../../../config/sources.ts';
 import { UsageError } from '../../exit.ts';
-import { examplesText } from '../../help/add-help.ts';
 import type { SettingTable } from '../../../config/setting.ts';
 import type { Io } from '../../io.ts';
 
@@ -16,7 +15,7 @@ export async function runNodeCommand(argv: readonly string[], io: Io): Promise<n
   return serveNode(settings);
 }
 
-/** Returns the text of `confman node --help`, which lists every setting. */
+/** Returns the text of `confman node --help` before its examples, which lists every setting. */
 export function describeNodeSettings(): string {
   const table: SettingTable = nodeTable;
   const lines = Object.entries(table).flatMap(([name, setting]) => {
@@ -28,7 +27,7 @@ export function describeNodeSettings(): string {
       `      ${setting.doc}${fallback === '' || setting.shape === 'switch' ? '' : ` Default ${fallback}.`} ${variableName(name)}${setting.secret ? ` (or ${variableName(name)}_FILE)` : ''}`,
     ];
   });
-  return `Usage: ${COMMAND} node [settings]\n\nRuns one node of a cluster in this process.\n\nSettings, as flags, variables, or fields of --config FILE:\n${lines.join('\n')}\n${examplesText('node')}\n`;
+  return `Usage: ${COMMAND} node [settings]\n\nRuns one node of a cluster in this process.\n\nSettings, as flags, variables, or fields of --config FILE:\n${lines.join('\n')}`;
 }
 
 /** Rejects global flags before the command's name. It runs only if there are any. */

@@ -1,8 +1,8 @@
 import { Option } from 'commander';
 import { INI_DIALECTS, LIST_STYLES } from '../../../../lib/values/shape.ts';
-import { confirmOption, exitCodeOption, messageOption, repeated, yesOption } from '../../shared-options.ts';
-import type { Register } from '../../declaration.ts';
+import { confirmOption, dryRunOption, exitCodeOption, messageOption, repeated, yesOption } from '../../shared-options.ts';
 import { proposeOptions } from '../change-requests/commands.ts';
+import type { Declaration } from '../../declaration.ts';
 
 function repeatable(flags: string, description: string): Option {
   return repeated(flags, `${description}; may be given several times`);
@@ -39,30 +39,33 @@ const applyOptions = [
   ['--allow-split', 'write a namespace in several batches if it does not fit in one'],
 ] as const;
 
-/** Adds the commands that import and export many entries. */
-export function addTreeCommands(command: Register): void {
-  command(
-    'import <path>',
-    'import a folder, a document or the export of another system; "-" reads standard input',
-    async () => (await import('./import.ts')).importPath,
-    [
+export const importExportCommands: readonly Declaration[] = [
+  {
+    usage: 'import <path>',
+    description: 'import a folder, a document or the export of another system; "-" reads standard input',
+    section: 'Files and git',
+    kind: 'read',
+    options: [
       ...sourceOptions,
       ['--delete', 'delete entries that the source lacks, in the namespaces that it has'],
       ...pruneOptions,
       ['--skip-refused', 'with --from or --documents: import the rest when something is refused'],
-      ['--dry-run', 'only validate, and show what would change'],
+      dryRunOption,
       exitCodeOption,
-      confirmOption(),
+      confirmOption,
       messageOption,
       yesOption,
-      ...proposeOptions(),
+      ...proposeOptions,
     ],
-  );
-  command(
-    'export [path]',
-    'write entries as a folder, or print a namespace as one document',
-    async () => (await import('./export.ts')).exportTree,
-    [
+    examples: ['import config --dry-run', 'import --from env .env -n shop/dev --infer-types'],
+    load: async () => (await import('./import.ts')).importPath,
+  },
+  {
+    usage: 'export [path]',
+    description: 'write entries as a folder, or print a namespace as one document',
+    section: 'Files and git',
+    kind: 'read',
+    options: [
       ['-n, --namespace <namespace>', 'only this namespace, its entries at the top'],
       ['--prefix <namespace>', 'only namespaces below this one, without it in their names'],
       new Option('--format <format>', 'write one document, to the path or to standard output').choices([
@@ -82,25 +85,38 @@ export function addTreeCommands(command: Register): void {
       dialectOption,
       ['--force', 'also into a folder that is not empty, or over an existing file'],
     ],
-  );
-  command('plan <path>', 'validate files, and show what apply would change', async () => (await import('./apply.ts')).showPlan, [
-    ...applyOptions,
-    ['--out <file>', 'save the plan for apply; the file contains the new values, also of secrets'],
-    ['--read-only', 'validate schemas and required keys here, without write permission'],
-    exitCodeOption,
-    confirmOption(),
-  ]);
-  command(
-    'apply <path>',
-    'write files or a saved plan, in one atomic batch per namespace',
-    async () => (await import('./apply.ts')).apply,
-    [
+    examples: ['export out --prefix shop', 'export -n shop/prod --format env'],
+    load: async () => (await import('./export.ts')).exportTree,
+  },
+  {
+    usage: 'plan <path>',
+    description: 'validate files, and show what apply would change',
+    section: 'Files and git',
+    kind: 'read',
+    options: [
+      ...applyOptions,
+      ['--out <file>', 'save the plan for apply; the file contains the new values, also of secrets'],
+      ['--read-only', 'validate schemas and required keys here, without write permission'],
+      exitCodeOption,
+      confirmOption,
+    ],
+    examples: ['plan config --documents --prefix shop --prune --out plan.json'],
+    load: async () => (await import('./apply.ts')).showPlan,
+  },
+  {
+    usage: 'apply <path>',
+    description: 'write files or a saved plan, in one atomic batch per namespace',
+    section: 'Files and git',
+    kind: 'read',
+    options: [
       ...applyOptions,
       ['--keep-requests', 'do not supersede the open change requests of your earlier runs'],
-      confirmOption(),
+      confirmOption,
       messageOption,
       yesOption,
-      ...proposeOptions(),
+      ...proposeOptions,
     ],
-  );
-}
+    examples: ['apply config --documents --prefix shop --yes', 'apply plan.json'],
+    load: async () => (await import('./apply.ts')).apply,
+  },
+];

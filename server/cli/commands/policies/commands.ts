@@ -1,58 +1,62 @@
-import { confirmOption, exitCodeOption, messageOption, yesOption } from '../../shared-options.ts';
-import type { Command } from 'commander';
-import type { Register } from '../../declaration.ts';
-import { proposeOptions } from '../change-requests/commands.ts';
+import { dryRunOption, messageOption, yesOption } from '../../shared-options.ts';
+import type { Declaration } from '../../declaration.ts';
 
-/** Adds the commands that compare and promote environments, and those for policies. */
-export function addEnvironmentCommands(command: Register, program: Command): void {
-  const dryRun = ['--dry-run', 'only validate, and show what would change'] as const;
-  command(
-    'diff-env <from> <to> [keys...]',
-    'compare two namespaces, such as staging and production',
-    async () => (await import('../entries/diff-env.ts')).diffEnv,
-    [
-      ['--all', 'also show equal entries'],
-      exitCodeOption,
-      ['--bring', 'the same as the command promote'],
-      confirmOption(),
-      messageOption,
-      yesOption,
-      ...proposeOptions(),
+export const policyCommands: readonly Declaration[] = [
+  {
+    usage: 'policy',
+    description: 'manage policies: protection, secret keys, schemas and review',
+    section: 'Environments and policies',
+    commands: [
+      {
+        usage: 'list',
+        description: 'list all policies',
+        isDefault: true,
+        kind: 'read',
+        examples: ['policy list'],
+        load: async () => (await import('./policy.ts')).listPolicies,
+      },
+      {
+        usage: 'get <path>',
+        description: 'show the policy of a path and the settings in force there; "/" is the cluster',
+        kind: 'read',
+        examples: ['policy get shop/prod'],
+        load: async () => (await import('./policy.ts')).getPolicy,
+      },
+      {
+        usage: 'set <path> [field=value...]',
+        description:
+          'change fields of a policy; a value is text, a comma-separated list, JSON or @FILE, and an empty one removes the field',
+        kind: 'write',
+        options: [
+          ['--file <file>', 'replace the whole policy by this JSON or YAML file; "-" reads standard input'],
+          dryRunOption,
+          messageOption,
+          ['-y, --yes', 'save even if the change weakens the policy, or too few users could approve'],
+        ],
+        examples: [
+          'policy set shop/prod protected=true label=production secret=db/url,pin',
+          'policy set shop schemas=@schemas.json --dry-run',
+          'policy set shop/prod --file policy.yaml',
+        ],
+        load: async () => (await import('./policy.ts')).setPolicy,
+      },
+      {
+        usage: 'rm <path>',
+        description: 'delete the policy of a path',
+        kind: 'write',
+        options: [dryRunOption, yesOption],
+        examples: ['policy rm shop/prod --yes'],
+        load: async () => (await import('./policy.ts')).deletePolicy,
+      },
     ],
-  );
-  command(
-    'promote <from> <to> [keys...]',
-    'copy differences to another namespace atomically; deletions, secrets and environment-specific keys only if they are named',
-    async () => (await import('../entries/diff-env.ts')).promote,
-    [dryRun, confirmOption(), messageOption, yesOption, ...proposeOptions()],
-  );
-
-  const policy = program.command('policy').description('manage policies: protection, secret keys, schemas and review');
-  command('list', 'list all policies', async () => (await import('./policy.ts')).listPolicies, [], policy, { isDefault: true });
-  command(
-    'get <path>',
-    'show the policy of a path and the settings in force there; "/" is the cluster',
-    async () => (await import('./policy.ts')).getPolicy,
-    [],
-    policy,
-  );
-  command(
-    'set <path> [field=value...]',
-    'change fields of a policy; a value is text, a comma-separated list, JSON or @FILE, and an empty one removes the field',
-    async () => (await import('./policy.ts')).setPolicy,
-    [
-      ['--file <file>', 'replace the whole policy by this JSON or YAML file; "-" reads standard input'],
-      dryRun,
-      messageOption,
-      ['-y, --yes', 'save even if the change weakens the policy, or too few users could approve'],
-    ],
-    policy,
-  );
-  command('rm <path>', 'delete the policy of a path', async () => (await import('./policy.ts')).deletePolicy, [dryRun, yesOption], policy);
-  command(
-    'check <namespace>',
-    'list stored entries that do not match their schemas, and missing required keys',
-    async () => (await import('./check.ts')).check,
-    [['-r, --recursive', 'also check all namespaces below; "/" is the whole cluster']],
-  );
-}
+  },
+  {
+    usage: 'check <namespace>',
+    description: 'list stored entries that do not match their schemas, and missing required keys',
+    section: 'Environments and policies',
+    kind: 'read',
+    options: [['-r, --recursive', 'also check all namespaces below; "/" is the whole cluster']],
+    examples: ['check shop/prod'],
+    load: async () => (await import('./check.ts')).check,
+  },
+];

@@ -1,91 +1,112 @@
-/** Defines the commands that manage members, groups and routes. */
-import { type Command, Option } from 'commander';
-import { refuseSubcommand } from '../../cli-command.ts';
-import type { Register } from '../../declaration.ts';
 import { yesOption } from '../../shared-options.ts';
+import type { Declaration } from '../../declaration.ts';
 
-export function addShardCommands(command: Register, program: Command): void {
-  const dryRun = ['--dry-run', 'only show what would move'] as const;
-  const groups = program.command('groups').description('list and manage Raft groups');
-  command('list', 'list the Raft groups and their replicas', async () => (await import('../cluster/status.ts')).groups, [], groups, {
-    isDefault: true,
-  });
-  command(
-    'create <group>',
-    'create a Raft group',
-    async () => (await import('./shards.ts')).createGroup,
-    [['--nodes <ids>', 'only on these nodes, separated by commas'], dryRun, yesOption],
-    groups,
-  );
-  command(
-    'rm <group>',
-    'retire a group that nothing routes to',
-    async () => (await import('./shards.ts')).removeGroup,
-    [dryRun, yesOption],
-    groups,
-  );
-  const routes = program.command('routes').description('list and manage the routes from namespaces to groups');
-  command('list', 'list the routes and the moves in progress', async () => (await import('./shards.ts')).routes, [], routes, {
-    isDefault: true,
-  });
-  command(
-    'set <prefix> <group>',
-    'route a prefix to a group; what it covers moves there',
-    async () => (await import('./shards.ts')).putRoute,
-    [dryRun, yesOption],
-    routes,
-  );
-  command('rm <prefix>', 'remove a route', async () => (await import('./shards.ts')).removeRoute, [dryRun, yesOption], routes);
-  const move = program.command('move').description('move partitions between groups');
-  move.hook('preSubcommand', (_, chosen) => {
-    const [word = ''] = move.args;
-    if (word !== chosen.name() && /^[a-z]/i.test(word)) refuseSubcommand(move);
-  });
-  command(
-    'partitions <partitions> <group>',
-    'move partitions (0-255, as in 0-15,32) to a group',
-    async () => (await import('./shards.ts')).move,
-    [dryRun, yesOption],
-    move,
-    { isDefault: true },
-  );
-  command('abort <move>', 'cancel a move', async () => (await import('./shards.ts')).abortMove, [yesOption], move);
-  command('rebalance', 'spread the partitions evenly over the groups', async () => (await import('./shards.ts')).rebalance, [
-    dryRun,
-    yesOption,
-  ]);
-  command(
-    'where [namespace]',
-    'show which group stores a namespace, or which entry a path means',
-    async () => (await import('./shards.ts')).where,
-    [['--path <path>', 'a path of Consul’s protocol: namespace, "/" and key']],
-  );
-}
+const previewOption = ['--dry-run', 'only show what would move'] as const;
 
-export function addMemberCommands(command: Register, program: Command): void {
-  const peer = ['--peer <host:port>', 'address of its peer port, as the other nodes reach it'] as const;
-  const url = ['--url <url>', 'base URL of its public port, as clients reach it'] as const;
-  const members = program.command('members').description('list and manage the nodes of the cluster');
-  command('list', 'list the nodes with their roles and lag', async () => (await import('../cluster/members.ts')).listMembers, [], members, {
-    isDefault: true,
-  });
-  command(
-    'add <id>',
-    'add a node, and show how to start it',
-    async () => (await import('../cluster/members.ts')).addMember,
-    [
-      new Option(...peer).makeOptionMandatory(),
-      new Option(...url).makeOptionMandatory(),
-      ['--replaces <id>', 'take the place of this member once it has caught up'],
+export const shardCommands: readonly Declaration[] = [
+  {
+    usage: 'groups',
+    description: 'list and manage Raft groups',
+    section: 'Sharding',
+    commands: [
+      {
+        usage: 'list',
+        description: 'list the Raft groups and their replicas',
+        isDefault: true,
+        kind: 'read',
+        examples: ['groups list'],
+        load: async () => (await import('../cluster/status.ts')).groups,
+      },
+      {
+        usage: 'create <group>',
+        description: 'create a Raft group',
+        kind: 'write',
+        options: [['--nodes <ids>', 'only on these nodes, separated by commas'], previewOption, yesOption],
+        examples: ['groups create payments'],
+        load: async () => (await import('./shards.ts')).createGroup,
+      },
+      {
+        usage: 'rm <group>',
+        description: 'retire a group that nothing routes to',
+        kind: 'write',
+        options: [previewOption, yesOption],
+        examples: ['groups rm payments'],
+        load: async () => (await import('./shards.ts')).removeGroup,
+      },
     ],
-    members,
-  );
-  command('rm <id>', 'remove a node permanently', async () => (await import('../cluster/members.ts')).removeMember, [yesOption], members);
-  command(
-    'replace <id>',
-    'give a node whose disk is lost a new one, or let another node take its place',
-    async () => (await import('../cluster/members.ts')).replaceMember,
-    [['--by <id>', 'another node; without it the same one, with an empty disk'], peer, url, yesOption],
-    members,
-  );
-}
+  },
+  {
+    usage: 'routes',
+    description: 'list and manage the routes from namespaces to groups',
+    section: 'Sharding',
+    commands: [
+      {
+        usage: 'list',
+        description: 'list the routes and the moves in progress',
+        isDefault: true,
+        kind: 'read',
+        examples: ['routes list'],
+        load: async () => (await import('./shards.ts')).routes,
+      },
+      {
+        usage: 'set <prefix> <group>',
+        description: 'route a prefix to a group; what it covers moves there',
+        kind: 'write',
+        options: [previewOption, yesOption],
+        examples: ['routes set teams/payments payments --dry-run'],
+        load: async () => (await import('./shards.ts')).putRoute,
+      },
+      {
+        usage: 'rm <prefix>',
+        description: 'remove a route',
+        kind: 'write',
+        options: [previewOption, yesOption],
+        examples: ['routes rm teams/payments'],
+        load: async () => (await import('./shards.ts')).removeRoute,
+      },
+    ],
+  },
+  {
+    usage: 'move',
+    description: 'move partitions between groups',
+    section: 'Sharding',
+    isCommandName: (word) => /^[a-z]/i.test(word),
+    commands: [
+      {
+        usage: 'partitions <partitions> <group>',
+        description: 'move partitions (0-255, as in 0-15,32) to a group',
+        isDefault: true,
+        kind: 'write',
+        options: [previewOption, yesOption],
+        examples: ['move partitions 0-15 payments'],
+        load: async () => (await import('./shards.ts')).move,
+      },
+      {
+        usage: 'abort <move>',
+        description: 'cancel a move',
+        kind: 'write',
+        options: [yesOption],
+        examples: ['move abort m7'],
+        load: async () => (await import('./shards.ts')).abortMove,
+      },
+    ],
+  },
+  {
+    usage: 'rebalance',
+    description: 'spread the partitions evenly over the groups',
+    section: 'Sharding',
+    kind: 'write',
+    options: [previewOption, yesOption],
+    examples: ['rebalance --dry-run'],
+    load: async () => (await import('./shards.ts')).rebalance,
+  },
+  {
+    usage: 'where [namespace]',
+    description: 'show which group stores a namespace, or which entry a path means',
+    section: 'Sharding',
+    kind: 'read',
+    options: [['--path <path>', 'a path of Consul’s protocol: namespace, "/" and key']],
+    examples: ['where --path shop/prod/db/pool', 'where shop/prod'],
+    load: async () => (await import('./shards.ts')).where,
+  },
+];

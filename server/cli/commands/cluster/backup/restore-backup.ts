@@ -2,7 +2,6 @@ import { COMMAND } from '../../../../config/command-name.ts';
 import { resolve } from 'node:path';
 import { loadNodeSettings } from '../../../../config/load-node-settings.ts';
 import { UsageError } from '../../../exit.ts';
-import { examplesText } from '../../../help/add-help.ts';
 import { printable } from '../../../text-table.ts';
 import { Progress } from '../../../progress.ts';
 import type { RestoredAccess } from '../../../../main/offline/restored-access.ts';
@@ -80,7 +79,7 @@ export async function misplacedFlags(): Promise<undefined> {
   throw new UsageError(`settings come after the file: ${COMMAND} restore-backup FILE --data DIR …`);
 }
 
-/** Returns the text of `confman restore-backup --help`. */
+/** Returns the text of `confman restore-backup --help` before its examples. */
 export function describeRestoreBackup(): string {
   return [
     `Usage: ${COMMAND} restore-backup FILE --data DIR [settings of the node]`,
@@ -90,7 +89,5 @@ export function describeRestoreBackup(): string {
     '(--config FILE, --id, --listen, --peer-listen, --advertise-url, --advertise-peer): the node is known by them.',
     'A backup of an encrypted cluster needs --encryption-key-file, with all keys that verify-backup names.',
     `For an external log, continue with: ${COMMAND} log create --log URL --from DIR`,
-    examplesText('restore-backup'),
-    '',
   ].join('\n');
 }

@@ -1,0 +1,180 @@
+import { Option } from 'commander';
+import { ENTRY_TYPES } from '../../../../lib/contract/model.ts';
+import { confirmOption, dryRunOption, exitCodeOption, limitOption, messageOption, revealOption, yesOption } from '../../shared-options.ts';
+import { proposeOptions } from '../change-requests/commands.ts';
+import type { Declaration } from '../../declaration.ts';
+
+const typeOption = new Option('--type <type>', 'type of the value; without it an entry keeps its type').choices(ENTRY_TYPES);
+const ifMatchOption = ['--if-match <version>', 'only if the entry is at this version'] as const;
+
+export const entryCommands: readonly Declaration[] = [
+  {
+    usage: 'get <namespace> <key>',
+    description: 'print a value exactly as it is stored',
+    section: 'Entries',
+    kind: 'read',
+    options: [
+      ['--revision <n>', 'an old revision'],
+      new Option('--description', 'print the description instead of the value').conflicts('revision'),
+    ],
+    examples: ['get shop/prod db/pool', 'get shop/prod db/pool --min-version 4:464'],
+    load: async () => (await import('./get.ts')).get,
+  },
+  {
+    usage: 'put <namespace> <key> [value]',
+    description: 'store a value; "-" reads it from standard input; an equal value makes no revision',
+    section: 'Entries',
+    kind: 'write',
+    options: [
+      ['--file <file>', 'read the value from a file'],
+      typeOption,
+      ['--description <text>', 'what the key is for; without a value only this is changed, and no client restarts'],
+      messageOption,
+      ifMatchOption,
+      ['--create', 'only if there is no such entry'],
+      ['--dry-run', 'only validate'],
+      ...proposeOptions,
+    ],
+    examples: [
+      "put shop/prod db/pool 30 --type number -m 'More load'",
+      'put shop/prod limits.json --file limits.json --type json',
+      "put shop/prod db/pool --description 'Connections per instance'",
+      'put shop/prod db/pool 40 --propose',
+      'put shop/prod db/pool 40 --rollout',
+    ],
+    load: async () => (await import('./put.ts')).put,
+  },
+  {
+    usage: 'rm <namespace> [keys...]',
+    description: 'delete entries atomically, or with --recursive a namespace with all of them',
+    section: 'Entries',
+    kind: 'write',
+    options: [
+      messageOption,
+      ifMatchOption,
+      ['--recursive', 'delete the namespace and its entries'],
+      confirmOption,
+      yesOption,
+      ...proposeOptions,
+    ],
+    examples: ['rm shop/prod db/pool', 'rm shop/prod --recursive --confirm shop/prod'],
+    load: async () => (await import('./rm.ts')).rm,
+  },
+  {
+    usage: 'ls [namespace]',
+    description: 'list namespaces, or the entries of one',
+    section: 'Entries',
+    kind: 'read',
+    options: [['--prefix <text>', 'only names that start with this'], ['--values', 'with the values'], limitOption],
+    examples: ['ls shop/prod --values'],
+    load: async () => (await import('./ls.ts')).ls,
+  },
+  {
+    usage: 'edit <namespace> <key>',
+    description: 'change a value in $EDITOR; fails, and keeps your text, if the entry changed meanwhile',
+    section: 'Entries',
+    documentedAfter: 'put',
+    kind: 'read',
+    options: [typeOption, messageOption, ...proposeOptions],
+    examples: ['edit shop/prod db/pool'],
+    load: async () => (await import('./edit.ts')).edit,
+  },
+  {
+    usage: 'history <namespace> <key>',
+    description: 'list the revisions of an entry, newest first',
+    section: 'History and rollback',
+    kind: 'read',
+    options: [limitOption, revealOption],
+    examples: ['history shop/prod db/pool'],
+    load: async () => (await import('./history.ts')).history,
+  },
+  {
+    usage: 'diff <namespace> <key> [from] [to]',
+    description: 'compare two revisions of an entry; by default the last two',
+    section: 'History and rollback',
+    kind: 'text',
+    options: [['--file <file>', 'compare with a file instead'], revealOption],
+    examples: ['diff shop/prod db/pool 1 2'],
+    load: async () => (await import('./diff.ts')).diff,
+  },
+  {
+    usage: 'restore <namespace> <key> <revision>',
+    description: 'roll back an entry: write an old value as a new revision',
+    section: 'History and rollback',
+    kind: 'write',
+    options: [messageOption, ifMatchOption, ...proposeOptions],
+    examples: ["restore shop/prod db/pool 1 -m 'Roll back'"],
+    load: async () => (await import('./history.ts')).restore,
+  },
+  {
+    usage: 'deleted <namespace>',
+    description: 'list deleted keys with the revision that deleted them; restore the one before',
+    section: 'History and rollback',
+    kind: 'read',
+    options: [['--prefix <text>', 'only keys that start with this'], limitOption],
+    examples: ['deleted shop/prod'],
+    load: async () => (await import('./deleted.ts')).deleted,
+  },
+  {
+    usage: 'watch [namespace]',
+    description: 'print changes as they happen',
+    section: 'Entries',
+    documentedAfter: 'search',
+    kind: 'watch',
+    options: [
+      ['--subtree', 'the namespaces below it, too'],
+      ['--prefix <text>', 'only keys that start with this'],
+      ['--since <version>', 'continue after this version'],
+      ['--values', 'with the values'],
+    ],
+    examples: ['watch shop --subtree --values'],
+    load: async () => (await import('./watch.ts')).watch,
+  },
+];
+
+export const searchCommands: readonly Declaration[] = [
+  {
+    usage: 'search <text>',
+    description: 'find entries by key or value',
+    section: 'Entries',
+    kind: 'read',
+    options: [
+      ['--in <where>', 'key, value, or key,value'],
+      ['--prefix <text>', 'only keys that start with this'],
+      limitOption,
+      revealOption,
+    ],
+    examples: ['search db.internal --in value'],
+    load: async () => (await import('./search.ts')).search,
+  },
+];
+
+export const environmentCommands: readonly Declaration[] = [
+  {
+    usage: 'diff-env <from> <to> [keys...]',
+    description: 'compare two namespaces, such as staging and production',
+    section: 'Environments and policies',
+    kind: 'read',
+    options: [
+      ['--all', 'also show equal entries'],
+      exitCodeOption,
+      ['--bring', 'the same as the command promote'],
+      confirmOption,
+      messageOption,
+      yesOption,
+      ...proposeOptions,
+    ],
+    examples: ['diff-env shop/staging shop/prod'],
+    load: async () => (await import('./diff-env.ts')).diffEnv,
+  },
+  {
+    usage: 'promote <from> <to> [keys...]',
+    description:
+      'copy differences to another namespace atomically; deletions, secrets and environment-specific keys only if they are named',
+    section: 'Environments and policies',
+    kind: 'read',
+    options: [dryRunOption, confirmOption, messageOption, yesOption, ...proposeOptions],
+    examples: ['promote shop/staging shop/prod db/pool --yes', 'promote shop/staging shop/prod --dry-run'],
+    load: async () => (await import('./diff-env.ts')).promote,
+  },
+];

@@ -1,0 +1,55 @@
+import type { Declaration } from '../../declaration.ts';
+
+export const localToolCommands: readonly Declaration[] = [
+  {
+    usage: 'token',
+    description: 'manage the version token that is saved between commands',
+    section: 'Local tools',
+    commands: [
+      {
+        usage: 'show',
+        description: 'print the saved version token, to pass it to another process',
+        kind: 'token',
+        examples: ['token show'],
+        load: async () => (await import('./token.ts')).showToken,
+      },
+      {
+        usage: 'set <version>',
+        description: 'make later commands require this version as well',
+        kind: 'token',
+        examples: ['token set 0a0b0c0d.00000001/4:464'],
+        load: async () => (await import('./token.ts')).setToken,
+      },
+      {
+        usage: 'clear',
+        description: 'delete the saved version token',
+        kind: 'token',
+        examples: ['token clear'],
+        load: async () => (await import('./token.ts')).clearToken,
+      },
+    ],
+  },
+  {
+    usage: 'config',
+    description: 'check settings',
+    section: 'Local tools',
+    commands: [
+      {
+        usage: 'check',
+        description: 'print the settings of a node (or, with --client, of commands) and where each comes from',
+        kind: 'settings',
+        options: [['--client', 'the settings of commands instead']],
+        examples: ['config check --client', 'config check --config node.yaml'],
+        load: async () => (await import('./config-check.ts')).misplacedFlags,
+      },
+    ],
+  },
+  {
+    usage: 'completion <shell>',
+    description: 'print a completion script for bash, zsh or fish',
+    section: 'Local tools',
+    kind: 'local',
+    examples: ['completion bash'],
+    load: async (program) => (await import('./completion.ts')).completion(program),
+  },
+];

@@ -1,0 +1,29 @@
+/** Flattens declarations to the list of commands that the help and the reference show. */
+import { SECTIONS } from './sections.ts';
+import type { CommandDeclaration, Declaration, Documented } from '../declaration.ts';
+import type { Section } from './sections.ts';
+
+export interface CommandInfo extends Pick<CommandDeclaration, 'kind' | 'examples'> {
+  /** Name with that of the parent command, such as `keys create`. */
+  readonly name: string;
+  readonly section: Section;
+}
+
+export function listCommands(declarations: readonly Declaration[]): readonly CommandInfo[] {
+  const all = inDocumentedOrder(declarations).flatMap((top): readonly CommandInfo[] =>
+    'commands' in top
+      ? inDocumentedOrder(top.commands).map((command) => ({ ...command, name: `${nameOf(top)} ${nameOf(command)}`, section: top.section }))
+      : [{ ...top, name: nameOf(top) }],
+  );
+  return SECTIONS.flatMap((section) => all.filter((command) => command.section === section));
+}
+
+function inDocumentedOrder<T extends Documented>(siblings: readonly T[], after?: string): readonly T[] {
+  return siblings
+    .filter(({ documentedAfter }) => documentedAfter === after)
+    .flatMap((sibling) => [sibling, ...inDocumentedOrder(siblings, nameOf(sibling))]);
+}
+
+function nameOf({ usage }: Documented): string {
+  return usage.split(' ')[0] ?? '';
+}

@@ -1,0 +1,128 @@
+/** Composes the program from the declarations of all features. */
+import { Option } from 'commander';
+import { clientTable } from '../config/client-table.ts';
+import { COMMAND } from '../config/command-name.ts';
+import { CliCommand, refuseSubcommand } from './cli-command.ts';
+import { applicationCommands } from './commands/applications/commands.ts';
+import { auditCommands } from './commands/audit/commands.ts';
+import { changeRequestCommands } from './commands/change-requests/commands.ts';
+import { backupCommands, clusterCommands, externalLogCommands } from './commands/cluster/commands.ts';
+import { encryptionCommands } from './commands/encryption/commands.ts';
+import { entryCommands, environmentCommands, searchCommands } from './commands/entries/commands.ts';
+import { identityCommands } from './commands/identity/commands.ts';
+import { importExportCommands } from './commands/import-export/commands.ts';
+import { localToolCommands } from './commands/local-tools/commands.ts';
+import { policyCommands } from './commands/policies/commands.ts';
+import { rolloutCommands } from './commands/rollouts/commands.ts';
+import { shardCommands } from './commands/shards/commands.ts';
+import { webhookCommands } from './commands/webhooks/commands.ts';
+import { UsageError } from './exit.ts';
+import { addHelp } from './help/add-help.ts';
+import { listCommands } from './help/list-commands.ts';
+import { unhideValue } from './hidden-values.ts';
+import { commaSeparated, optionText } from './shared-options.ts';
+import type { Command } from 'commander';
+import type { Flags } from './connect.ts';
+import type { CommandDeclaration, Declaration, GroupDeclaration, Run } from './declaration.ts';
+import type { CommandInfo } from './help/list-commands.ts';
+import type { Io } from './io.ts';
+
+/** In the order of the completion scripts, and of each section of the help. */
+const DECLARATIONS: readonly Declaration[] = [
+  ...entryCommands,
+  ...auditCommands,
+  ...searchCommands,
+  ...environmentCommands,
+  ...policyCommands,
+  ...changeRequestCommands,
+  ...rolloutCommands,
+  ...importExportCommands,
+  ...applicationCommands,
+  ...webhookCommands,
+  ...clusterCommands,
+  ...shardCommands,
+  ...backupCommands,
+  ...encryptionCommands,
+  ...externalLogCommands,
+  ...identityCommands,
+  ...localToolCommands,
+];
+
+export const COMMANDS: readonly CommandInfo[] = listCommands(DECLARATIONS);
+
+export function createProgram(io: Io, outcome: { exitCode: number }): Command {
+  const program = new CliCommand(COMMAND).description('Distributed configuration with version tokens that every node honours.');
+  program.exitOverride().configureOutput({
+    writeOut: (text) => void io.stdout.write(text),
+    writeErr: (text) => void io.stderr.write(text),
+  });
+  addGlobalOptions(program);
+
+  const addCommand = (parent: Command, { usage, description, isDefault = false, options = [], load }: CommandDeclaration): void => {
+    const created = parent.command(usage, { isDefault }).description(description);
+    for (const option of options) {
+      if (option instanceof Option) created.addOption(option);
+      else created.option(...option);
+    }
+    created.action(async () => {
+      const args = created.args.map(unhideValue);
+      if (args.length > created.registeredArguments.length && created.registeredArguments.at(-1)?.variadic !== true)
+        throw new UsageError('too many arguments');
+      const run = await load(program);
+      outcome.exitCode =
+        (await run(
+          {
+            io,
+            flags: flagsOf(program),
+            options: shown(created.opts()),
+            explicit: (option) => created.getOptionValueSource(option) === 'cli',
+          },
+          args,
+        )) ?? 0;
+    });
+  };
+
+  for (const declaration of DECLARATIONS) {
+    if ('commands' in declaration) {
+      const group = addGroup(program, declaration);
+      for (const command of declaration.commands) addCommand(group, command);
+    } else addCommand(program, declaration);
+  }
+  addHelp(program, COMMANDS, io, () => flagsOf(program));
+  return program;
+}
+
+function addGroup(program: Command, { usage, description, isCommandName }: GroupDeclaration): Command {
+  const group = program.command(usage).description(description);
+  return group.hook('preSubcommand', (_, chosen) => {
+    const [word = ''] = group.args;
+    if (word !== chosen.name() && isCommandName?.(word) === true) refuseSubcommand(group);
+  });
+}
+
+function addGlobalOptions(program: Command): void {
+  // `--version` is handled before the command line is parsed. It is declared here for the help text.
+  program.option('--version', 'print the version');
+  program.option('--config <file>', 'settings as YAML or JSON; flags and CONFMAN_ variables take precedence');
+  for (const [name, setting] of Object.entries(clientTable)) {
+    const short = name === 'output' ? '-o, ' : '';
+    const [flags, text] = [`${short}--${name} <${setting.placeholder.toLowerCase()}>`, optionText(setting.doc)];
+    program.addOption(setting.shape === 'list' ? commaSeparated(flags, text) : new Option(flags, text));
+    if (setting.secret) program.addOption(new Option(`--${name}-file <file>`, `read --${name} from a file`));
+  }
+}
+
+function shown(options: Run['options']): Run['options'] {
+  const unhide = (given: Run['options'][string]): Run['options'][string] =>
+    typeof given === 'string' ? unhideValue(given) : typeof given === 'object' ? given.map(unhideValue) : given;
+  return Object.fromEntries(Object.entries(options).map(([name, given]) => [name, unhide(given)]));
+}
+
+function flagsOf(program: Command): Flags {
+  const flags: Record<string, string> = {};
+  for (const option of program.options) {
+    const given: unknown = program.getOptionValue(option.attributeName());
+    if (typeof given === 'string') flags[option.name()] = unhideValue(given);
+  }
+  return flags;
+}
