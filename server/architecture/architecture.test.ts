@@ -3,6 +3,8 @@ import { describe, expect, test } from 'vitest';
 import entryPoints from '../../scripts/entry-points.json' with { type: 'json' };
 
 import { CODE_RULES } from './code-rules.ts';
+import { FEATURE_RULES } from './feature-rules.ts';
+import { featureOf, RUNTIMES } from './features.ts';
 import { IMPORT_RULES } from './import-rules.ts';
 import { report } from './rule.ts';
 import { codeFilesByGit, isCode, readTree } from './source-tree.ts';
@@ -21,13 +23,17 @@ describe('what was looked at', () => {
     expect(seen).toEqual(codeFilesByGit()?.toSorted() ?? seen);
   });
 
+  test.each(RUNTIMES)('includes features in $root', (runtime) => {
+    expect([...subject.graph.files.keys()].some((path) => featureOf(runtime, path) !== null)).toBe(true);
+  });
+
   test('includes the entry points, all of them', () => {
     expect(Object.values(entryPoints).filter((path) => !subject.graph.files.has(path))).toEqual([]);
   });
 });
 
 describe('the tree', () => {
-  test.each([...IMPORT_RULES, ...CODE_RULES, ...TEXT_RULES])('keeps the rule $name', (rule) => {
+  test.each([...IMPORT_RULES, ...FEATURE_RULES, ...CODE_RULES, ...TEXT_RULES])('keeps the rule $name', (rule) => {
     expect(report(rule, subject)).toEqual([]);
   });
 

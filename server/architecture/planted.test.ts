@@ -1,11 +1,13 @@
 import { describe, expect, test } from 'vitest';
 
 import { CODE_RULES } from './code-rules.ts';
+import { FEATURE_RULES } from './feature-rules.ts';
 import { IMPORT_RULES } from './import-rules.ts';
+import { report } from './rule.ts';
 import { subjectOf } from './subject.ts';
 import { TEXT_RULES } from './text-rules.ts';
 
-const RULES = [...IMPORT_RULES, ...CODE_RULES, ...TEXT_RULES];
+const RULES = [...IMPORT_RULES, ...FEATURE_RULES, ...CODE_RULES, ...TEXT_RULES];
 
 /** Checks a made-up tree against a rule. Returns the violations as `path:line`. */
 function breaches(name: string, files: Readonly<Record<string, string>>): string[] {
@@ -17,6 +19,38 @@ function breaches(name: string, files: Readonly<Record<string, string>>): string
 
 const X = 'export const x = 1;\n';
 const LOG = { 'server/log/log.ts': X };
+
+/** Makes a tree from chains of files, in which each file imports the next. `form` is the import, with `%` for the path. */
+function importing(form: string, ...chains: readonly (readonly string[])[]): Record<string, string> {
+  const files: Record<string, string> = {};
+  for (const chain of chains) {
+    for (const [at, path] of chain.entries()) {
+      const next = chain[at + 1];
+      files[path] = (files[path] ?? '') + (next === undefined ? '' : `${form.replace('%', `'@/${next}'`)};\n`);
+    }
+  }
+  return files;
+}
+
+const STATIC = 'import %';
+const FORMS = [STATIC, 'import type { X } from %', 'await import(%)'];
+const FEATURE_ROOTS = ['server/features', 'components', 'server/cli/commands'];
+
+/** Chains of imports whose first step leads to a higher layer. */
+const UPWARDS: readonly (readonly [string, ...string[]])[] = [
+  ['server/services/write/a.ts', 'server/features/policies/a.ts'],
+  ['server/jobs/a.ts', 'server/features/webhooks/job.ts'],
+  ['server/http/a.ts', 'server/features/identity/a.ts'],
+  ['server/services/a.ts', 'server/features/write-checks.ts', 'server/features/schemas/a.ts'],
+  ['server/jobs/a.ts', 'server/main/api.ts', 'server/features/schemas/a.ts'],
+  ['server/features/entries/a.ts', 'server/features/write-checks.ts', 'server/features/schemas/a.ts'],
+  ['components/ui/a.ts', 'components/entries/table/a.ts'],
+  ['components/shell/a.ts', 'components/palette.tsx', 'components/entries/a.ts'],
+  ['components/lab/a.ts', 'app/a.ts', 'components/entries/a.ts'],
+  ['lib/changes/a.ts', 'components/entries/a.ts'],
+  ['server/cli/print.ts', 'server/cli/commands/audit/a.ts'],
+  ['server/cli/help/a.ts', 'server/cli/program.ts', 'server/cli/commands/audit/a.ts'],
+];
 
 /** Violations by rule. Each has the place that the rule must report, and the files of a made-up tree. */
 const PLANTED: Record<string, readonly (readonly [where: string, files: Record<string, string>])[]> = {
@@ -74,6 +108,14 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ],
   ],
   'no-barrels-in-the-server': [['server/log/index.ts:0', { 'server/log/index.ts': X }]],
+  'features-form-no-cycle': FEATURE_ROOTS.flatMap((root) =>
+    FORMS.map((form) => [
+      `${root}/audit/a.ts:1`,
+      importing(form, [`${root}/audit/a.ts`, `${root}/lab/a.ts`], [`${root}/lab/deep/b.ts`, `${root}/audit/b.ts`]),
+    ]),
+  ),
+  'features-are-not-imported-from-below': UPWARDS.flatMap((chain) => FORMS.map((form) => [`${chain[0]}:1`, importing(form, chain)])),
+  'features-have-common-names': FEATURE_ROOTS.map((root) => [`${root}/hooks:0`, { [`${root}/hooks/a.ts`]: X }]),
   'deterministic-modules': [
     ['server/raft/a.ts:1', { 'server/raft/a.ts': 'export const now = () => Date.now();\n' }],
     ['server/raft/a.ts:1', { 'server/raft/a.ts': 'export const lot = () => Math.random();\n' }],
@@ -140,6 +182,21 @@ const INNOCENT: Record<string, Record<string, string>> = {
     'server/engine/types.ts': "import type { X } from '../state/types.ts';\n",
     'server/main/node.ts': "import { x } from '../replica/r.ts';\n",
   },
+  'features-form-no-cycle': importing(
+    STATIC,
+    ['components/audit/a.ts', 'components/lab/a.ts', 'components/entries/a.ts', 'components/entries/b.ts', 'components/entries/a.ts'],
+    ['components/audit/a.ts', 'components/entries/a.ts'],
+    ['components/lab/a.test.ts', 'components/lab/testing/a.ts', 'components/audit/a.ts'],
+    ['server/features/lab/a.ts', 'server/features/audit/a.ts'],
+  ),
+  'features-are-not-imported-from-below': importing(
+    STATIC,
+    ['server/main/api.ts', 'server/features/write-checks.ts', 'server/features/schemas/a.ts', 'server/services/a.ts'],
+    ['app/page.tsx', 'components/palette.tsx', 'components/entries/a.ts', 'components/shell/a.ts', 'components/ui/a.ts'],
+    ['server/cli/run-cli.ts', 'server/cli/program.ts', 'server/cli/commands/cluster/a.ts', 'server/main/api.ts'],
+    ['server/http/a.test.ts', 'server/http/testing/a.ts', 'server/features/write-checks.ts'],
+  ),
+  'features-have-common-names': { 'components/ui/a.ts': X, 'components/lab/hooks/a.ts': X, 'server/features/write-checks.ts': X },
   'deterministic-modules': {
     'server/raft/a.ts':
       'export class A {\n  process(message: { Date: number }) {\n    return message.Date;\n  }\n}\n// Date.now() would be wrong\n',
@@ -167,6 +224,20 @@ describe('a planted breach', () => {
   const cases = Object.entries(PLANTED).flatMap(([name, plants]) => plants.map(([where, files]) => ({ name, where, files })));
   test.each(cases)('of $name is found at $where', ({ name, where, files }) => {
     expect(breaches(name, files)).toContain(where);
+  });
+
+  test('of a cycle is reported once, with its features and all importing files', () => {
+    const files = importing(
+      STATIC,
+      ['components/audit/a.ts', 'components/lab/a.ts', 'components/shards/a.ts', 'components/audit/b.ts'],
+      ['components/lab/b.ts', 'components/shards/a.ts'],
+    );
+    expect(FEATURE_RULES.flatMap((rule) => report(rule, subjectOf(new Map(Object.entries(files)))))).toEqual([
+      expect.stringContaining(
+        'audit -> lab -> shards -> audit: lab is imported by components/audit/a.ts:1; ' +
+          'shards is imported by components/lab/a.ts:1, components/lab/b.ts:1; audit is imported by components/shards/a.ts:1.',
+      ),
+    ]);
   });
 
   test('exists for every rule', () => {

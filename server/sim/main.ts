@@ -10,7 +10,7 @@ npm run sim -- --seeds N [--from 1]          many seeds; stops at the first alar
   --state sqlite|reference                   the state machine of all seeds, instead of a drawn one
   --groups 2                                 so many groups besides the main one, instead of none
   --moves                                    data moves between the groups, of which there are two more unless told otherwise
-  --external-log honest|losses|wrong-states    clusters whose log is kept by a store that lies; it may lose entries, or nodes may apply them wrongly
+  --external-log honest|losses|wrong-states  clusters whose log is kept by a store that lies; it may lose entries, or nodes may apply them wrongly
   --members                                  disks are lost and replaced, members removed and added again
   --without pause,split                      leaves kinds of faults out (${FAULT_KINDS.join(', ')})`;
 
