@@ -1,7 +1,7 @@
 /** Reports on a node's replica of a shared log: its row in the status, reasons for concern, and metrics. */
 import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { type LoopFacts, loopSamples, metricsLines, peerSamples, type Sample } from '../node/metrics-lines.ts';
+import { type LoopFacts, loopSamples, metricsLines, peerSamples, type MetricSample } from '../node/metrics.ts';
 import type { ReplicaView } from '../node/node-services.ts';
 import type { AsideNote } from '../node/snapshots/state-storage.ts';
 import { type ReplicaReport, replicaRole } from '../node/status.ts';
@@ -145,11 +145,11 @@ function logSamples(
   view: ReplicaView,
   replica: LogReplica,
   { checkpoints, snapshots, isWritable, isDuplicate }: LogFacts & Alarms,
-): readonly Sample[] {
+): readonly MetricSample[] {
   const labels = { group: view.group };
   const { counters } = replica;
-  const gauge = (name: string, help: string, value: number): Sample => ({ name, type: 'gauge', help, labels, value });
-  const counter = (name: string, help: string, value: number): Sample => ({ name, type: 'counter', help, labels, value });
+  const gauge = (name: string, help: string, value: number): MetricSample => ({ name, type: 'gauge', help, labels, value });
+  const counter = (name: string, help: string, value: number): MetricSample => ({ name, type: 'counter', help, labels, value });
   return [
     gauge('confman_shared_log_writes', 'Whether this node writes to the log now.', view.role === 'leader' ? 1 : 0),
     gauge('confman_shared_log_writable', 'Whether the store responds to this node and accepts its writes.', isWritable ? 1 : 0),

@@ -15,7 +15,7 @@ import { IdentityManager, type NodeIdentity } from './loop/identity.ts';
 import { Lab } from '../node/lab.ts';
 import { Lateness } from '../node/lateness.ts';
 import { ProgramTooOldError, spokenLevels, tooOld } from '../node/levels.ts';
-import { metricsText } from './cluster/metrics-text.ts';
+import { raftMetrics } from './cluster/metrics.ts';
 import { healthChecks, type NodeFacts, nodeReasons } from '../node/node-health.ts';
 import type { ConsensusNodeOptions } from './node-options.ts';
 import type { NodeServices } from '../node/node-services.ts';
@@ -282,7 +282,7 @@ export class ConsensusNode implements NodeServices {
 
   metrics(): string {
     if (this.host === null) return '';
-    return metricsText(this.host, this.#transport, {
+    return raftMetrics(this.host, this.#transport, {
       loopLatenessMs: this.#lateness.quantiles(),
       clockIgnored: this.#clock.ignored,
       comparisons: this.#serving?.comparisons ?? null,

@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
 import type { Backups } from '../snapshots/backups.ts';
-import { metricsLines, statusSamples } from '../metrics-lines.ts';
+import { metricsLines, statusSamples } from '../metrics.ts';
 import type { Logger, Runtime } from '../runtime.ts';
 import { SharedStatus, GROUPS_MAX } from './shared-status.ts';
 import type { NodeServices } from '../node-services.ts';

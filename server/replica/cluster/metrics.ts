@@ -1,13 +1,13 @@
 import type { ReplicaHost } from '../loop/host.ts';
 import type { PeerTransport } from '../../peers/types.ts';
-import { type LoopFacts, loopSamples, metricsLines, peerSamples, type Sample } from '../../node/metrics-lines.ts';
+import { type LoopFacts, loopSamples, metricsLines, peerSamples, type MetricSample } from '../../node/metrics.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 
 /**
  * Metrics of the consensus thread as Prometheus text. Names follow those of etcd if it has the same metric. Labels contain no keys or
  * namespaces.
  */
-export function metricsText(host: ReplicaHost, transport: PeerTransport, loop: LoopFacts): string {
+export function raftMetrics(host: ReplicaHost, transport: PeerTransport, loop: LoopFacts): string {
   return metricsLines([
     ...host.groups().flatMap((group) => groupSamples(host, group)),
     ...hostSamples(host, transport),
@@ -15,11 +15,11 @@ export function metricsText(host: ReplicaHost, transport: PeerTransport, loop: L
   ]);
 }
 
-function groupSamples(host: ReplicaHost, group: string): readonly Sample[] {
+function groupSamples(host: ReplicaHost, group: string): readonly MetricSample[] {
   const view = host.view(group);
   const replica = host.replica(group);
   const labels = { group };
-  const samples: Sample[] = [
+  const samples: MetricSample[] = [
     {
       name: 'confman_raft_has_leader',
       type: 'gauge',
@@ -115,9 +115,9 @@ function groupSamples(host: ReplicaHost, group: string): readonly Sample[] {
   return samples;
 }
 
-function hostSamples(host: ReplicaHost, transport: PeerTransport): readonly Sample[] {
+function hostSamples(host: ReplicaHost, transport: PeerTransport): readonly MetricSample[] {
   const counters = host.counters();
-  const samples: Sample[] = [
+  const samples: MetricSample[] = [
     { name: 'confman_log_appends_total', type: 'counter', help: 'Appends to the log; each is one fdatasync.', value: counters.appends },
     { name: 'confman_log_entries_total', type: 'counter', help: 'Entries written to the log.', value: counters.loggedEntries },
     {

@@ -2,7 +2,7 @@
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { PeerTransport } from '../peers/types.ts';
 
-export interface Sample {
+export interface MetricSample {
   readonly name: string;
   readonly type: 'counter' | 'gauge';
   readonly help: string;
@@ -21,7 +21,7 @@ export interface LoopFacts {
   } | null;
 }
 
-export function loopSamples(groups: readonly string[], { loopLatenessMs, clockIgnored, comparisons }: LoopFacts): readonly Sample[] {
+export function loopSamples(groups: readonly string[], { loopLatenessMs, clockIgnored, comparisons }: LoopFacts): readonly MetricSample[] {
   const lateness = {
     name: 'confman_loop_lateness_ms',
     type: 'gauge',
@@ -35,14 +35,14 @@ export function loopSamples(groups: readonly string[], { loopLatenessMs, clockIg
   ];
 }
 
-function comparisonSamples(groups: readonly string[], comparisons: NonNullable<LoopFacts['comparisons']>): readonly Sample[] {
-  const total: Sample = {
+function comparisonSamples(groups: readonly string[], comparisons: NonNullable<LoopFacts['comparisons']>): readonly MetricSample[] {
+  const total: MetricSample = {
     name: 'confman_state_comparisons_total',
     type: 'counter',
     help: 'Comparisons of the states of all replicas that this node has led to a verdict.',
     value: comparisons.completed,
   };
-  const ofGroups = groups.flatMap((group): readonly Sample[] => {
+  const ofGroups = groups.flatMap((group): readonly MetricSample[] => {
     const verdict = comparisons.verdict(group);
     if (verdict === null) return [];
     const labels = { group };
@@ -62,7 +62,7 @@ function comparisonSamples(groups: readonly string[], comparisons: NonNullable<L
 }
 
 /** The cluster's status as this node sees it, its disk, and its last backup (wall time; 0 if there was none). */
-export function statusSamples({ cluster, nodes, node: self }: ClusterStatus, backupMs: number): readonly Sample[] {
+export function statusSamples({ cluster, nodes, node: self }: ClusterStatus, backupMs: number): readonly MetricSample[] {
   const verdicts = { name: 'confman_cluster_verdict', type: 'gauge', help: '1 for the current verdict of the cluster status.' } as const;
   const reasons = { name: 'confman_cluster_reason', type: 'gauge', help: '1 for each reason in the cluster status.', value: 1 } as const;
   const disk = { name: 'confman_disk_free_bytes', type: 'gauge', help: 'Free space on the disk of the data directory.' } as const;
@@ -87,9 +87,9 @@ export function statusSamples({ cluster, nodes, node: self }: ClusterStatus, bac
   ];
 }
 
-export function peerSamples(transport: Pick<PeerTransport, 'stats' | 'states'>): readonly Sample[] {
+export function peerSamples(transport: Pick<PeerTransport, 'stats' | 'states'>): readonly MetricSample[] {
   const peers = transport.stats();
-  const samples: Sample[] = [
+  const samples: MetricSample[] = [
     { name: 'confman_peer_messages_sent_total', type: 'counter', help: 'Raft messages sent.', value: peers.raftMessagesOut },
     { name: 'confman_peer_messages_received_total', type: 'counter', help: 'Raft messages received.', value: peers.raftMessagesIn },
     {
@@ -131,12 +131,12 @@ export function peerSamples(transport: Pick<PeerTransport, 'stats' | 'states'>):
   return samples;
 }
 
-export function metricsLines(samples: readonly Sample[]): string {
-  const byName = new Map<string, Sample[]>();
+export function metricsLines(samples: readonly MetricSample[]): string {
+  const byName = new Map<string, MetricSample[]>();
   for (const sample of samples) byName.set(sample.name, [...(byName.get(sample.name) ?? []), sample]);
   const lines: string[] = [];
   for (const [name, rows] of byName) {
-    const first = rows[0] as Sample;
+    const first = rows[0] as MetricSample;
     lines.push(`# HELP ${name} ${first.help}`, `# TYPE ${name} ${first.type}`);
     for (const { labels, value } of rows) {
       const text = Object.entries(labels ?? {})
