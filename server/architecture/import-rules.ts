@@ -66,7 +66,7 @@ function* secondCompositionRoots({ graph }: Subject): Iterable<Violation> {
   for (const file of graph.files.values()) {
     if (isTest(file.path) || COMPOSERS.some((prefix) => file.path.startsWith(prefix))) continue;
     const edges = graph.edgesFrom.get(file.path) ?? [];
-    const service = edges.find((edge) => edge.to?.startsWith('server/services/') === true);
+    const service = edges.find((edge) => /^server\/(?:services|features|jobs)\//.test(edge.to ?? ''));
     if (service !== undefined && edges.some((edge) => /^server\/(?:replica|node)\//.test(edge.to ?? ''))) {
       yield violation(service, 'imports both the engine behind the port and the services in front of it.');
     }

@@ -98,6 +98,7 @@ const PLANTED: Record<string, readonly (readonly [where: string, files: Record<s
     ['app/client.tsx:1', { 'app/client.tsx': "'use client';\nimport { x } from './x.ts';\n", 'app/x.ts': "import 'node:fs';\n" }],
   ],
   'one-composition-root': [
+    ['bin/a.ts:1', importing(STATIC, ['bin/a.ts', 'server/features/jobs.ts'], ['bin/a.ts', 'server/replica/r.ts'])],
     [
       'bin/start.ts:1',
       {
