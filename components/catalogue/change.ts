@@ -29,7 +29,6 @@ export const changeText = {
   needsApproval: (namespaces: readonly string[]) =>
     `Changes to ${namespaces.join(', ')} need approval, so they become a change request. Your message is its title.`,
   asDraft: 'Keep it as a draft that only I can see',
-  requestTitle: (keys: readonly string[]) => `Change ${keys[0]}${keys.length > 1 ? ` and ${number(keys.length - 1)} more` : ''}`,
   proposed: (n: number) => `${count(n, 'change request', 'change requests')} created`,
   proposedIn: (list: string) => `Proposed: ${list}.`,
   stop: 'Stop',

@@ -111,7 +111,6 @@ export const workText = {
   },
 
   import: {
-    escapes: (parent: string) => `The schema for ${parent} does not cover flattened keys, so this value is not validated against it.`,
     title: 'Import entries',
     lead: (namespace: string) => `Into ${namespace}.`,
     file: 'Choose a file',

@@ -1,10 +1,7 @@
 import { expect, test } from 'vitest';
 import { compareEntries } from './compare.ts';
-import type { Entry, EntryType } from '../contract/model.ts';
-
-function entry(key: string, value: string, type: EntryType = 'text'): Entry {
-  return { namespace: 'n', key, value, type, revision: 1, version: '2:1', createdAt: '', updatedAt: '', updatedBy: '', message: '' };
-}
+import type { Entry } from '../contract/model.ts';
+import { storedEntry as entry } from './testing/entries.ts';
 
 const states = (left: readonly Entry[], right: readonly Entry[]): readonly string[] =>
   compareEntries(left, right).map(({ key, state, renamed }) => `${key} ${state}${renamed === null ? '' : ` as ${renamed}`}`);
@@ -12,8 +9,8 @@ const states = (left: readonly Entry[], right: readonly Entry[]): readonly strin
 test('tells what is missing, different, of another type, and the same', () => {
   expect(
     states(
-      [entry('a', '1'), entry('c', '1'), entry('d', '1', 'number'), entry('e', 'x')],
-      [entry('b', '1'), entry('c', '2'), entry('d', '1', 'text'), entry('e', 'x')],
+      [entry('a', '1'), entry('c', '1'), entry('d', '1', { type: 'number' }), entry('e', 'x')],
+      [entry('b', '1'), entry('c', '2'), entry('d', '1'), entry('e', 'x')],
     ),
   ).toEqual(['a only-left', 'b only-right', 'c value', 'd type', 'e same']);
 });

@@ -1,8 +1,5 @@
 /** Compares the entries of two namespaces. */
 import type { Entry, EntryType } from '../contract/model.ts';
-import type { Patterns } from '../contract/policy.ts';
-import { masksAmong, type Secrecy, secrecyOf } from '../contract/secrets.ts';
-import type { BatchOperation } from '../contract/schemas/entries.ts';
 import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
 
 /** The entry of a key in one of the two namespaces. */
@@ -48,11 +45,6 @@ function stateOf(left: Compared | null, right: Compared | null): ComparedState {
   return left.type === right.type ? 'same' : 'type';
 }
 
-/** Whether both sides have the key with the same type. Marking a key as environment-specific excuses only this kind of difference. */
-export function differsInValueOnly({ state, left, right }: ComparedKey): boolean {
-  return state === 'value' && left?.type === right?.type;
-}
-
 /** Returns keys by their values, for values that are long enough to identify an entry; null for a value that several keys have. */
 function byTellingValue(keys: readonly ComparedKey[], state: ComparedState): ReadonlyMap<string, string | null> {
   const found = new Map<string, string | null>();
@@ -86,34 +78,4 @@ export function compareEntries(left: readonly Entry[], right: readonly Entry[]):
       return twin === undefined || twin === null || !alone ? compared : { ...compared, renamed: twin };
     })
     .toSorted((a, b) => (a.key < b.key ? -1 : 1));
-}
-
-/** Returns how much of a compared key is masked, by the policies and the secrets of both sides. */
-export function secrecyAmong(keys: readonly ComparedKey[], policies: readonly Patterns[]): (compared: ComparedKey) => Secrecy {
-  const entries = keys.flatMap(({ key, left, right }) => [left, right].map((side) => ({ key, value: side?.value })));
-  const masks = policies.map((policy) => masksAmong(policy, entries));
-  return ({ key, left, right }) => {
-    const [first = 'none', ...others] = masks.map((one) => secrecyOf(one, key, left?.value, right?.value));
-    return others.every((one) => one === first) ? first : 'whole';
-  };
-}
-
-/** Returns the description that a promotion copies: the target keeps its own. */
-export function promotedDescription({ left, right }: Pick<ComparedKey, 'left' | 'right'>): string | undefined {
-  return (right?.description ?? '') === '' ? left?.description : undefined;
-}
-
-/**
- * Returns the operations that make the right side equal to the left one. Each of them requires the version that was compared, so that no
- * later change is overwritten.
- */
-export function promotionOperations(compared: readonly ComparedKey[]): readonly BatchOperation[] {
-  return compared.flatMap(({ key, state, left, right }): readonly BatchOperation[] => {
-    if (state === 'same') return [];
-    if (left === null) return right === null ? [] : [{ op: 'delete', key, ifMatch: right.version }];
-    if (left.restricted === true) throw new TypeError(`the restricted value of ${key} was not read`);
-    const { value, type } = left;
-    const description = promotedDescription({ left, right });
-    return [{ op: 'put', key, value, type, description, ...(right === null ? { ifNoneMatch: '*' as const } : { ifMatch: right.version }) }];
-  });
 }

@@ -1,8 +1,8 @@
-/** The model behind every change in the console: a list of edits, each bound to the version that the user saw. */
+/** The model of a change: a list of edits, each bound to the version that the user saw. */
 import type { RequestName } from '../client/resources/change-requests.ts';
 import type { Entry, EntryType, Revision } from '../contract/model.ts';
-import type { BatchOperation } from '../contract/schemas/entries.ts';
 import { inBatches } from './batches.ts';
+import { operationOf } from './operation.ts';
 import { byStage } from './stages.ts';
 import { type Withheld, haveSameSource, withheldOf } from '../contract/restricted.ts';
 
@@ -65,18 +65,6 @@ export function changesNothing({ before, after }: Pick<Edit, 'before' | 'after'>
   return before?.value === after?.value && before?.type === after?.type;
 }
 
-export function operationOf({ key, before, after, description }: Edit): BatchOperation {
-  if (after === null) return { op: 'delete', key, ifMatch: before?.version };
-  return {
-    op: 'put',
-    key,
-    value: after.value,
-    type: after.type,
-    description,
-    ...(before === null ? { ifNoneMatch: '*' } : { ifMatch: before.version }),
-  };
-}
-
 /**
  * Groups edits by namespace, production last, so that a failure stops before production changes.
  *
@@ -92,7 +80,9 @@ export function byNamespace(edits: readonly Edit[], last?: string): readonly Edi
 export function batchesOf(all: readonly Edit[], last?: string): readonly EditBatch[] {
   return byNamespace(all, last).flatMap(({ namespace, edits }) => {
     let end = 0;
-    return inBatches(edits.map(operationOf)).map(({ length }) => {
+    // Only sizes matter here, so a value that is not revealed yet counts as its placeholder.
+    const sized = edits.map(({ after, ...edit }) => operationOf({ ...edit, after: after && { value: after.value, type: after.type } }));
+    return inBatches(sized).map(({ length }) => {
       end += length;
       return { namespace, edits: edits.slice(end - length, end) };
     });

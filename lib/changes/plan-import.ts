@@ -5,7 +5,6 @@ import { valueOfFile } from '../values/file-type.ts';
 import { CONFLICT, conflictLine } from '../values/whole-file.ts';
 import { suggestType } from '../values/suggest-type.ts';
 import type { Entry, EntryType } from '../contract/model.ts';
-import type { BatchOperation } from '../contract/schemas/entries.ts';
 import type { ParsedEntry } from '../values/entry.ts';
 
 export type ImportKind = 'added' | 'changed' | 'equal' | 'refused';
@@ -101,13 +100,4 @@ function noteOf(entry: ParsedEntry, type: EntryType): string | undefined {
 function retypeAdvice({ type, line }: ParsedEntry): string {
   const annotation = line === undefined ? '' : `write the comment # confman: {"type":"${type}"} above it, or `;
   return `to change this entry's type, ${annotation}name it with --retype-key`;
-}
-
-/** Returns the operations of a plan. Each requires the version that the plan saw, so that concurrent changes are not overwritten. */
-export function importOperations(rows: readonly ImportRow[], overwrite: boolean): readonly BatchOperation[] {
-  return rows.filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite)).map(putOperation);
-}
-
-export function putOperation({ wanted: { key, value, type, description }, now }: ImportRow): BatchOperation {
-  return { op: 'put', key, value, type, description, ...(now === null ? { ifNoneMatch: '*' } : { ifMatch: now.version }) };
 }

@@ -1,19 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { promotionOperations, compareEntries } from './compare.ts';
-import type { Entry } from '../contract/model.ts';
+import { compareEntries } from './compare.ts';
+import { operationOf } from './operation.ts';
+import { storedEntry as entry } from './testing/entries.ts';
 import { partnersOf } from './stages.ts';
-import { countStates, isChosenWithAll, comparedRows } from './promotion.ts';
-
-function entry(key: string, value: string, version = '2:1'): Entry {
-  return { namespace: 'n', key, value, type: 'text', revision: 1, version, createdAt: '', updatedAt: '', updatedBy: '', message: '' };
-}
+import { countStates, comparedRows, promotionEdits, skipReason } from './promotion.ts';
 
 const staging = [entry('api/token', 'a'), entry('db/url', 'staging'), entry('new', 'x'), entry('pool', '40'), entry('same', '1')];
 const production = [
-  entry('api/token', 'b', '2:6'),
-  entry('db/url', 'production', '2:7'),
-  entry('old', 'y', '2:8'),
-  entry('pool', '20', '2:9'),
+  entry('api/token', 'b', { version: '2:6' }),
+  entry('db/url', 'production', { version: '2:7' }),
+  entry('old', 'y', { version: '2:8' }),
+  entry('pool', '20', { version: '2:9' }),
   entry('same', '1'),
 ];
 const rows = comparedRows(
@@ -22,9 +19,9 @@ const rows = comparedRows(
   { own: [{ value: 'db/url', from: 'shop' }], secret: [] },
 );
 
-describe('bringing over', () => {
+describe('a promotion', () => {
   test('is bound to what was shown, and deletes what the other side does not have', () => {
-    expect(promotionOperations(rows)).toEqual([
+    expect(promotionEdits('n', rows).map(operationOf)).toEqual([
       { op: 'put', key: 'api/token', value: 'a', type: 'text', ifMatch: '2:6' },
       { op: 'put', key: 'db/url', value: 'staging', type: 'text', ifMatch: '2:7' },
       { op: 'put', key: 'new', value: 'x', type: 'text', ifNoneMatch: '*' },
@@ -34,7 +31,14 @@ describe('bringing over', () => {
   });
 
   test('takes no deletions, no secrets and nothing that differs on purpose, unless they are named', () => {
-    expect(rows.filter(isChosenWithAll).map(({ key }) => key)).toEqual(['new', 'pool']);
+    expect(Object.fromEntries(rows.map((row) => [row.key, skipReason(row)]))).toEqual({
+      'api/token': 'secret',
+      'db/url': 'own',
+      new: null,
+      old: 'deletion',
+      pool: null,
+      same: 'same',
+    });
     expect(countStates(rows)).toEqual({ value: 2, type: 0, 'only-left': 1, 'only-right': 1, own: 1 });
   });
 });
@@ -42,7 +46,31 @@ describe('bringing over', () => {
 test('an environment-specific key still counts if it is missing or has another type', () => {
   const policy = { own: [{ value: '*/url', from: '' }], secret: [] };
   const compared = compareEntries([entry('a/url', '1'), entry('b/url', '1')], [{ ...entry('b/url', '2'), type: 'number' }]);
-  expect(comparedRows(compared, policy, policy).map(isChosenWithAll)).toEqual([true, true]);
+  expect(comparedRows(compared, policy, policy).map(skipReason)).toEqual([null, null]);
+});
+
+test('a restricted value that cannot be compared is skipped, even if no known policy restricts it', () => {
+  const none = { own: [], secret: [] };
+  const compared = compareEntries([entry('pin', '1')], [entry('pin', '', { restricted: true })]);
+  expect(comparedRows(compared, none, none).map(skipReason)).toEqual(['secret']);
+});
+
+test('a promoted key brings its description, unless the target has one', () => {
+  const none = { own: [], secret: [] };
+  const source = ['a', 'b'].map((key) => entry(key, '1', { description: 'Source' }));
+  const compared = compareEntries(source, [entry('a', '2'), entry('b', '2', { description: 'Target' })]);
+  expect(promotionEdits('n', comparedRows(compared, none, none)).map(({ description }) => description)).toEqual(['Source', undefined]);
+});
+
+test("a value is masked as a whole unless both sides' policies mask only its fields", () => {
+  const none = { own: [], secret: [] };
+  const compared = compareEntries([entry('db', '{"password": "a"}')], []);
+  const policies = [none, { own: [], secret: [{ value: 'db', from: '' }] }, { own: [], secret: [{ value: '!db', from: '' }] }];
+  expect(policies.flatMap((policy) => comparedRows(compared, none, policy))).toMatchObject([
+    { secret: true, byFields: true },
+    { secret: true, byFields: false },
+    { secret: true, byFields: false },
+  ]);
 });
 
 test.each([

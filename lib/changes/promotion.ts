@@ -1,7 +1,8 @@
+/** Decides which differences between two namespaces a promotion copies. */
+import { isOwnKey, type PolicyInForce } from '../contract/policy.ts';
+import { masksAmong, secrecyOf } from '../contract/secrets.ts';
 import type { ComparedKey, ComparedState } from './compare.ts';
-import { differsInValueOnly, secrecyAmong } from './compare.ts';
-import type { PolicyInForce } from '../contract/policy.ts';
-import { isOwnKey } from '../contract/policy.ts';
+import type { Edit } from './edit.ts';
 
 /** A key that was compared between two sides. */
 export interface ComparedRow extends ComparedKey {
@@ -19,16 +20,22 @@ export function comparedRows(
   left: Pick<PolicyInForce, 'own' | 'secret'>,
   right: Pick<PolicyInForce, 'own' | 'secret'>,
 ): readonly ComparedRow[] {
-  const secrecyOf = secrecyAmong(keys, [left, right]);
+  const entries = keys.flatMap((compared) => [compared.left, compared.right].map((side) => ({ key: compared.key, value: side?.value })));
+  const masks = [left, right].map((policy) => masksAmong(policy, entries));
   return keys.map((compared) => {
-    const secrecy = secrecyOf(compared);
+    const secrecies = masks.map((one) => secrecyOf(one, compared.key, compared.left?.value, compared.right?.value));
     return {
       ...compared,
       own: differsInValueOnly(compared) && (isOwnKey(left, compared.key) || isOwnKey(right, compared.key)),
-      secret: secrecy !== 'none',
-      byFields: secrecy === 'fields',
+      secret: secrecies.some((secrecy) => secrecy !== 'none'),
+      byFields: secrecies.every((secrecy) => secrecy === 'fields'),
     };
   });
+}
+
+/** Whether both sides have the key with the same type. Marking a key as environment-specific excuses only this kind of difference. */
+function differsInValueOnly({ state, left, right }: ComparedKey): boolean {
+  return state === 'value' && left?.type === right?.type;
 }
 
 /** Whether a row is a difference that somebody may have overlooked. */
@@ -36,9 +43,27 @@ export function isDifference({ state, own }: ComparedRow): boolean {
   return state !== 'same' && state !== 'unknown' && !own;
 }
 
-/** Whether "select all" includes a row. Deletions, secrets and environment-specific keys have to be selected one by one. */
-export function isChosenWithAll(row: ComparedRow): boolean {
-  return isDifference(row) && !row.secret && row.state !== 'only-right';
+/** Returns why a promotion skips a row unless the user selects its key; null if it includes the row. */
+export function skipReason({ state, own, secret }: ComparedRow): 'same' | 'deletion' | 'own' | 'secret' | null {
+  if (state === 'same') return 'same';
+  if (state === 'only-right') return 'deletion';
+  if (own) return 'own';
+  // A restricted value is a secret even if the policy was read before it said so.
+  return secret || state === 'unknown' ? 'secret' : null;
+}
+
+/** Returns the edits that make the right side, `namespace`, equal to the left one in these rows. A key there keeps its own description. */
+export function promotionEdits(namespace: string, rows: readonly ComparedRow[]): readonly Edit[] {
+  return rows
+    .filter(({ state }) => state !== 'same')
+    .map(({ key, left, right, secret, byFields }) => ({
+      namespace,
+      key,
+      before: right,
+      after: left,
+      description: (right?.description ?? '') === '' ? left?.description : undefined,
+      secret: secret && !byFields,
+    }));
 }
 
 /** Counts the differences of each kind. Environment-specific keys are counted separately. */

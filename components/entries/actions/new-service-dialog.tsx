@@ -9,7 +9,7 @@ import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { updatePolicy } from '../../policies/policy-writes.ts';
-import { importEdits, useImport } from '../import-export/use-import.ts';
+import { useImport } from '../import-export/use-import.ts';
 import { text } from '../../catalogue.ts';
 import { serviceText } from '../../catalogue/service.ts';
 import { ImportPreview } from '../import-export/import-preview.tsx';
@@ -19,6 +19,7 @@ import { isProduction, leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { namespaceFault } from '../../../lib/contract/names.ts';
+import { importEdits } from '../../../lib/changes/import-edits.ts';
 import { LATEST } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 

@@ -1,8 +1,7 @@
 import { compareText } from '../../catalogue/compare.ts';
-import { promotedDescription } from '../../../lib/changes/compare.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
-import { isChosenWithAll } from '../../../lib/changes/promotion.ts';
+import { promotionEdits, skipReason } from '../../../lib/changes/promotion.ts';
 
 /** The two sides of a comparison. Copying selected values makes the second side equal to the first. */
 export interface Sides {
@@ -46,7 +45,7 @@ export function stateText({ state, own }: Pick<ComparedRow, 'state' | 'own'>, { 
 
 /** Whether "select all" includes a row. An earlier state of a namespace is restored completely, with deletions and secrets. */
 export function isMeantByAll(row: ComparedRow, { kind }: Sides): boolean {
-  return kind === 'times' ? row.state !== 'same' : isChosenWithAll(row);
+  return kind === 'times' ? row.state !== 'same' : skipReason(row) === null;
 }
 
 /** Returns the change that makes the second side equal to the first in these rows. */
@@ -58,13 +57,6 @@ export function promotionOf(
     title: moment === null ? compareText.promote(rows.length, names.to) : compareText.times.title(rows.length, to),
     lead: moment === null ? compareText.source(from) : compareText.times.lead(moment),
     message,
-    edits: rows.map(({ key, left, right, secret, byFields }) => ({
-      namespace: to,
-      key,
-      before: right,
-      after: left,
-      description: promotedDescription({ left, right }),
-      secret: secret && !byFields,
-    })),
+    edits: promotionEdits(to, rows),
   };
 }

@@ -1,60 +1,6 @@
 import { strToU8, zipSync } from 'fflate';
-import { describe, expect, test } from 'vitest';
-import type { Entry } from '../../../lib/contract/model.ts';
-import { inBatches } from '../../../lib/changes/batches.ts';
+import { expect, test } from 'vitest';
 import { decodeText, fileEntries, readTextFile } from './file-entries.ts';
-import { importOperations, planImport } from '../../../lib/changes/plan-import.ts';
-
-const entry = (key: string, value: string, type: Entry['type'] = 'text'): Entry => ({
-  namespace: 'shop',
-  key,
-  value,
-  type,
-  revision: 1,
-  version: '2:7',
-  createdAt: '',
-  updatedAt: '',
-  updatedBy: '',
-  message: '',
-});
-
-describe('a plan', () => {
-  test('says what is added, changed, equal and refused, and is carried out only against what was seen', async () => {
-    const rows = await planImport(
-      [
-        { key: 'new', value: '1', type: 'number' },
-        { key: 'same', value: 'x', type: 'text' },
-        { key: 'other', value: 'y', type: 'text' },
-        { key: 'bad', value: '{', type: 'json' },
-        { key: '/no', value: '', type: 'text' },
-        { key: 'new', value: '2', type: 'number' },
-      ],
-      [entry('same', 'x'), entry('other', 'z'), entry('untouched', 'u')],
-    );
-    expect(rows.map(({ key, kind }) => [key, kind])).toEqual([
-      ['new', 'refused'],
-      ['same', 'equal'],
-      ['other', 'changed'],
-      ['bad', 'refused'],
-      ['/no', 'refused'],
-      // Programs that read a file with equal names take the last one.
-      ['new', 'added'],
-    ]);
-    expect(importOperations(rows, true)).toEqual([
-      { op: 'put', key: 'other', value: 'y', type: 'text', ifMatch: '2:7' },
-      { op: 'put', key: 'new', value: '2', type: 'number', ifNoneMatch: '*' },
-    ]);
-    expect(importOperations(rows, false)).toHaveLength(1);
-  });
-
-  test('goes into batches that the API takes', () => {
-    const operations = Array.from({ length: 300 }, (_, at) => ({ op: 'delete' as const, key: `k${at}` }));
-    expect(inBatches(operations).map(({ length }) => length)).toEqual([128, 128, 44]);
-    const large = Array.from({ length: 5 }, (_, at) => ({ op: 'put' as const, key: `k${at}`, value: 'é'.repeat(600_000) }));
-    expect(inBatches(large).map(({ length }) => length)).toEqual([3, 2]);
-    expect(inBatches([])).toEqual([]);
-  });
-});
 
 test('files become entries of the type that their content has', async () => {
   expect(

@@ -2,8 +2,6 @@
 
 import { useEffect, useEffectEvent, useState } from 'react';
 import { workText } from '../../catalogue/config-work.ts';
-import type { Edit } from '../../../lib/changes/edit.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
 import { shapeOf } from './import-shape.tsx';
 import type { ImportSource } from './import-source.tsx';
 import { emptySource, SOURCE_MIB_MAX } from './import-source.tsx';
@@ -11,9 +9,6 @@ import { fileEntries } from './file-entries.ts';
 import { parseDocument } from './parse-import.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { DocumentNote } from '../../../lib/values/entry.ts';
-import { policyInForce, type PolicyOf, schemasOfKey } from '../../../lib/contract/policy.ts';
-import { keysExpandingSecrets, masksAmong, secrecyOf } from '../../../lib/contract/secrets.ts';
-import type { Policies } from '../../policies/environment.tsx';
 import type { Shape } from '../../../lib/values/shape.ts';
 import type { ImportRow } from '../../../lib/changes/plan-import.ts';
 import { planImport } from '../../../lib/changes/plan-import.ts';
@@ -29,43 +24,6 @@ export interface Importing extends Pick<Shape, 'separator'> {
   readonly fault: string | null;
   readonly notes?: readonly DocumentNote[] | undefined;
   readonly comparing: boolean;
-}
-
-interface EditOptions extends Pick<Shape, 'separator'> {
-  readonly overwrite: boolean;
-  readonly policies: Policies;
-}
-
-/** Returns the edits of an import plan. */
-export function importEdits(
-  namespace: string,
-  plan: readonly ImportRow[] | null,
-  { overwrite, separator, policies }: EditOptions,
-): readonly Edit[] {
-  const policyOf: PolicyOf = (path) => policies.get(path);
-  const entries = (plan ?? []).map(({ wanted }) => wanted);
-  const masks = masksAmong(policyInForce(namespace, policyOf), entries);
-  const expanding = keysExpandingSecrets(masks, entries);
-  const escapeOf = (key: string, by: string): string | undefined => {
-    const own = schemasOfKey(namespace, policyOf, key).map(({ value }) => value);
-    const parents = key
-      .split(by)
-      .map((_, at, steps) => steps.slice(0, at).join(by))
-      .slice(1);
-    const parent = parents.find((one) => schemasOfKey(namespace, policyOf, one).some(({ value }) => !own.includes(value)));
-    return parent === undefined ? undefined : workText.import.escapes(parent);
-  };
-  return (plan ?? [])
-    .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
-    .map(({ key, now, wanted }) => ({
-      namespace,
-      key,
-      before: now && storedOf(now),
-      after: wanted,
-      description: wanted.description,
-      secret: expanding.has(key) || secrecyOf(masks, key, wanted.value) === 'whole',
-      warning: wanted.note ?? (typeof separator === 'string' ? escapeOf(key, separator) : undefined),
-    }));
 }
 
 /** Plans an import whenever its source changes. `namespace` is null for one that does not exist yet. */

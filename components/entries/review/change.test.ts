@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Edit } from '../../../lib/changes/edit.ts';
-import { batchesOf, operationOf, undoEdits } from '../../../lib/changes/edit.ts';
+import { batchesOf, undoEdits } from '../../../lib/changes/edit.ts';
+import { operationOf } from '../../../lib/changes/operation.ts';
 import type { Excerpt } from './excerpt.ts';
 import { excerptsOf } from './excerpt.ts';
 

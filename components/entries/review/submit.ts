@@ -3,19 +3,17 @@
 import type { QueryClient } from '@tanstack/react-query';
 import { useQueryClient } from '@tanstack/react-query';
 import { useRef } from 'react';
-import { changeText } from '../../catalogue/change.ts';
 import type { EditBatch, SavedBatch } from '../../../lib/changes/edit.ts';
-import { operationOf } from '../../../lib/changes/edit.ts';
 import type { ReviewChoices } from './review-dialog.tsx';
 import { useNeedsApproval, usePolicyOf } from '../../policies/environment.tsx';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { systemEnvironment } from '../../../lib/client/environment.ts';
 import type { Answer, WriteOptions } from '../../../lib/client/types.ts';
-import { TITLE_CHARS_MAX } from '../../../lib/contract/change-requests.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
-import type { NewChangeRequest, RequestReceipt } from '../../../lib/contract/schemas/change-requests.ts';
 import type { BatchAnswer, WriteAnswer } from '../../../lib/contract/schemas/entries.ts';
+import { operationOf } from '../../../lib/changes/operation.ts';
+import { openChangeRequest } from '../../../lib/changes/proposal.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { invalidateMatrices } from '../queries/matrix.ts';
 import type { SavedRevision } from '../queries/own-writes.ts';
@@ -47,15 +45,21 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const wrote = useOwnWrite();
   const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
   return async (submission) => {
-    const { namespace, edits, message } = submission;
-    const body = JSON.stringify([namespace, edits.map(operationOf), message, needsApproval(namespace, edits), submission.draft]);
+    const { namespace, edits, message, draft, confirmed } = submission;
+    const operations = edits.map(operationOf);
+    const body = JSON.stringify([namespace, operations, message, needsApproval(namespace, edits), draft]);
     if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
     const options = { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS };
     if (needsApproval(namespace, edits) || submission.rollout === true) {
-      const { data: request, meta } = await client.changeRequests.create(namespace, requestOf(submission), options);
-      if (submission.rollout === true && !submission.draft) await startRollout(client, request, submission);
+      const publication = submission.rollout === true ? { whenApproved: true, rollout: {} } : undefined;
+      const confirm = confirmed.find((name) => name === namespace);
+      const proposal = { namespace, operations, message, draft, publication };
+      const { receipt, replayed, failure } = await openChangeRequest(client, proposal, { ...options, confirm });
       sent.current = null;
-      return { namespace, edits, request, version: request.version, revision: 0, replayed: meta.replayed };
+      // The request stays open, because its page offers the rollout again.
+      if (failure !== undefined)
+        toast({ title: rolloutsText.notStarted, detail: failure.cause instanceof Error ? failure.cause.message : String(failure.cause) });
+      return { namespace, edits, request: receipt, version: receipt.version, revision: 0, replayed };
     }
     const { data, meta } = await write(client, submission, options);
     sent.current = null;
@@ -90,22 +94,6 @@ function revisionsOf({ namespace, edits, message }: Submission, data: WriteAnswe
     const content = { value: after?.value ?? null, type: (after ?? before)?.type ?? 'text', deleted: after === null };
     return [{ ...common, ...content, namespace, key, revision, description, version: data.version }];
   });
-}
-
-/** The request exists by now, so a failure only needs a message: its page offers the rollout again. */
-async function startRollout({ changeRequests }: ConfmanClient, request: RequestReceipt, { confirmed }: Submission): Promise<void> {
-  const options = { timeoutMs: TIMEOUT_MS, confirm: confirmed.find((name) => name === request.namespace) };
-  try {
-    await changeRequests.publish(request, { iteration: request.iteration, whenApproved: true, rollout: {} }, options);
-  } catch (error) {
-    toast({ title: rolloutsText.notStarted, detail: error instanceof Error ? error.message : String(error) });
-  }
-}
-
-function requestOf({ edits, message, draft }: Submission): NewChangeRequest {
-  const whole = message || changeText.requestTitle(edits.map(({ key }) => key));
-  const title = Array.from(whole).slice(0, TITLE_CHARS_MAX).join('');
-  return { title, description: title === whole ? '' : whole, draft, operations: edits.map(operationOf) };
 }
 
 async function write(

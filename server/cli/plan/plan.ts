@@ -2,7 +2,7 @@
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { formatOfExport } from '../../../lib/values/documents.ts';
 import { typeOfFile, typeOfName } from '../../../lib/values/file-type.ts';
-import { planEntry, putOperation } from '../../../lib/changes/plan-import.ts';
+import { planEntry } from '../../../lib/changes/plan-import.ts';
 import { valueFault } from '../../../lib/values/value-fault.ts';
 import { CONFLICT, conflictLine } from '../../../lib/values/whole-file.ts';
 import { COMMAND } from '../../config/command-name.ts';
@@ -16,6 +16,7 @@ import { locationOf, originOf } from './source.ts';
 import type { ReadOptions } from '../../../lib/client/types.ts';
 import type { BatchOperation, Entry } from '../../../lib/contract/schemas/entries.ts';
 import type { PlanOptions as TypeOptions } from '../../../lib/changes/plan-import.ts';
+import { operationOf } from '../../../lib/changes/operation.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../declaration.ts';
 import type { SourceReader } from '../commands/import-export/open-source.ts';
@@ -130,8 +131,8 @@ export async function makePlan(connection: Connection, readSource: SourceReader,
 }
 
 function deletionOf(now: Entry): Change {
-  const { namespace, key, version } = now;
-  return { path: `${namespace} ${key}`, namespace, now, operation: { op: 'delete', key, ifMatch: version } };
+  const { namespace, key } = now;
+  return { path: `${namespace} ${key}`, namespace, now, operation: operationOf({ key, before: now, after: null }) };
 }
 
 /** Reads the entries of a namespace; none if it does not exist. Without the reveal permission, restricted values count as changed. */
@@ -171,7 +172,8 @@ async function planPut(entry: SourceEntry, now: Entry | null, plan: Plan, option
   else if (row.reason !== null) refuse(row.reason, row.valueLine);
   else if (conflict !== null) refuse(CONFLICT, conflict);
   else {
-    plan.changes.push({ ...origin, namespace, wholeFile, now, operation: putOperation(row) });
+    const operation = operationOf({ key: row.key, before: now, after: row.wanted, description: row.wanted.description });
+    plan.changes.push({ ...origin, namespace, wholeFile, now, operation });
     for (const text of [note, row.wanted.note, exportNote(value)]) if (typeof text === 'string') plan.notes.push({ ...origin, text });
   }
 }

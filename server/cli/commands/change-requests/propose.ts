@@ -1,8 +1,7 @@
 /** Sends the changes of a writing command as change requests: `--propose`, `--when-approved`, `--rollout` and `--emergency`. */
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { type RequestOrigin, TITLE_CHARS_MAX } from '../../../../lib/contract/change-requests.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
-import type { NewChangeRequest, RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
+import type { RequestReceipt, RequestSummary } from '../../../../lib/contract/schemas/change-requests.ts';
 import type { BatchOperation } from '../../../../lib/contract/schemas/entries.ts';
 import type { RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
 import { inBatches } from '../../../../lib/changes/batches.ts';
@@ -12,21 +11,18 @@ import { CommandError, UsageError, exitCodeOf, explain } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import { openChangeRequest, type RequestProposal } from '../../../../lib/changes/proposal.ts';
 import type { Kept, Superseding } from './supersede.ts';
 
 type Changes = readonly (readonly [namespace: string, operations: readonly BatchOperation[]])[];
 type Opened = RequestReceipt & { readonly kept?: boolean; readonly part?: { readonly index: number; readonly count: number } };
 
-interface Proposal {
-  readonly operations: readonly BatchOperation[];
+interface Proposal extends Pick<RequestProposal, 'operations' | 'origin' | 'part'> {
+  /** Used without `--message`. */
   readonly title?: string | undefined;
-  readonly origin?: RequestOrigin | undefined;
-  readonly part?: NewChangeRequest['part'];
   /** An open request that already has these operations. */
   readonly kept?: Kept | undefined;
 }
-
-const VERBS = { put: 'Set', delete: 'Delete', describe: 'Describe' } as const;
 
 export function isProposing(run: Run): boolean {
   return (
@@ -37,41 +33,11 @@ export function isProposing(run: Run): boolean {
   );
 }
 
-/** The first line of a message is the title. A message that does not fit in it becomes the description. */
-function textsOf(message: string, label: string): { readonly title: string; readonly description?: string } {
-  const title = Array.from(message.split(/\r?\n/)[0] ?? '')
-    .slice(0, TITLE_CHARS_MAX - label.length)
-    .join('');
-  return { title: title + label, ...(title === message ? {} : { description: message }) };
-}
-
-function defaultTitle([first, ...others]: readonly BatchOperation[]): string {
-  return first !== undefined && others.length === 0 ? `${VERBS[first.op]} ${first.key}` : `Change ${others.length + 1} entries`;
-}
-
 export function receiptText(run: Run, { namespace, number, state, version, kept, part }: Opened): string {
   const name = `${namespace} #${number}${part === undefined ? '' : ` (part ${part.index} of ${part.count})`}`;
   if (state === 'published') return `${name}: published, version ${version}\n`;
   const is = kept === true ? 'is still open, with the same changes and its reviews' : 'is open';
   return `${name}: change request ${is}${flagOption(run, 'whenApproved') ? ', and will be published when approved' : ''}\n`;
-}
-
-/** Opens a request. While the cluster is being upgraded it may know neither origins nor parts, and then the request has none. */
-async function create(run: Run, { client, write }: Connection, namespace: string, proposal: Proposal): Promise<RequestReceipt> {
-  const { operations, origin = 'manual', part, title = defaultTitle(operations) } = proposal;
-  const label = part === undefined ? '' : ` (part ${part.index} of ${part.count})`;
-  const body = { ...textsOf(textOption(run, 'message')?.trim() || title, label), operations: [...operations] };
-  try {
-    return (await client.changeRequests.create(namespace, { ...body, origin, part }, write)).data;
-  } catch (error) {
-    const isUnknown = isConfmanError(error, 'invalid-body') && /\borigin\b/.test(explain(error));
-    if (!isUnknown && !(part !== undefined && (isConfmanError(error, 'level-too-low') || isConfmanError(error, 'request-state'))))
-      throw error;
-  }
-  const { data } = await client.changeRequests.create(namespace, body, write);
-  if (part !== undefined)
-    await run.io.stderr.write(`confman: ${namespace} #${data.number}: until all nodes are upgraded, the order of parts is not enforced\n`);
-  return data;
 }
 
 /** Whether a request that an earlier run has opened is already on the way that this run asks for. */
@@ -82,25 +48,29 @@ function isUnderWay(run: Run, { whenApproved, rollout }: RequestSummary): boolea
 
 async function open(run: Run, connection: Connection, namespace: string, proposal: Proposal): Promise<Opened> {
   const { client, write } = connection;
-  const { kept } = proposal;
+  const { kept, title, operations, origin = 'manual', part } = proposal;
   const rollout = await rolloutOf(run);
   const [emergency, whenApproved] = [textOption(run, 'emergency'), flagOption(run, 'whenApproved') || rollout !== undefined];
-  const data = kept?.receipt ?? (await create(run, connection, namespace, proposal));
-  const facts = kept === undefined ? {} : { kept: true };
-  if ((emergency === undefined && !whenApproved) || (kept !== undefined && isUnderWay(run, kept.request))) return { ...data, ...facts };
-  try {
-    const options = { ...write, confirm: confirmOption(run, namespace) };
-    const body = { iteration: data.iteration, emergency, whenApproved, rollout };
-    return { ...(await client.changeRequests.publish(data, body, options)).data, ...facts };
-  } catch (cause) {
-    // Every attempt opens a request of its own, so one whose rollout was refused would only pile up.
-    if (rollout !== undefined && kept === undefined && isConfmanError(cause) && cause.status >= 400 && cause.status < 500) {
-      const closed = await client.changeRequests.close(data, {}, write).catch(() => null);
-      if (closed !== null) throw cause;
-    }
-    const next = `change request ${data.number} was opened: see confman requests show ${namespace} ${data.number}`;
-    throw new CommandError(`${explain(cause)}\n${next}`, exitCodeOf(cause), { cause });
+  const publishes = (emergency !== undefined || whenApproved) && (kept === undefined || !isUnderWay(run, kept.request));
+  const publication = publishes ? { emergency, whenApproved, rollout } : undefined;
+  const message = textOption(run, 'message')?.trim() || title;
+  const { receipt, unordered, failure } = await openChangeRequest(
+    client,
+    { namespace, operations, message, origin, part, existing: kept?.receipt, publication },
+    { ...write, confirm: confirmOption(run, namespace) },
+  );
+  const { number } = receipt;
+  if (unordered)
+    await run.io.stderr.write(`confman: ${namespace} #${number}: until all nodes are upgraded, the order of parts is not enforced\n`);
+  if (failure === undefined) return kept === undefined ? receipt : { ...receipt, kept: true };
+  const { cause } = failure;
+  // Every attempt opens a request of its own, so one whose rollout was refused would only pile up.
+  if (rollout !== undefined && kept === undefined && isConfmanError(cause) && cause.status >= 400 && cause.status < 500) {
+    const closed = await client.changeRequests.close(receipt, {}, write).catch(() => null);
+    if (closed !== null) throw cause;
   }
+  const next = `change request ${number} was opened: see confman requests show ${namespace} ${number}`;
+  throw new CommandError(`${explain(cause)}\n${next}`, exitCodeOf(cause), { cause });
 }
 
 async function rolloutOf(run: Run): Promise<RolloutPlan | undefined> {

@@ -1,7 +1,9 @@
-import { promotionOperations, compareEntries, differsInValueOnly, secrecyAmong } from '../../../../lib/changes/compare.ts';
-import type { Compared, ComparedKey } from '../../../../lib/changes/compare.ts';
-import { isOwnKey, policyInForce } from '../../../../lib/contract/policy.ts';
+import { compareEntries } from '../../../../lib/changes/compare.ts';
+import type { Compared } from '../../../../lib/changes/compare.ts';
+import { policyInForce } from '../../../../lib/contract/policy.ts';
 import { BATCH_OPERATIONS_MAX } from '../../../../lib/contract/schemas/common.ts';
+import { operationOf } from '../../../../lib/changes/operation.ts';
+import { type ComparedRow, comparedRows, isDifference, promotionEdits, skipReason } from '../../../../lib/changes/promotion.ts';
 import { confirmOption, flagOption, keyArgument, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError } from '../../exit.ts';
@@ -16,12 +18,6 @@ import { RESTRICTED } from '../../restricted.ts';
 
 const VALUE_CHARS = 40;
 
-interface Row extends ComparedKey {
-  /** Whether the values are environment-specific, according to the policy of either namespace. */
-  readonly own: boolean;
-  readonly secret: boolean;
-}
-
 /** Compares two namespaces. Environment-specific values are no drift. */
 export async function diffEnv(run: Run, args: readonly string[]): Promise<number | undefined> {
   if (flagOption(run, 'bring')) {
@@ -34,9 +30,7 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
     await print(run.io, output, shown.map(told), () =>
       shown.length === 0 ? `${from} and ${to} are the same\n` : tableOf(from, to, shown),
     );
-    return flagOption(run, 'exitCode') && rows.some(({ own, state }) => !own && state !== 'same' && state !== 'unknown')
-      ? EXIT.drift
-      : EXIT.ok;
+    return flagOption(run, 'exitCode') && rows.some(isDifference) ? EXIT.drift : EXIT.ok;
   });
 }
 
@@ -44,18 +38,22 @@ export async function diffEnv(run: Run, args: readonly string[]): Promise<number
 export async function promote(run: Run, args: readonly string[]): Promise<undefined> {
   const hasKeys = args.length > 2;
   await withComparison(run, args, async (connection, from, to, rows) => {
-    const different = rows.filter(({ state }) => state !== 'same');
-    const candidates = different.filter(({ own, state }) => !own && state !== 'only-right');
-    const skipped = hasKeys ? [] : candidates.filter(({ secret }) => secret).map(({ key }) => key);
+    const skipped = hasKeys ? [] : rows.filter((row) => skipReason(row) === 'secret').map(({ key }) => key);
     if (skipped.length > 0) await run.io.stderr.write(`confman: secrets are promoted only when named; skipped: ${skipped.join(', ')}\n`);
-    await bring(run, connection, from, to, hasKeys ? different : candidates.filter(({ secret }) => !secret));
+    await bring(
+      run,
+      connection,
+      from,
+      to,
+      rows.filter((row) => (hasKeys ? row.state !== 'same' : skipReason(row) === null)),
+    );
   });
 }
 
 async function withComparison<T>(
   run: Run,
   [fromText, toText, ...keyTexts]: readonly string[],
-  work: (connection: Connection, from: string, to: string, rows: readonly Row[]) => Promise<T>,
+  work: (connection: Connection, from: string, to: string, rows: readonly ComparedRow[]) => Promise<T>,
 ): Promise<T> {
   const [from, to] = [namespaceArgument(fromText), namespaceArgument(toText)];
   const keys = keyTexts.map(keyArgument);
@@ -68,47 +66,40 @@ async function withComparison<T>(
   });
 }
 
-function tableOf(from: string, to: string, rows: readonly Row[]): Table {
+function tableOf(from: string, to: string, rows: readonly ComparedRow[]): Table {
   return {
     header: ['KEY', 'DIFFERENCE', from, to],
     rows: rows.map((row) => [row.key, words(row, to), side(row, row.left), side(row, row.right)]),
   };
 }
 
-async function compare({ client, read }: Connection, from: string, to: string): Promise<readonly Row[]> {
+async function compare({ client, read }: Connection, from: string, to: string): Promise<readonly ComparedRow[]> {
   const everything = { ...read, values: true, limit: 1000, restricted: 'omit' } as const;
   const [left, right, policyOf] = await Promise.all([
     client.config.list(from, everything).all(),
     client.config.list(to, everything).all(),
     readPolicies(client, read),
   ]);
-  const policies = [from, to].map((namespace) => policyInForce(namespace, policyOf));
-  const keys = compareEntries(left, right);
-  const secrecyOf = secrecyAmong(keys, policies);
-  return keys.map((compared) => ({
-    ...compared,
-    own: differsInValueOnly(compared) && policies.some((policy) => isOwnKey(policy, compared.key)),
-    secret: secrecyOf(compared) !== 'none',
-  }));
+  return comparedRows(compareEntries(left, right), policyInForce(from, policyOf), policyInForce(to, policyOf));
 }
 
 /** Reads the value that a row promotes, if it is restricted. */
-async function revealed(client: Connection['client'], from: string, row: Row): Promise<Row> {
+async function revealed(client: Connection['client'], from: string, row: ComparedRow): Promise<ComparedRow> {
   if (row.left?.restricted !== true) return row;
   const { value } = (await client.config.getRevision(from, row.key, row.left.revision)).data;
   return value === null ? row : { ...row, left: { ...row.left, value, restricted: false } };
 }
 
-async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly Row[]): Promise<void> {
+async function bring(run: Run, connection: Connection, from: string, to: string, rows: readonly ComparedRow[]): Promise<void> {
   const { client, write, output } = connection;
-  const operations = promotionOperations(await Promise.all(rows.map(async (row) => revealed(client, from, row))));
+  const operations = promotionEdits(to, await Promise.all(rows.map(async (row) => revealed(client, from, row)))).map(operationOf);
   if (operations.length === 0) {
     await run.io.stderr.write(`confman: nothing to promote from ${from} to ${to}\n`);
     return;
   }
   if (operations.length > BATCH_OPERATIONS_MAX)
     throw new CommandError(`${operations.length} keys differ, and one change takes ${BATCH_OPERATIONS_MAX}: name the keys, in parts`);
-  const body = { operations: [...operations], message: textOption(run, 'message') ?? `From ${from}` };
+  const body = { operations, message: textOption(run, 'message') ?? `From ${from}` };
   const options = { ...write, confirm: confirmOption(run, to) };
   if (flagOption(run, 'dryRun')) {
     await print(run.io, output, rows.map(told), () => tableOf(from, to, rows));
@@ -126,7 +117,7 @@ async function bring(run: Run, connection: Connection, from: string, to: string,
   await print(run.io, output, data, () => `${to}: ${data.changes.length} keys as in ${from}, version ${data.version}\n${list.join('')}`);
 }
 
-function told({ key, state, own, left, right, renamed }: Row): unknown {
+function told({ key, state, own, left, right, renamed }: ComparedRow): unknown {
   const about = (one: Compared | null): unknown =>
     one === null
       ? null
@@ -134,7 +125,7 @@ function told({ key, state, own, left, right, renamed }: Row): unknown {
   return { key, state, own, renamed, from: about(left), to: about(right) };
 }
 
-function words({ state, own, renamed }: Row, to: string): string {
+function words({ state, own, renamed }: ComparedRow, to: string): string {
   if (own) return 'environment-specific';
   const said = {
     same: 'same',
@@ -147,7 +138,7 @@ function words({ state, own, renamed }: Row, to: string): string {
   return renamed === null ? said : `${said}, perhaps renamed: ${renamed}`;
 }
 
-function side({ secret }: Row, one: Compared | null): string {
+function side({ secret }: ComparedRow, one: Compared | null): string {
   if (one === null) return '';
   if (one.restricted === true) return RESTRICTED;
   return secret ? '********' : preview(one.value, VALUE_CHARS);

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { writeDocument, writePlainDocument } from '../../../../lib/values/documents.ts';
+import { parseDocument, writeDocument, writePlainDocument } from '../../../../lib/values/documents.ts';
 import { withKeptKeys } from '../../../../lib/values/kept-keys.ts';
 import { dialectOfName } from '../../../../lib/values/shape.ts';
 import { flagOption, namespaceOption, refuseOptions } from '../../arguments.ts';
@@ -12,6 +12,7 @@ import { writeWholeFile } from './write-file.ts';
 import { withClient } from '../../with-client.ts';
 import type { Entry } from '../../../../lib/contract/model.ts';
 import type { ImportFormat } from '../../../../lib/values/documents.ts';
+import { planImport } from '../../../../lib/changes/plan-import.ts';
 import type { Run } from '../../declaration.ts';
 import { skippedLines, skipRestricted } from '../../restricted.ts';
 
@@ -60,7 +61,7 @@ function writerOf(run: Run, format: ImportFormat, namespace: string, path: strin
     return (entries) => (flagOption(run, 'plain') ? writePlainDocument(format, entries) : writeDocument(format, namespace, entries));
   const shape = { ...given, dialect: given.dialect ?? dialectOfName(path) };
   return async (entries) => {
-    const { changedByImport, writeStructured } = await import('../../../../lib/values/structured/structured.ts');
+    const { writeStructured } = await import('../../../../lib/values/structured/structured.ts');
     let text: string;
     try {
       text = writeStructured(format, entries, shape);
@@ -70,7 +71,10 @@ function writerOf(run: Run, format: ImportFormat, namespace: string, path: strin
         format === 'ini' ? 'choose another --dialect, --separator or --format' : 'change the entry, or choose another --format';
       throw new CommandError(`${printable(error.message)}: ${advice}; nothing was written`);
     }
-    const changed = await changedByImport(format, text, entries, shape);
+    const parsed = await parseDocument(format, text, shape);
+    const rows = await planImport(parsed.kind === 'fault' ? [] : parsed.entries, entries);
+    const equal = new Set(rows.filter(({ kind }) => kind === 'equal').map(({ key }) => key));
+    const changed = entries.map(({ key }) => key).filter((key) => !equal.has(key));
     const keys = printable([...changed.slice(0, KEYS_SHOWN_MAX), ...(changed.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', '));
     if (changed.length > 0)
       await run.io.stderr.write(

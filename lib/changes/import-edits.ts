@@ -1,0 +1,47 @@
+import { type PolicyContent, policyInForce, type PolicyOf, schemasOfKey } from '../contract/policy.ts';
+import { keysExpandingSecrets, masksAmong, secrecyOf } from '../contract/secrets.ts';
+import type { Shape } from '../values/shape.ts';
+import { type Edit, storedOf } from './edit.ts';
+import type { ImportRow } from './plan-import.ts';
+
+export interface ImportEditOptions extends Pick<Shape, 'separator'> {
+  readonly overwrite: boolean;
+  /** Policies, by their paths. */
+  readonly policies: ReadonlyMap<string, PolicyContent>;
+}
+
+/** Returns the edits of an import plan. */
+export function importEdits(
+  namespace: string,
+  plan: readonly ImportRow[] | null,
+  { overwrite, separator, policies }: ImportEditOptions,
+): readonly Edit[] {
+  const policyOf: PolicyOf = (path) => policies.get(path);
+  const entries = (plan ?? []).map(({ wanted }) => wanted);
+  const masks = masksAmong(policyInForce(namespace, policyOf), entries);
+  const expanding = keysExpandingSecrets(masks, entries);
+  return (plan ?? [])
+    .filter(({ kind }) => kind === 'added' || (kind === 'changed' && overwrite))
+    .map(({ key, now, wanted }) => ({
+      namespace,
+      key,
+      before: now && storedOf(now),
+      after: wanted,
+      description: wanted.description,
+      secret: expanding.has(key) || secrecyOf(masks, key, wanted.value) === 'whole',
+      warning: wanted.note ?? (typeof separator === 'string' ? flatteningWarning(namespace, policyOf, key, separator) : undefined),
+    }));
+}
+
+/** Warns if the document that a key was flattened from has a schema that the key itself has not. */
+function flatteningWarning(namespace: string, policyOf: PolicyOf, key: string, separator: string): string | undefined {
+  const own = schemasOfKey(namespace, policyOf, key).map(({ value }) => value);
+  const parents = key
+    .split(separator)
+    .map((_, at, steps) => steps.slice(0, at).join(separator))
+    .slice(1);
+  const parent = parents.find((one) => schemasOfKey(namespace, policyOf, one).some(({ value }) => !own.includes(value)));
+  return parent === undefined
+    ? undefined
+    : `The schema for ${parent} does not cover flattened keys, so this value is not validated against it.`;
+}

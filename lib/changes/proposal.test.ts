@@ -1,0 +1,84 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { createClient } from '../client/create-client.ts';
+import { type Asked, problem, type Scripted, ScriptedServer, versioned } from '../client/testing/scripted-server.ts';
+import type { ConfirmedWriteOptions } from '../client/types.ts';
+import type { RequestReceipt } from '../contract/schemas/change-requests.ts';
+import { type OpenedRequest, openChangeRequest, type RequestProposal } from './proposal.ts';
+
+const RECEIPT = { namespace: 'shop', number: 4, iteration: 2, state: 'open', version: '2:9' } as RequestReceipt;
+const PUT = { op: 'put', key: 'pool', value: '1' } as const;
+const DELETE = { op: 'delete', key: 'old' } as const;
+const PART = { index: 1, count: 2 };
+
+interface Observed extends OpenedRequest {
+  readonly asked: readonly Asked[];
+  readonly bodies: readonly unknown[];
+}
+
+/** @param refusals responses to the first requests; null accepts one */
+async function open(
+  proposal: Partial<RequestProposal>,
+  refusals: readonly (Scripted | null)[] = [],
+  options: ConfirmedWriteOptions = {},
+): Promise<Observed> {
+  const server = await ScriptedServer.start((_, number) => refusals[number - 1] ?? versioned('2:9', RECEIPT));
+  onTestFinished(async () => server.stop());
+  const client = createClient({ endpoints: [server.url], key: 'k' });
+  const opened = await openChangeRequest(client, { namespace: 'shop', operations: [PUT], ...proposal }, { retry: false, ...options });
+  return { ...opened, asked: server.asked, bodies: server.asked.map(({ body }) => JSON.parse(body) as unknown) };
+}
+
+test.each<[string, Partial<RequestProposal>, object]>([
+  ['one put', { message: '' }, { title: 'Set pool' }],
+  ['one deletion', { operations: [DELETE] }, { title: 'Delete old' }],
+  ['several operations', { operations: [PUT, DELETE] }, { title: 'Change 2 entries' }],
+  ['a message', { message: 'More connections' }, { title: 'More connections' }],
+  ['several lines', { message: 'More\r\nconnections' }, { title: 'More', description: 'More\r\nconnections' }],
+  ['a long message', { message: '𝄞'.repeat(201) }, { title: '𝄞'.repeat(200), description: '𝄞'.repeat(201) }],
+  [
+    'a part',
+    { message: 'x'.repeat(200), part: PART },
+    { title: `${'x'.repeat(186)} (part 1 of 2)`, description: 'x'.repeat(200), part: PART },
+  ],
+])('the title for %s', async (_, proposal, texts) => {
+  expect((await open(proposal)).bodies).toEqual([{ ...texts, operations: proposal.operations ?? [PUT] }]);
+});
+
+test('starts the rollout of the new iteration, with the confirmation and another idempotency key', async () => {
+  const publication = { whenApproved: true, rollout: {} };
+  const { asked, bodies } = await open({ publication }, [], { idempotencyKey: 'once', confirm: 'shop' });
+  expect(asked.map(({ path, headers }) => [path, headers['idempotency-key']?.includes('once')])).toEqual([
+    ['/api/v1/namespaces/shop/change-requests', true],
+    ['/api/v1/namespaces/shop/change-requests/4/publish?confirm=shop', false],
+  ]);
+  expect(bodies[1]).toEqual({ iteration: 2, ...publication });
+});
+
+test('never publishes a draft', async () => {
+  expect((await open({ draft: true, publication: { rollout: {} } })).bodies).toMatchObject([{ draft: true }]);
+});
+
+test('publishes an existing request without opening another', async () => {
+  expect((await open({ existing: RECEIPT, publication: { emergency: 'Outage' } })).bodies).toEqual([{ iteration: 2, emergency: 'Outage' }]);
+});
+
+test('returns the open request together with a refused publication', async () => {
+  const { receipt, failure, asked } = await open({ publication: { rollout: {} } }, [null, problem('no-instances')]);
+  expect([receipt, failure, asked.length]).toMatchObject([RECEIPT, { cause: { code: 'no-instances' } }, 2]);
+});
+
+test.each<[Partial<RequestProposal>, Scripted, boolean]>([
+  [{ origin: 'apply' }, problem('invalid-body', { errors: [{ pointer: '', detail: 'Unrecognized key: "origin"' }] }), false],
+  [{ origin: 'apply', part: PART }, problem('level-too-low'), true],
+])('leaves out %j during an upgrade', async (proposal, refusal, unordered) => {
+  const opened = await open(proposal, [refusal]);
+  expect([opened.unordered, opened.bodies[1]]).toEqual([unordered, { title: expect.any(String) as unknown, operations: [PUT] }]);
+});
+
+test.each<[Partial<RequestProposal>, Scripted]>([
+  [{ origin: 'apply' }, problem('level-too-low')],
+  [{ origin: 'apply' }, problem('invalid-body', { detail: 'the title is empty' })],
+  [{}, problem('invalid-body', { detail: 'the key origin occurs twice' })],
+])('passes on other refusals of %j', async (proposal, refusal) => {
+  await expect(open(proposal, [refusal])).rejects.toMatchObject({ status: refusal.status });
+});
