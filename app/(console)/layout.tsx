@@ -21,7 +21,6 @@ export default async function ConsoleLayout({ children }: { readonly children: R
       clusterId={clusterId() ?? ''}
       clusterName={settings.clusterName}
       command={settings.command}
-      nonce={head.get('x-nonce') ?? ''}
       session={who.session}
       choice={reader.choice}
     >

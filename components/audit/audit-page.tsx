@@ -90,11 +90,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
       below={<AuditFilters filter={filter} utc={choice === 'utc'} search={search} onChange={change} onClear={clear} />}
     >
       {exporting.notice}
-      {state.waiting === null && state.failure === null ? null : (
-        <div className="border-b p-3">
-          <ReadNotices state={state} queryKey={options.queryKey} data={list.data} />
-        </div>
-      )}
+      <ReadNotices state={state} queryKey={options.queryKey} data={list.data} className="border-b p-3" />
       {following ? <Fresh count={tail.waiting.length} capped={tail.capped} onShow={tail.show} /> : null}
       <div className="scroll-thin relative min-h-0 flex-1 overflow-auto">
         {list.data === undefined ? (
@@ -284,7 +280,6 @@ interface DetailProps {
 }
 
 function Detail({ event, filter, onFilter }: DetailProps): ReactElement {
-  const { nonce } = useConsole();
   const ofEntry = useChange(event);
   const change = useDocumentChange(event) ?? ofEntry;
   const { namespace, key } = event;
@@ -294,7 +289,6 @@ function Detail({ event, filter, onFilter }: DetailProps): ReactElement {
     <EventDetail
       event={event}
       change={change}
-      nonce={nonce}
       actions={
         <>
           {namespace !== null && key !== null && filter.key !== key ? (

@@ -31,13 +31,12 @@ export type Change =
 export interface EventDetailProps {
   readonly event: AuditEvent;
   readonly change: Change;
-  readonly nonce: string;
   /** Links and buttons at the top right that narrow the list down. */
   readonly actions: ReactNode;
 }
 
 /** Details of an audit event. */
-export function EventDetail({ event, change, nonce, actions }: EventDetailProps): ReactElement {
+export function EventDetail({ event, change, actions }: EventDetailProps): ReactElement {
   const { namespace, key } = event;
   return (
     <div className="flex flex-col gap-3">
@@ -89,12 +88,12 @@ export function EventDetail({ event, change, nonce, actions }: EventDetailProps)
           {actions}
         </div>
       </div>
-      <Difference change={change} nonce={nonce} />
+      <Difference change={change} />
     </div>
   );
 }
 
-function Difference({ change, nonce }: { readonly change: Change; readonly nonce: string }): ReactElement | null {
+function Difference({ change }: { readonly change: Change }): ReactElement | null {
   switch (change.kind) {
     case 'none':
       return null;
@@ -113,7 +112,6 @@ function Difference({ change, nonce }: { readonly change: Change; readonly nonce
             beforeLabel={change.before === '' ? said.nothing : said.before(change.revision - 1)}
             afterLabel={said.after(change.revision, change.after === '')}
             type="json"
-            nonce={nonce}
           />
         </div>
       );
@@ -145,7 +143,6 @@ function Difference({ change, nonce }: { readonly change: Change; readonly nonce
               beforeLabel={before === null ? said.nothing : said.before(before.revision)}
               afterLabel={said.after(after.revision, after.deleted)}
               type={after.type}
-              nonce={nonce}
             />
           </Secret>
         </div>

@@ -22,7 +22,6 @@ import { Button } from '../ui/button.tsx';
 import { fieldText, TextArea } from '../ui/field.tsx';
 import type { MenuPart } from '../ui/menu.tsx';
 import { Menu } from '../ui/menu.tsx';
-import { useNonce } from '../ui/nonce.tsx';
 import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import type { EntryType } from '../../lib/contract/model.ts';
 import type { ChangeRequest, RequestEdit } from '../../lib/contract/schemas/change-requests.ts';
@@ -155,7 +154,6 @@ interface ChangeProps extends RequestProps {
 
 function EditChange({ change, error = null, ...props }: ChangeProps & { readonly error?: Error | null }): ReactElement {
   const { request, iteration } = props;
-  const nonce = useNonce();
   const [value, setValue] = useState(change.value ?? '');
   const type = change.type ?? 'text';
   return (
@@ -178,7 +176,6 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
             type={type}
             readOnly={false}
             label={entryText.entry.valueLabel}
-            nonce={nonce}
             takesFocus
             onChange={setValue}
             onFault={() => undefined}
@@ -196,7 +193,6 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
   const { request, iteration, onClose } = props;
   const { namespace } = request;
   const { key } = change;
-  const nonce = useNonce();
   const { pending, error, run } = useRequestStep(props);
   const [message, setMessage] = useState('');
   const [merged, setMerged] = useState<Change | null>(null);
@@ -239,7 +235,6 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
       namespace={namespace}
       draft={{ ...after, base: before, newer: null }}
       theirs={theirs}
-      nonce={nonce}
       message={message}
       onMessage={setMessage}
       onClose={onClose}

@@ -68,9 +68,7 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
         </Button>
       }
     >
-      <div className="mb-3 empty:hidden">
-        <ReadNotices state={state} queryKey={options.queryKey} data={list.data} />
-      </div>
+      <ReadNotices state={state} queryKey={options.queryKey} data={list.data} className="mb-3" />
       {list.data === undefined ? (
         state.failure === null ? (
           <Panel>

@@ -6,7 +6,6 @@ import { secrecyOf } from '../../lib/contract/secrets.ts';
 import type { maskFields, Version } from '../../lib/values/mask-fields.ts';
 import { changeText } from '../catalogue/change.ts';
 import { DiffView } from '../ui/editor/diff-view.tsx';
-import { useNonce } from '../ui/nonce.tsx';
 import { useMasks } from './secret-masking.tsx';
 
 export interface MaskedDiffProps {
@@ -18,7 +17,6 @@ export interface MaskedDiffProps {
 
 /** Diff of a masked document in which only the secret fields are hidden; nothing if its whole value is secret. */
 export function MaskedDiff({ namespace, entryKey, before, after }: MaskedDiffProps): ReactElement | null {
-  const nonce = useNonce();
   const [old, young, oldType, youngType] = [before?.value ?? null, after?.value ?? null, before?.type ?? 'text', after?.type ?? 'text'];
   const hasFields = secrecyOf(useMasks(namespace), entryKey, old, young) === 'fields';
   const [parser, setParser] = useState<{ readonly maskFields: typeof maskFields } | null>(null);
@@ -38,7 +36,6 @@ export function MaskedDiff({ namespace, entryKey, before, after }: MaskedDiffPro
       beforeLabel={changeText.sides.before}
       afterLabel={changeText.sides.after}
       type="text"
-      nonce={nonce}
     />
   );
 }

@@ -29,7 +29,6 @@ export interface Console {
   readonly clusterName: string;
   /** Command that starts Confman: `./confman` in a checkout, and `confman` if it is installed. */
   readonly command: string;
-  readonly nonce: string;
   readonly session: SignedIn;
   readonly reader: Reader;
   /** Lets the leader answer all reads, including those that are waiting, until this node has caught up. */
@@ -56,7 +55,6 @@ export interface ConsoleProviderProps {
   readonly clusterId: string;
   readonly clusterName: string;
   readonly command: string;
-  readonly nonce: string;
   readonly session: SignedIn;
   readonly choice: ReadingChoice;
   readonly children: ReactNode;
@@ -66,7 +64,6 @@ export function ConsoleProvider({
   clusterId,
   clusterName,
   command,
-  nonce,
   session,
   choice: firstChoice,
   children,
@@ -119,7 +116,6 @@ export function ConsoleProvider({
       clusterId,
       clusterName,
       command,
-      nonce,
       session,
       choice,
       reader: {
@@ -154,7 +150,7 @@ export function ConsoleProvider({
         if (news.length > 0) setDropped((before) => [...before, ...news]);
       },
     };
-  }, [clusterId, clusterName, command, nonce, session, choice, client, queries, dropped]);
+  }, [clusterId, clusterName, command, session, choice, client, queries, dropped]);
 
   return (
     <Context value={value}>

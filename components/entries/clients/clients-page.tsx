@@ -36,9 +36,12 @@ export function ClientsPage({ namespace }: { readonly namespace: string }): Reac
   return (
     <>
       <NamespaceHeader namespace={namespace} current="clients" />
-      <div className="px-4 py-3 empty:hidden">
-        <ReadNotices state={readState(query, null)} queryKey={readersQuery(reader, namespace, key, undefined).queryKey} data={query.data} />
-      </div>
+      <ReadNotices
+        state={readState(query, null)}
+        queryKey={readersQuery(reader, namespace, key, undefined).queryKey}
+        data={query.data}
+        className="px-4 py-3"
+      />
       {list === undefined ? (
         query.isError ? null : (
           <SkeletonLines className="p-4" />

@@ -3,7 +3,6 @@
 import type { ReactElement } from 'react';
 import { Suspense, useDeferredValue, useMemo, useState } from 'react';
 import { openReview } from '../review/proposal.ts';
-import { useConsole } from '../../shell/console-provider.tsx';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { text } from '../../catalogue.ts';
@@ -136,7 +135,6 @@ interface OpenKeyProps {
 }
 
 function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement | null {
-  const { nonce } = useConsole();
   if (row === undefined) return null;
   const promote = (): void => {
     onClose();
@@ -147,7 +145,6 @@ function OpenKey({ sides, row, onPromote, onClose }: OpenKeyProps): ReactElement
       <DetailDialog
         sides={sides}
         row={row}
-        nonce={nonce}
         renderMissing={(namespace) => <MissingKey namespace={namespace} entryKey={row.key} />}
         onBring={onPromote === null || row.state === 'same' ? null : promote}
         onClose={onClose}

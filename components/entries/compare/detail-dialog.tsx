@@ -25,7 +25,6 @@ const words = compareText.detail;
 export interface DetailDialogProps {
   readonly sides: Sides;
   readonly row: ComparedRow;
-  readonly nonce: string;
   /** Explains why a namespace does not have the key. */
   readonly renderMissing: (namespace: string) => ReactNode;
   /** Copies only this value to the second side; null if this is not possible. */
@@ -34,7 +33,7 @@ export interface DetailDialogProps {
 }
 
 /** Dialog that compares one key on both sides: what differs, and who changed it when. */
-export function DetailDialog({ sides, row, nonce, renderMissing, onBring, onClose }: DetailDialogProps): ReactElement {
+export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: DetailDialogProps): ReactElement {
   const close = useRef<HTMLButtonElement>(null);
   const [shown, setShown] = useState(!row.secret);
   const { key, left, right } = row;
@@ -72,7 +71,6 @@ export function DetailDialog({ sides, row, nonce, renderMissing, onBring, onClos
               beforeLabel={toName}
               afterLabel={fromName}
               type={(left ?? right)?.type ?? 'text'}
-              nonce={nonce}
             />
           </>
         ) : (

@@ -16,12 +16,11 @@ export interface ChangedNoticeProps {
   readonly seen: Seen;
   /** Current version, saved by somebody else. */
   readonly entry: Entry;
-  readonly nonce: string;
   readonly onSeen: () => void;
 }
 
 /** Notice that somebody else has changed the entry while it was open: who, when, why, and what is different. */
-export function ChangedNotice({ seen, entry, nonce, onSeen }: ChangedNoticeProps): ReactElement {
+export function ChangedNotice({ seen, entry, onSeen }: ChangedNoticeProps): ReactElement {
   const { value = '', type, updatedBy, updatedAt, message } = entry;
   return (
     <div className="flex shrink-0 flex-col gap-2">
@@ -44,14 +43,7 @@ export function ChangedNotice({ seen, entry, nonce, onSeen }: ChangedNoticeProps
       </Notice>
       {value === seen.value ? null : (
         <Secret namespace={entry.namespace} entryKey={entry.key} values={[seen.value, value]}>
-          <DiffView
-            before={seen.value}
-            after={value}
-            beforeLabel={entryText.entry.asSeen}
-            afterLabel={entryText.entry.asNow}
-            type={type}
-            nonce={nonce}
-          />
+          <DiffView before={seen.value} after={value} beforeLabel={entryText.entry.asSeen} afterLabel={entryText.entry.asNow} type={type} />
         </Secret>
       )}
     </div>

@@ -22,7 +22,6 @@ export interface ConflictDialogProps {
   readonly draft: Draft;
   /** Current entry; null if it was deleted. */
   readonly theirs: Entry | null;
-  readonly nonce: string;
   readonly message: string;
   readonly onMessage: (message: string) => void;
   readonly onClose: () => void;
@@ -93,7 +92,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
                   onChooseAll={merge.chooseAll}
                   onType={merge.chooseType}
                 />
-                <MergeViews draft={draft} theirs={theirs} merge={merge} nonce={props.nonce} onSave={() => form.current?.requestSubmit()} />
+                <MergeViews draft={draft} theirs={theirs} merge={merge} onSave={() => form.current?.requestSubmit()} />
               </Secret>
               <MessageField value={props.message} onChange={props.onMessage} />
             </>

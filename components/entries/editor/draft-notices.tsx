@@ -8,7 +8,6 @@ import { ChangedNotice } from './changed-notice.tsx';
 import type { Seen } from './changed-since.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { Ago } from '../../ui/time.tsx';
-import { useConsole } from '../../shell/console-provider.tsx';
 import type { SaveOutcome } from '../review/save-outcome.ts';
 import { SavedNotice } from './saved-notice.tsx';
 import { Button } from '../../ui/button.tsx';
@@ -56,7 +55,6 @@ export function DraftNotices({
   onMerge,
   onSeen,
 }: DraftNoticesProps): ReactElement {
-  const { nonce } = useConsole();
   return (
     <>
       {readOnly ? <Notice look="info" title={isNew ? entryText.entry.mayNotCreate : entryText.entry.readOnly} /> : null}
@@ -112,7 +110,7 @@ export function DraftNotices({
           {readOnly ? null : entryText.conflict.goneNoticeBody}
         </Notice>
       ) : null}
-      {since === null || entry === null ? null : <ChangedNotice seen={since} entry={entry} nonce={nonce} onSeen={onSeen} />}
+      {since === null || entry === null ? null : <ChangedNotice seen={since} entry={entry} onSeen={onSeen} />}
       {outcome.kind === 'saved' ? (
         <Saved version={outcome.version} replayed={outcome.replayed} overtaken={since !== null || newer} />
       ) : null}

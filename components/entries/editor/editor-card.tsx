@@ -23,7 +23,6 @@ export interface EditorCardProps {
   readonly schemaFault: ValueFault | null;
   readonly draft: Draft;
   readonly readOnly: boolean;
-  readonly nonce: string;
   /** Whether another problem has to be solved before the entry can be saved. */
   readonly blocked: boolean;
   /** Whether the value gets the focus as soon as it is loaded. */
@@ -35,7 +34,7 @@ export interface EditorCardProps {
 
 /** Card with the editor of a value, the result of its validation, and its actions. */
 export function EditorCard(props: EditorCardProps): ReactElement {
-  const { draft, readOnly, nonce, blocked, takesFocus, onChange, onReview, onDiscard } = props;
+  const { draft, readOnly, blocked, takesFocus, onChange, onReview, onDiscard } = props;
   const [fault, setFault] = useState<ValueFault | null>(null);
   const [refused, setRefused] = useState(false);
   const editor = useRef<Editor | null>(null);
@@ -78,7 +77,6 @@ export function EditorCard(props: EditorCardProps): ReactElement {
           type={draft.type}
           readOnly={readOnly}
           label={entryText.entry.valueLabel}
-          nonce={nonce}
           takesFocus={takesFocus}
           onChange={onChange}
           onFault={(found) => {

@@ -35,7 +35,7 @@ export interface EntryDialogsProps {
 
 /** Dialogs between typing and saving: the review, the merge if somebody else has saved first, and a new sign-in. */
 export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, open, onOpen, onSaved }: EntryDialogsProps): ReactElement {
-  const { nonce, session } = useConsole();
+  const { session } = useConsole();
   const router = useRouter();
   const { outcome, save, reset } = saving;
   usePreloadedDialogs(session.role !== 'viewer');
@@ -125,7 +125,6 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
           namespace={namespace}
           draft={draft}
           theirs={merging.theirs}
-          nonce={nonce}
           message={message}
           onMessage={setMessage}
           onClose={close}

@@ -51,7 +51,7 @@ export interface EntryEditorProps {
 /** Everything that is needed to edit one entry: its type, its value, the review, the save and its result. */
 export function EntryEditor(props: EntryEditorProps): ReactElement {
   const { namespace, entryKey, entry, gone = false, about, notices, blocked = null, onSaved } = props;
-  const { clusterId, nonce } = useConsole();
+  const { clusterId } = useConsole();
   const base = useMemo(() => baseOf(entry), [entry]);
   const name = `confman_draft_${clusterId}_${JSON.stringify([namespace, base === null ? '' : entryKey])}`;
   const { draft, act, restored, hasOthers, showOther } = useDraft(name, base);
@@ -87,7 +87,6 @@ export function EntryEditor(props: EntryEditorProps): ReactElement {
       schemaFault={schemaFault}
       draft={draft}
       readOnly={readOnly}
-      nonce={nonce}
       blocked={blocked !== null}
       takesFocus={chosenByName || revealed}
       onChange={(value) => act({ type: 'typed', value })}

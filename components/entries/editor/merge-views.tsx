@@ -16,23 +16,15 @@ export interface MergeViewsProps {
   readonly draft: Draft;
   readonly theirs: Entry;
   readonly merge: Merge;
-  readonly nonce: string;
   readonly onSave: () => void;
 }
 
 /** Editor for the result of a merge, with comparisons to both versions. */
-export function MergeViews({ draft, theirs, merge, nonce, onSave }: MergeViewsProps): ReactElement {
+export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): ReactElement {
   const [view, setView] = useState<'result' | 'theirs' | 'mine'>('result');
   const [fault, setFault] = useState<ValueFault | null>(null);
   const compared = (before: string, beforeLabel: string): ReactElement => (
-    <DiffView
-      before={before}
-      after={merge.result}
-      beforeLabel={beforeLabel}
-      afterLabel={entryText.conflict.result}
-      type={merge.type}
-      nonce={nonce}
-    />
+    <DiffView before={before} after={merge.result} beforeLabel={beforeLabel} afterLabel={entryText.conflict.result} type={merge.type} />
   );
   return (
     <Tabs
@@ -51,7 +43,6 @@ export function MergeViews({ draft, theirs, merge, nonce, onSave }: MergeViewsPr
                   type={merge.type}
                   readOnly={false}
                   label={entryText.conflict.resultLabel}
-                  nonce={nonce}
                   onChange={merge.edit}
                   onFault={setFault}
                   onSave={onSave}

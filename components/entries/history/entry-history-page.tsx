@@ -94,7 +94,6 @@ interface HistoryProps {
 }
 
 function History({ namespace, entryKey, revisions, newest, oldestKept, notices, onOlder, loading }: HistoryProps): ReactElement {
-  const { nonce } = useConsole();
   const pairOf = (address: Pick<URLSearchParams, 'get'>): Pair =>
     pairFrom({ from: address.get('from'), to: address.get('to') }, newest.revision, oldestKept);
   const { query, write } = useAddress();
@@ -151,7 +150,6 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
           before={before}
           after={after}
           choices={revisions.map(({ revision }) => revision)}
-          nonce={nonce}
           onPair={show}
           onPurge={administers && chosen?.deleted === false ? () => setPurging(chosen.revision) : null}
           onRestore={restorable ? () => setRestoring(true) : null}

@@ -77,11 +77,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
               className="w-auto!"
             />
           </label>
-          {state.waiting === null && state.failure === null ? null : (
-            <div className="p-3">
-              <ReadNotices state={state} queryKey={options.queryKey} data={list.data} />
-            </div>
-          )}
+          <ReadNotices state={state} queryKey={options.queryKey} data={list.data} className="p-3" />
           {list.data === undefined ? (
             state.failure === null ? (
               <SkeletonLines lines={8} className="p-4" />

@@ -31,7 +31,6 @@ export interface ComparisonProps {
   readonly after: Side;
   /** Revisions that can be selected, the newest first. */
   readonly choices: readonly number[];
-  readonly nonce: string;
   /** Shows a revision with a restricted value, in place of the diff. */
   readonly renderRestricted: (revision: Revision) => ReactElement;
   /** Called when the reader selects the revision of one side. The other side does not change. */
@@ -43,17 +42,7 @@ export interface ComparisonProps {
 }
 
 /** Compares any two revisions. */
-export function Comparison({
-  pair,
-  before,
-  after,
-  choices,
-  nonce,
-  renderRestricted,
-  onPair,
-  onRestore,
-  onPurge,
-}: ComparisonProps): ReactElement {
+export function Comparison({ pair, before, after, choices, renderRestricted, onPair, onRestore, onPurge }: ComparisonProps): ReactElement {
   const restricted = (pair.from === pair.to ? [after] : [before, after]).flatMap((side) =>
     side.kind === 'revision' && side.revision.restricted === true ? [side.revision] : [],
   );
@@ -80,7 +69,7 @@ export function Comparison({
       </div>
       {before.kind === 'purged' && pair.from !== pair.to ? <PurgedNotice revision={pair.from} /> : null}
       {after.kind === 'purged' ? <PurgedNotice revision={pair.to} /> : null}
-      {restricted.length > 0 ? restricted.map(renderRestricted) : <Difference pair={pair} before={before} after={after} nonce={nonce} />}
+      {restricted.length > 0 ? restricted.map(renderRestricted) : <Difference pair={pair} before={before} after={after} />}
     </section>
   );
 }
@@ -104,7 +93,7 @@ function Choice({ label, value, offered, onChange }: ChoiceProps): ReactElement 
   );
 }
 
-function Difference({ pair, before, after, nonce }: Pick<ComparisonProps, 'pair' | 'before' | 'after' | 'nonce'>): ReactElement | null {
+function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'before' | 'after'>): ReactElement | null {
   if (after.kind === 'purged') return null;
   if (before.kind === 'gone' || after.kind === 'gone') {
     const gone = before.kind === 'gone' ? pair.from : pair.to;
@@ -151,7 +140,6 @@ function Difference({ pair, before, after, nonce }: Pick<ComparisonProps, 'pair'
           beforeLabel={left === null ? historyText.beforeFirst : historyText.side(left.revision, left.deleted)}
           afterLabel={historyText.side(right.revision, right.deleted)}
           type={right.deleted ? (left?.type ?? right.type) : right.type}
-          nonce={nonce}
         />
       </Secret>
     </>

@@ -48,9 +48,7 @@ export function ConfigHome(): ReactElement {
               <h1 className="text-xl font-semibold">{words.title}</h1>
               {create}
             </div>
-            <div className="mb-3 empty:hidden">
-              <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} />
-            </div>
+            <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} className="mb-3" />
             <ServiceCards namespaces={namespaces ?? []} />
             <Panel title={words.lead} flush className="mt-6">
               {latest.data === undefined ? (

@@ -14,7 +14,6 @@ import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
-import { useNonce } from '../../ui/nonce.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import type { Content, Edit, EditBatch } from '../../../lib/changes/edit.ts';
 import type { Excerpt } from './excerpt.ts';
@@ -137,7 +136,6 @@ interface SidesProps {
 }
 
 function FullDiff({ before, after }: SidesProps): ReactElement {
-  const nonce = useNonce();
   const [old, young] = [before?.value ?? '', after?.value ?? ''];
   return (
     <>
@@ -149,7 +147,6 @@ function FullDiff({ before, after }: SidesProps): ReactElement {
         beforeLabel={changeText.sides.before}
         afterLabel={changeText.sides.after}
         type={(after ?? before)?.type ?? 'text'}
-        nonce={nonce}
       />
     </>
   );

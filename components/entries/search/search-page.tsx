@@ -77,11 +77,7 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
           </form>
         </search>
       </div>
-      {state.waiting === null && state.failure === null ? null : (
-        <div className="px-4 pt-3">
-          <ReadNotices state={state} queryKey={queryKey} data={list.data} />
-        </div>
-      )}
+      <ReadNotices state={state} queryKey={queryKey} data={list.data} className="px-4 pt-3" />
       {unfinished === null ? null : <SearchProgress {...unfinished} />}
       {query === '' ? (
         <EmptyState title={workText.search.empty} lead={workText.search.emptyHint} />

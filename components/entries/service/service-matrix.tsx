@@ -110,9 +110,7 @@ export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixPr
           )}
         </span>
       </div>
-      <div className="px-4 py-3 empty:hidden">
-        <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={matrix} />
-      </div>
+      <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={matrix} className="px-4 py-3" />
       {matrix === undefined ? (
         <div className="flex-1 p-4">{query.isError ? null : <SkeletonLines lines={8} />}</div>
       ) : matrix.data.total > 0 ? (

@@ -6,7 +6,6 @@ import { useRouter } from 'next/navigation';
 import type { ReactElement, RefObject } from 'react';
 import { useCallback, useDeferredValue, useEffect, useMemo, useRef } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
-import type { ReadNoticesProps } from '../../shell/reads/read-notices.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
@@ -124,7 +123,9 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
           />
         )}
       </div>
-      {missing ? null : <Said state={state} queryKey={entriesQuery(reader, namespace).queryKey} data={list.data} />}
+      {missing ? null : (
+        <ReadNotices className="px-4 py-3" state={state} queryKey={entriesQuery(reader, namespace).queryKey} data={list.data} />
+      )}
       {list.data !== undefined ? (
         <Entries
           namespace={namespace}
@@ -150,16 +151,6 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
       {dialog}
       <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />
     </>
-  );
-}
-
-/** Notices about reading the entries. */
-function Said(props: ReadNoticesProps): ReactElement | null {
-  if (props.state.waiting === null && props.state.failure === null) return null;
-  return (
-    <div className="px-4 py-3">
-      <ReadNotices {...props} />
-    </div>
   );
 }
 

@@ -14,7 +14,6 @@ import type { CellEditing, CellValue } from './value-cell.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
-import { useNonce } from '../../ui/nonce.tsx';
 import { currentEntries } from '../queries/change.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';
@@ -27,7 +26,6 @@ export interface ValueDialogProps {
 
 /** Edits a long or structured value of a table. Closing it keeps a valid edit for the review; only Cancel drops it. */
 export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): ReactElement {
-  const nonce = useNonce();
   const body = useRef<HTMLDivElement>(null);
   const { data: whole, notice } = useSnapshot(async (reader): Promise<CellValue> => {
     if (!cell.truncated) return cell;
@@ -64,7 +62,6 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
               type={whole.type}
               readOnly={false}
               label={entryText.entry.valueLabel}
-              nonce={nonce}
               takesFocus
               onChange={setTyped}
               onFault={setFault}

@@ -40,9 +40,7 @@ export function TextPage({ namespace }: { readonly namespace: string }): ReactEl
   return (
     <>
       <NamespaceHeader namespace={namespace} current="text" />
-      <div className="px-4 py-3 empty:hidden">
-        <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={query.data} />
-      </div>
+      <ReadNotices state={readState(query, null)} queryKey={options.queryKey} data={query.data} className="px-4 py-3" />
       {query.data === undefined ? (
         query.isError ? null : (
           <SkeletonLines lines={8} className="p-4" />
@@ -57,7 +55,7 @@ export function TextPage({ namespace }: { readonly namespace: string }): ReactEl
 
 function TextEditor({ namespace, read }: { readonly namespace: string; readonly read: Answer<readonly Entry[]> }): ReactElement {
   const entries = read.data;
-  const { clusterId, nonce } = useConsole();
+  const { clusterId } = useConsole();
   const router = useRouter();
   const policy = useEnvironment(namespace);
   const masks = useMemo(() => masksAmong(policy, entries), [policy, entries]);
@@ -125,7 +123,6 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
         type="yaml"
         readOnly={!writes}
         label={serviceText.text.label}
-        nonce={nonce}
         takesFocus
         onChange={(value) => act({ type: 'typed', value })}
         onFault={() => undefined}

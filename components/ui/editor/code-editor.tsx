@@ -6,6 +6,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { entryText } from '../../catalogue/entry.ts';
 import { reportMissing } from '../missing-parts.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';
+import { useNonce } from '../nonce.tsx';
 import type * as CodeMirror from './codemirror.ts';
 
 export interface CodeEditorProps {
@@ -13,7 +14,6 @@ export interface CodeEditorProps {
   readonly type: EntryType;
   readonly readOnly: boolean;
   readonly label: string;
-  readonly nonce: string;
   /** Whether the editor gets the focus as soon as it is loaded. */
   readonly takesFocus?: boolean | undefined;
   readonly onChange: (value: string) => void;
@@ -28,7 +28,8 @@ export interface CodeEditorProps {
  * field is kept.
  */
 export function CodeEditor(props: CodeEditorProps): ReactElement {
-  const { value, type, readOnly, label, nonce, takesFocus = false, onChange, onFault, onSave, onReady } = props;
+  const { value, type, readOnly, label, takesFocus = false, onChange, onFault, onSave, onReady } = props;
+  const nonce = useNonce();
   const [editor, setEditor] = useState<CodeMirror.Editor | null>(null);
   const [failed, setFailed] = useState(false);
   const place = useRef<HTMLDivElement>(null);

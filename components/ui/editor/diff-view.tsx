@@ -6,6 +6,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { entryText } from '../../catalogue/entry.ts';
 import { cx } from '../cx.ts';
 import { reportMissing } from '../missing-parts.ts';
+import { useNonce } from '../nonce.tsx';
 
 export interface DiffViewProps {
   readonly before: string;
@@ -13,7 +14,6 @@ export interface DiffViewProps {
   readonly beforeLabel: string;
   readonly afterLabel: string;
   readonly type: EntryType;
-  readonly nonce: string;
   /** Whether the view is as high as its parent, and not limited to a part of the screen. */
   readonly fill?: boolean | undefined;
 }
@@ -22,7 +22,8 @@ export interface DiffViewProps {
 const SIDE_BY_SIDE_PX = 860;
 
 /** Compares two texts: side by side if there is enough room, and otherwise in one column. */
-export function DiffView({ before, after, beforeLabel, afterLabel, type, nonce, fill = false }: DiffViewProps): ReactElement {
+export function DiffView({ before, after, beforeLabel, afterLabel, type, fill = false }: DiffViewProps): ReactElement {
+  const nonce = useNonce();
   const place = useRef<HTMLDivElement>(null);
   const [wide, setWide] = useState(true);
   const [failed, setFailed] = useState(false);
