@@ -1,4 +1,5 @@
 /** Decides whether a failed attempt is repeated, and after which pause. Pure. */
+import { backoffMs } from '../kernel/backoff.ts';
 import type { ConfmanError } from './errors.ts';
 import type { RetryPolicy } from './types.ts';
 
@@ -11,7 +12,7 @@ export const defaultRetry: RetryPolicy = { attemptsMax: 10, pauseMsBase: 50, pau
  * @param repetition counted from 0
  */
 export function pauseBefore(repetition: number, policy: RetryPolicy, retryAfterMs: number | null, random: () => number): number {
-  const ceiling = Math.min(policy.pauseMsMax, policy.pauseMsBase * 2 ** Math.min(repetition, 30));
+  const ceiling = backoffMs(repetition, policy.pauseMsBase, policy.pauseMsMax);
   return (retryAfterMs ?? 0) + random() * ceiling;
 }
 

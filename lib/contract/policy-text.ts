@@ -1,4 +1,5 @@
 /** Words the effect of a policy in the same way for the API, the command line and the console. */
+import { joinTruncated } from '../kernel/truncate.ts';
 import type { PatternMatch, PolicyChange } from './schemas/policies.ts';
 
 type Matched = Pick<PatternMatch, 'count' | 'items'>;
@@ -8,8 +9,8 @@ export function countText({ count }: Matched, complete: boolean): string {
 }
 
 export function namesText({ count, items }: Matched): string {
-  const more = count > items.length ? ` and ${count - items.length} more` : '';
-  return items.map(({ namespace, key }) => `${namespace} ${key}`).join(', ') + more;
+  const names = items.map(({ namespace, key }) => `${namespace} ${key}`);
+  return joinTruncated(names, names.length, count);
 }
 
 /** One line for each pattern that matches anything. The others are among the warnings. */

@@ -1,4 +1,5 @@
 /** Slows down the guessing of one account's password: the delay doubles with each consecutive failure. */
+import { backoffMs } from '../../lib/kernel/backoff.ts';
 
 const FREE_FAILURES = 10;
 const FIRST_DELAY_MS = 60_000;
@@ -25,7 +26,7 @@ export class PasswordBackoff {
     const known = this.#failures.get(account);
     const { count, atMs } = known?.secretIndex === secretIndex ? known : { count: 0, atMs: nowMs };
     if (count >= FAILURES_MAX) return Infinity;
-    const waitMs = count < FREE_FAILURES ? 0 : atMs + Math.min(DELAY_MS_MAX, FIRST_DELAY_MS * 2 ** (count - FREE_FAILURES)) - nowMs;
+    const waitMs = count < FREE_FAILURES ? 0 : atMs + backoffMs(count - FREE_FAILURES, FIRST_DELAY_MS, DELAY_MS_MAX) - nowMs;
     if (waitMs > 0) return waitMs;
     this.#failures.delete(account);
     this.#failures.set(account, { secretIndex, count: count + 1, atMs: nowMs });

@@ -1,6 +1,6 @@
 /** Judges a whole history, each key separately. For a key that fails, returns the evidence. */
 import { assert, must } from '../../lib/kernel/assert.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../lib/kernel/group-by.ts';
 import { DEFAULT_LIMITS, type Model, type Operation, type SearchLimits, type Verdict, type Violation } from './operation.ts';
 import { searchOrder } from './search.ts';
 

@@ -10,7 +10,7 @@
  * 3. Of several equal requests without an answer, the one that was called first takes effect first.
  */
 import { must } from '../../lib/kernel/assert.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../lib/kernel/group-by.ts';
 import type { Model, Operation, SearchLimits } from './operation.ts';
 import { BitSet, TextTable } from './visited.ts';
 

@@ -5,6 +5,7 @@ import { Agent, type IncomingMessage, request as httpRequest, type ServerRespons
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { backoffMs } from '../../lib/kernel/backoff.ts';
 import type { NodeSettings } from '../config/node-settings.ts';
 import { REMOTE_HEADER } from './handle.ts';
 import type { ClientPorts } from './threads.ts';
@@ -99,7 +100,7 @@ export class WebProxy {
     if (this.#stopped || this.#worker !== worker) return;
     this.#worker = null;
     this.#turn('closed');
-    const pauseMs = Math.min(RESTART_MS_MIN * 2 ** this.#attempts, RESTART_MS_MAX);
+    const pauseMs = backoffMs(this.#attempts, RESTART_MS_MIN, RESTART_MS_MAX);
     this.#options.onFailed(`${message}; started again in ${pauseMs} ms`);
     void worker.terminate();
     this.#retry = setTimeout(() => void this.#start(), pauseMs);

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../lib/kernel/backoff.ts';
 import type { PeerLimits, Timers } from './types.ts';
 
 /** Outcome of one attempt to connect. */
@@ -63,7 +64,7 @@ export class Dialler {
 
   #schedule(): void {
     const { timers, limits, random, headStartMs } = this.#options;
-    const growing = Math.min(limits.reconnectMsMax, limits.reconnectMsMin * 2 ** (this.#attempts - 1));
+    const growing = backoffMs(this.#attempts - 1, limits.reconnectMsMin, limits.reconnectMsMax);
     const pauseMs = this.#attempts === 0 ? 0 : growing * (0.5 + random() / 2);
     this.#timer = timers.setTimeout(() => {
       this.#timer = null;

@@ -6,6 +6,7 @@ import type { AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts
 import type { Reader } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { type Withheld, withheldOf } from '../../../lib/contract/restricted.ts';
+import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { isChange } from './latest-changes.ts';
 
 const CONCURRENCY = 6;
@@ -23,18 +24,12 @@ export async function unlessMissing<T>(read: Promise<Answer<T>>): Promise<T | nu
   }
 }
 
-async function inChunks<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<readonly R[]> {
-  const results: R[] = [];
-  for (let at = 0; at < items.length; at += CONCURRENCY) results.push(...(await Promise.all(items.slice(at, at + CONCURRENCY).map(read))));
-  return results;
-}
-
 /** Returns the latest entry of each key, in order; null for a missing one. */
 export async function currentEntries(
   { client }: Reader,
   wanted: readonly Pick<Entry, 'namespace' | 'key'>[],
 ): Promise<readonly (Entry | null)[]> {
-  return inChunks(wanted, async ({ namespace, key }) =>
+  return mapConcurrently(wanted, CONCURRENCY, async ({ namespace, key }) =>
     unlessMissing(client.config.get(namespace, key, { ...LATEST, restricted: 'omit' })),
   );
 }
@@ -91,7 +86,7 @@ export function pastChangeQuery(
         return found.deleted ? null : { ...withheldOf(found), value: found.value ?? '', type: found.type, version: found.version };
       };
       const expired: string[] = [];
-      const edits = await inChunks(events.filter(isChange), async ({ key, oldRevision, newRevision }) => {
+      const edits = await mapConcurrently(events.filter(isChange), CONCURRENCY, async ({ key, oldRevision, newRevision }) => {
         if (key === null || oldRevision === newRevision) return [];
         const [before, after] = await Promise.all([kept(key, oldRevision), kept(key, newRevision)]);
         if (before !== 'expired' && after !== 'expired') return [{ namespace, key, before, after }];

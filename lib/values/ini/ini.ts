@@ -1,4 +1,5 @@
 /** Reads and writes the entries of INI files, in one dialect or in the syntax that all of them share. */
+import { groupBy } from '../../kernel/group-by.ts';
 import { jsonChildren } from '../format-json.ts';
 import { jsonValue } from '../json-entries.ts';
 import { COMMON } from './common.ts';
@@ -25,7 +26,7 @@ export function readIni(text: string, shape: Shape, onNote?: OnNote): readonly P
   const read = dialect === COMMON ? withDifferences(COMMON.read(text), text, onNote) : dialect.read(text);
   const settings = read.map((setting) => withAmbiguity(setting, dialect, separator));
   const keyOf = ({ path }: Setting): string => path.join(separator);
-  const groups = grouped(settings, keyOf);
+  const groups = groupBy(settings, keyOf);
   return settings.flatMap((setting): readonly ParsedEntry[] => {
     const { value, line, note, path } = setting;
     const key = keyOf(setting);
@@ -52,16 +53,6 @@ function isList(dialect: Dialect, path: readonly string[], length: number): bool
   return repeats !== 'never' && length >= (repeats === 'always' ? 1 : 2);
 }
 
-function grouped<T>(items: readonly T[], nameOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(nameOf(item)) ?? [];
-    group.push(item);
-    groups.set(nameOf(item), group);
-  }
-  return groups;
-}
-
 /** Returns what a dialect reads; null if its program would refuse the text. */
 function readIn(dialect: Dialect, text: string): readonly Setting[] | null {
   try {
@@ -78,7 +69,7 @@ function withDifferences(settings: readonly Setting[], text: string, onNote?: On
     return read === null ? [] : [{ name, dialect, byLine: new Map(read.map((setting) => [setting.line, setting])) }];
   });
   const namesOf = (some: typeof readings): string => `--dialect ${some.map(({ name }) => name).join(' or ')}`;
-  for (const group of grouped(settings, ({ path }) => JSON.stringify(path)).values()) {
+  for (const group of groupBy(settings, ({ path }) => JSON.stringify(path)).values()) {
     const { path = [], line } = group[0] ?? {};
     const isRepeated = group.length > 1 || path.at(-1)?.endsWith('[]') === true;
     const keeping = readings.filter(({ dialect }) => isRepeated && isList(dialect, path, group.length));
@@ -111,7 +102,7 @@ export function writeIni(entries: readonly ParsedEntry[], shape: Shape): string 
     });
     return { header, text: lines.join(''), place: INCLUDE.test(entry.key) ? 2 : header === '' ? 0 : 1 };
   });
-  const sections = grouped(
+  const sections = groupBy(
     written.toSorted((a, b) => a.place - b.place),
     ({ header }) => header,
   );

@@ -4,6 +4,7 @@ import { flagOption, listOption, warnOfOptions } from '../arguments.ts';
 import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { originOf } from './source.ts';
 import type { Entry } from '../../../lib/contract/schemas/entries.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Run } from '../declaration.ts';
 import type { Kept, Note, Refused, Source } from './source.ts';
 
@@ -98,6 +99,6 @@ export class Pruner {
 }
 
 function names(entries: readonly Entry[]): string {
-  const keys = entries.slice(0, NAMES_MAX).map(({ key }) => key);
-  return keys.join(', ') + (entries.length > NAMES_MAX ? ` and ${entries.length - NAMES_MAX} more` : '');
+  const keys = entries.map(({ key }) => key);
+  return joinTruncated(keys, NAMES_MAX);
 }

@@ -1,4 +1,5 @@
 /** Errors that several operations on change requests share. */
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { ServiceError } from '../../services/errors.ts';
 
 const KEYS_NAMED_MAX = 5;
@@ -15,8 +16,7 @@ export function notFound({ namespace, number }: RequestName, facts?: Facts): Ser
 }
 
 export function outOfDateText(keys: readonly string[]): string {
-  const more = keys.length > KEYS_NAMED_MAX ? ` and ${keys.length - KEYS_NAMED_MAX} more` : '';
-  return `${keys.slice(0, KEYS_NAMED_MAX).join(', ')}${more} changed in the meantime`;
+  return `${joinTruncated(keys, KEYS_NAMED_MAX)} changed in the meantime`;
 }
 
 export function outOfDate(keys: readonly string[], facts?: Facts): ServiceError {

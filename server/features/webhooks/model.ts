@@ -2,6 +2,7 @@
 import type { Webhook, WebhookDelivery } from '../../../lib/contract/schemas/webhooks.ts';
 import { covers, overlap } from '../../../lib/contract/scope.ts';
 import { topicOf } from '../../../lib/contract/webhooks.ts';
+import { backoffMs } from '../../../lib/kernel/backoff.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 
 export const DAY_MS = 86_400_000;
@@ -68,7 +69,7 @@ function requestedWaitMs(retryAfter: string, nowMs: number): number {
 
 export function afterAttempt(progress: Progress, { delivery, retryAfter = '' }: Attempt, revision: number, nowMs: number): Progress {
   const { count = 0, sinceMs = nowMs } = failureAt(progress, revision) ?? {};
-  const retryAtMs = nowMs + Math.max(Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** count), requestedWaitMs(retryAfter, nowMs));
+  const retryAtMs = nowMs + Math.max(backoffMs(count, BACKOFF_MS.first, BACKOFF_MS.max), requestedWaitMs(retryAfter, nowMs));
   return { ...withDelivery(progress, delivery), failure: delivery.ok ? null : { revision, count: count + 1, sinceMs, retryAtMs } };
 }
 

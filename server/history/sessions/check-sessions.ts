@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import type { RecordedOperation } from '../record.ts';
 import { checkContents } from './contents.ts';
 import { checkDemands, checkRecency, checkSessionOrder } from './freshness.ts';

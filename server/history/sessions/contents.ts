@@ -1,5 +1,5 @@
 /** Rules for the content of answers: the entry has to be the one in the applied version that the answer names. */
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { isSame, type Position } from '../position.ts';
 import {
   elementFor,

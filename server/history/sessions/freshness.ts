@@ -2,7 +2,7 @@
  * Rules for the state that was read: it must include what the read demanded, what its session knew, and for some operations what any client
  * knew.
  */
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { elementFor, elementsOf, groupOf, type RecordedOperation } from '../record.ts';
 import { logOf, show, withObservations } from './observations.ts';
 import type { SessionViolation } from './violation.ts';

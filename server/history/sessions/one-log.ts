@@ -1,5 +1,5 @@
 import type { TokenElement } from '../../../lib/contract/token.ts';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../../../lib/kernel/group-by.ts';
 import { elementFor, elementsOf, groupOf, type RecordedOperation } from '../record.ts';
 import { logOf, show } from './observations.ts';
 import type { SessionViolation } from './violation.ts';

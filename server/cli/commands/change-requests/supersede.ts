@@ -15,6 +15,7 @@ import { preview } from '../../text-table.ts';
 import { mapConcurrently } from '../../../../lib/kernel/concurrently.ts';
 import type { Coverage } from '../../plan/coverage.ts';
 import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import { joinTruncated } from '../../../../lib/kernel/truncate.ts';
 import { NAMESPACES_AT_ONCE, planReads } from '../../plan/plan.ts';
 import type { Note } from '../../plan/source.ts';
 
@@ -95,17 +96,14 @@ export function nameOf({ namespace, number }: RequestName): string {
   return `${namespace} #${number}`;
 }
 
-function keysText(keys: readonly string[]): string {
-  return keys.slice(0, KEYS_NAMED_MAX).join(', ') + (keys.length > KEYS_NAMED_MAX ? ` and ${keys.length - KEYS_NAMED_MAX} more` : '');
-}
-
 export function noteOf({ request, covered, uncovered, isReplaced }: OpenRequest): Note {
   const what = `the request "${preview(request.title, 60)}" by ${request.author.name}`;
   const path = nameOf(request);
-  if (covered.length === 0) return { path, text: `${what} stays open: these files do not cover ${keysText(uncovered)}` };
-  const dropped = uncovered.length === 0 ? '' : `; its changes to ${keysText(uncovered)} are then dropped`;
+  if (covered.length === 0)
+    return { path, text: `${what} stays open: these files do not cover ${joinTruncated(uncovered, KEYS_NAMED_MAX)}` };
+  const dropped = uncovered.length === 0 ? '' : `; its changes to ${joinTruncated(uncovered, KEYS_NAMED_MAX)} are then dropped`;
   const fate = isReplaced ? `apply supersedes it, unless it proposes the same${dropped}` : 'it can still be published';
-  return { path, text: `${what} is open for ${keysText(covered)}: ${fate}` };
+  return { path, text: `${what} is open for ${joinTruncated(covered, KEYS_NAMED_MAX)}: ${fate}` };
 }
 
 /** Whether a request could stand for the next batch: it has as many parts after it, and waits for the right one. */

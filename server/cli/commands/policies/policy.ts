@@ -10,6 +10,7 @@ import { preview } from '../../text-table.ts';
 import { stringify } from '../../yaml.ts';
 import { withClient } from '../../with-client.ts';
 import type { PolicyChange } from '../../../../lib/contract/schemas/policies.ts';
+import { truncateList } from '../../../../lib/kernel/truncate.ts';
 import type { Run } from '../../declaration.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -111,15 +112,15 @@ function changeText({ path, revision, dryRun, version, matches, mismatches, ...r
 function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[] {
   if (mismatches === undefined) return [];
   const { items, count, complete, checked, skipped = 0 } = mismatches;
+  const lines = items.map(
+    ({ namespace, key, errors }) =>
+      `${namespace} ${key} - ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
+  );
   return [
     ...(count === 0
       ? []
       : [`${count} stored ${count === 1 ? 'entry does' : 'entries do'} not match; reads work, but the next write has to match`]),
-    ...items.map(
-      ({ namespace, key, errors }) =>
-        `${namespace} ${key} - ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
-    ),
-    ...(count > items.length ? [`and ${count - items.length} more`] : []),
+    ...truncateList(lines, lines.length, count),
     ...(skipped === 0 ? [] : [`restricted values that were not validated: ${skipped}`]),
     ...(complete ? [] : [`the scan stopped after ${checked} entries`]),
   ];

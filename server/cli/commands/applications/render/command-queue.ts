@@ -2,6 +2,7 @@
  * Queue of the commands that run after files have changed. They run one after the other, and each is repeated until it succeeds. Pure: the
  * time is an argument.
  */
+import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 
 interface Waiting {
   readonly command: string;
@@ -39,7 +40,7 @@ export function next(queue: CommandQueue, nowMs: number): readonly [CommandQueue
 export function ended(queue: CommandQueue, succeeded: boolean, nowMs: number): CommandQueue {
   const { running, waiting } = queue;
   if (running === null || succeeded || waiting.some(({ command }) => command === running.command)) return { waiting, running: null };
-  const dueAtMs = nowMs + Math.min(pauseMsMax, pauseMsMin * 2 ** running.failures);
+  const dueAtMs = nowMs + backoffMs(running.failures, pauseMsMin, pauseMsMax);
   return { waiting: [...waiting, { command: running.command, failures: running.failures + 1, dueAtMs }], running: null };
 }
 

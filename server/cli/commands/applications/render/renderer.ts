@@ -1,4 +1,5 @@
 /** Keeps files up to date, and runs the commands that follow a change. One step runs at a time, so no file changes under a command. */
+import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { explain } from '../../../exit.ts';
 import { debounce, settledAtMs } from '../subscription/debounce.ts';
 import { emptyQueue, ended, enqueue, next, nextDueMs, pendingCommands } from './command-queue.ts';
@@ -139,7 +140,7 @@ export class Renderer {
       if (hasCandidate(settings)) this.#reject(settings, 'invalid');
       // A withdrawn candidate must not stay in the files because the published values have become unusable.
       else if (this.#holdsCandidate && settings !== this.#published) await this.#render(this.#published);
-      const pauseMs = stage === 'render' ? Infinity : Math.min(retryMsMax, retryMsMin * 2 ** this.#failures++);
+      const pauseMs = stage === 'render' ? Infinity : backoffMs(this.#failures++, retryMsMin, retryMsMax);
       this.#renderAtMs = Math.min(this.#renderAtMs, performance.now() + pauseMs);
       return false;
     }

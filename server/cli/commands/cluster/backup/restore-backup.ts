@@ -1,5 +1,6 @@
 import { COMMAND } from '../../../../config/command-name.ts';
 import { resolve } from 'node:path';
+import { truncateList } from '../../../../../lib/kernel/truncate.ts';
 import { loadNodeSettings } from '../../../../config/load-node-settings.ts';
 import { UsageError } from '../../../exit.ts';
 import { printable } from '../../../text-table.ts';
@@ -11,10 +12,8 @@ import { versionsOf } from './backup.ts';
 const NAMED_MAX = 20;
 
 function accessLines({ keys, users, rules }: RestoredAccess): readonly string[] {
-  const line = (title: string, names: readonly string[]): string => {
-    const more = names.length > NAMED_MAX ? `, and ${names.length - NAMED_MAX} more` : '';
-    return printable(`  ${title}: ${names.slice(0, NAMED_MAX).join(', ') || 'none'}${more}`);
-  };
+  const line = (title: string, names: readonly string[]): string =>
+    printable(`  ${title}: ${truncateList(names, NAMED_MAX).join(', ') || 'none'}`);
   return [
     '',
     'Console sessions have ended. These give access as they did at the time of the backup, even if that was withdrawn since:',
