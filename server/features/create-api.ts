@@ -58,6 +58,10 @@ import { EngineGroupClient } from '../jobs/engine-group-client.ts';
 import { Instances } from './rollouts/instances.ts';
 import { Selections } from './rollouts/selections.ts';
 import { activeStates } from './rollouts/status.ts';
+import { valueGate } from './restricted/gate.ts';
+import { ReadAudit } from './restricted/read-audit.ts';
+import { checkWrite } from './write-checks.ts';
+import { COMMAND_ENCRYPTION } from './encryption/encrypt-command.ts';
 
 export interface ApiOptions {
   readonly engine: Engine;
@@ -89,7 +93,8 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const routes = routeTable(engine.lab !== null);
   const stop = new AbortController();
   const uses = new KeyUsage((options.sources ?? SYSTEM_SOURCES).nowMs);
-  const api = runtimeOf(options, routes, uses, stop.signal);
+  const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).tickMs);
+  const api = runtimeOf(options, routes, uses, readAudit, stop.signal);
   const app = Fastify({
     loggerInstance: options.logger,
     logController: new LogController({ disableRequestLogging: true }),
@@ -134,7 +139,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
     writingDown = setInterval(() => {
       void recordKeyUsage(engine, uses);
       void teller.tell();
-      void api.services.readAudit.flush();
+      void readAudit.flush();
     }, WRITE_DOWN_MS);
     writingDown.unref();
     if (options.runsJobs === true)
@@ -149,7 +154,7 @@ export function createApi(options: ApiOptions): FastifyInstance {
     done();
   });
   app.addHook('onClose', async () => {
-    await api.services.readAudit.flush();
+    await readAudit.flush();
     await api.services.values.close();
   });
   return app;
@@ -168,11 +173,17 @@ function whatIsNotThere(url: string): string {
   return `there is no such resource${isNamed ? `: ${hint}` : ''}`;
 }
 
-function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUsage, stopping: AbortSignal): ApiRuntime {
+function runtimeOf(
+  options: ApiOptions,
+  routes: readonly AnyRoute[],
+  uses: KeyUsage,
+  readAudit: ReadAudit,
+  stopping: AbortSignal,
+): ApiRuntime {
   const { engine, settings, version } = options;
   const sources = options.sources ?? SYSTEM_SOURCES;
   const { tickMs } = sources;
-  const access = createRouting(engine, settings, tickMs);
+  const access = createRouting(engine, settings, tickMs, valueGate(readAudit));
   const values = new ValueValidator(options.valueThread ?? null);
   const sealer = new SessionSealer(options.sessionSecret, sources.randomBytes, () => sessionLineage(engine), options.acceptedSecrets);
   const { rules } = access;
@@ -202,6 +213,9 @@ function runtimeOf(options: ApiOptions, routes: readonly AnyRoute[], uses: KeyUs
   const readers = new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
   const services: Services = {
     ...access,
+    checkWrite,
+    encryption: COMMAND_ENCRYPTION,
+    readAudit,
     instances: new Instances(engine, readers, tickMs),
     selections: new Selections(access, new EngineGroupClient({ engine, remote: access.remote, tickMs, stopping })),
     settings,

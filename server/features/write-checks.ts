@@ -1,76 +1,76 @@
 /**
- * Judges every change of a namespace, whatever route it comes by: permission, confirmation, review and schemas. Dry runs pass it too.
- * The verdict is valid for one epoch of the rules, which the command carries.
+ * The checks of every change of a namespace, whatever route it comes by. Their order decides which error a caller gets. The write pipeline
+ * runs them for each attempt, and so do dry runs. The result is valid for one epoch of the rules, which the command carries.
  */
-import { bindingPolicies, DELETIONS_MAX, type PolicyContent } from '../../lib/contract/policy.ts';
-import type { Principal, Right } from '../auth/principal.ts';
-import type { CommandBody } from '../state/types.ts';
-import { linearizable } from '../services/routing/linearizable.ts';
+import type { CommandBody, PublishBody, StepBody } from '../state/types.ts';
 import type { WriteCall } from '../services/call.ts';
-import { policyName } from './change-requests/approvals.ts';
-import { checkDirectWrite, validateRequestCommand } from './change-requests/validate.ts';
 import type { Services } from '../services/context.ts';
-import { ServiceError } from '../services/errors.ts';
-import { requireNamespace } from '../services/guards.ts';
-import { type PointerTo, validateCommand } from './schemas/validate-command.ts';
+import { reauthorizeWrite } from '../services/reauthorize.ts';
+import { linearizable } from '../services/routing/linearizable.ts';
+import type { CheckedWrite, WriteToCheck } from '../services/write/stages.ts';
+import {
+  checkDirectReview,
+  checkSchemas,
+  checkStoredChanges,
+  isPublishing,
+  readPublishable,
+  requireApprovals,
+  withApprovals,
+} from './change-requests/validate.ts';
+import { checkProtection } from './policies/protection.ts';
+import { blindPuts, checkRestrictedWrite } from './restricted/writes.ts';
+import { checkAdvance, checkDirectRollout, planOf, requirePlan } from './rollouts/policy.ts';
 import { keepRequiredKeys } from './schemas/required-keys.ts';
-import { checkRestrictedWrite } from './restricted/writes.ts';
+import { validateCommand } from './schemas/validate-command.ts';
 
-export interface WriteToCheck {
-  readonly namespace: string;
-  readonly body: CommandBody;
-  /** Number of this attempt, from 1. */
-  readonly attempt: number;
-  /** Right that the caller needs, where it differs from the usual one of the command; `open` if the node itself acts. */
-  readonly right?: Right | undefined;
-  /** Returns the JSON Pointer to the value of an operation in the request body. */
-  readonly pointerTo?: PointerTo | undefined;
-  /** A dry run reports schema errors before `review-required`, so that it also tells whether the change could be proposed. */
-  readonly isDryRun?: boolean | undefined;
-}
+export async function checkWrite(services: Services, call: WriteCall, write: WriteToCheck): Promise<CheckedWrite> {
+  const { namespace, body, pointerTo, isDryRun = false } = write;
+  const epoch = services.rules.epoch();
+  reauthorizeWrite(services, call, write);
+  if (body.type === 'step-change' || body.type === 'publish-change')
+    return { epoch, body: await checkRequestCommand(services, call, body) };
 
-/**
- * @returns the epoch of the rules by which the write was judged, and the command to propose
- * @throws ServiceError that says why the write is not allowed, and what would help
- */
-export async function checkWrite(
-  services: Services,
-  call: WriteCall,
-  { namespace, body, attempt, right, pointerTo, isDryRun = false }: WriteToCheck,
-): Promise<{ readonly epoch: number; readonly body: CommandBody }> {
-  const { rules, refresh } = services;
-  const epoch = rules.epoch();
-  const { principal, relayed } = call;
-  // The first attempt of a relayed request is not checked again: the relaying node may know a new API key that this one has not applied
-  // yet.
-  if (right !== 'open' && rules.changedLately() && !(relayed && attempt === 1)) {
-    const now = refresh(principal);
-    if (now === null) throw goneOf(principal);
-    requireNamespace(now, right ?? usualRight(body), namespace);
-  }
-  if (body.type === 'step-change' || body.type === 'publish-change') {
-    const validated = await validateRequestCommand(services, call, body);
-    checkProtection(services, call, namespace, validated.deletions, false);
-    return { epoch, body: validated.body };
-  }
   if (body.type === 'write') keepRequiredKeys(services, namespace, body.operations);
   const keys = await changedKeys(services, call, namespace, body);
-  const deleted = body.type === 'write' ? body.operations.filter(({ op }) => op === 'delete').map(({ key }) => key) : [];
   const isWhole = body.type === 'delete-namespace';
-  checkProtection(services, call, namespace, isWhole ? keys : deleted, isWhole);
+  checkProtection(services, call, namespace, isWhole ? keys : deletedKeys(body.type === 'write' ? body.operations : []), isWhole);
   const permitted = checkRestrictedWrite(services, call, namespace, body);
   const direct = isDryRun ? permitted : checkDirectWrite(services, namespace, permitted, keys);
   const validated = await validateCommand(services, call, direct, pointerTo);
   return { epoch, body: isDryRun ? checkDirectWrite(services, namespace, validated, keys) : validated };
 }
 
-const usualRight = ({ type }: CommandBody): Right => (type === 'put-namespace' || type === 'delete-namespace' ? 'admin' : 'write');
+/** Refuses a write that has to go through a change request. @param keys those that the command changes */
+function checkDirectWrite(services: Services, namespace: string, body: CommandBody, keys: readonly string[]): CommandBody {
+  if (keys.length === 0) return body;
+  const reviewed = checkDirectReview(services, namespace, body, keys);
+  return checkDirectRollout(services, namespace, reviewed, keys);
+}
 
-/** The error for a caller who has lost access since their request was authenticated. */
-function goneOf({ vouched, by }: Principal): ServiceError {
-  return vouched === undefined && by === undefined
-    ? new ServiceError('unauthenticated', 'this API key was revoked, or has expired, while the write was on its way: nothing was written')
-    : new ServiceError('no-access', 'no access rule lets you in any more, or your session has ended: nothing was written');
+/** Checks a command on a change request, and returns the one to propose. */
+async function checkRequestCommand(services: Services, call: WriteCall, body: StepBody | PublishBody): Promise<CommandBody> {
+  const { namespace } = body;
+  if (body.type === 'step-change' && !isPublishing(body.step)) {
+    await checkAdvance(services, call, body);
+    if ('changes' in body.step) await checkSchemas(services, namespace, body.step.changes, 'operations');
+    return body;
+  }
+  const read = await readPublishable(services, call, body);
+  // A published request never changes again, so the state machine can only repeat its result.
+  if (read.data.state === 'published') return body;
+
+  const { changes } = read.data;
+  const keys = changes.map(({ key }) => key);
+  const approvals = requireApprovals(services, body, read, keys);
+  if (body.type === 'step-change' || body.emergency === null) requirePlan(services, namespace, keys, planOf(body, read.data));
+  await checkStoredChanges(services, call, namespace, changes);
+  const blinded = body.type === 'publish-change' ? { ...body, ...blindPuts(services, namespace, changes) } : body;
+  checkProtection(services, call, namespace, deletedKeys(changes), false);
+  return withApprovals(blinded, approvals);
+}
+
+function deletedKeys(changes: readonly { readonly op: string; readonly key: string }[]): readonly string[] {
+  return changes.filter(({ op }) => op === 'delete').map(({ key }) => key);
 }
 
 /**
@@ -87,20 +87,4 @@ async function changedKeys({ rules, reads }: Services, call: WriteCall, namespac
     if ((await reads.scan(namespace, query, linearizable(call))).data.rows.length > 0) keys.push(prefix);
   }
   return keys;
-}
-
-/** @param deleted keys that the change deletes. If that is the whole namespace, one protected key is enough, or a policy with required keys */
-function checkProtection({ rules }: Services, call: WriteCall, namespace: string, deleted: readonly string[], isWhole: boolean): void {
-  const allowed = isWhole ? 0 : DELETIONS_MAX;
-  if (deleted.length <= allowed || call.write.confirmed === namespace) return;
-  const guards = ({ protected: isProtected, required = [] }: PolicyContent): boolean =>
-    isProtected === true || (isWhole && required.length > 0);
-  const paths = deleted.flatMap((key) => bindingPolicies(namespace, rules.policyOf, key).find(({ value }) => guards(value))?.from ?? []);
-  const [path] = paths;
-  if (path === undefined || paths.length <= allowed) return;
-  const what = isWhole ? 'deleting it' : `deleting ${paths.length} entries at once`;
-  throw new ServiceError(
-    'confirmation-needed',
-    `${namespace} is protected by ${policyName(path)}: ${what} needs ?confirm=${encodeURIComponent(namespace)}; nothing was deleted`,
-  );
 }

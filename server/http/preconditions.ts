@@ -3,8 +3,8 @@ import { ServiceError } from '../services/errors.ts';
 import { versionPosition } from '../services/routing/version-position.ts';
 import type { Call } from '../services/call.ts';
 import type { Services } from '../services/context.ts';
-import type { EntryPrecondition } from '../features/entries/put-entry.ts';
 import type { ApiRequest } from './exchange.ts';
+import type { Precondition } from '../state/types.ts';
 
 /** Entity tag of a version. The bare value is another representation and has its own tag. */
 export function entityTag(version: string, bare: boolean): string {
@@ -36,7 +36,7 @@ function demandOf({ headers }: ApiRequest, example: string): Demand {
 }
 
 /** Precondition of a write on an entry. */
-export async function entryPrecondition(services: Services, call: Call, request: ApiRequest): Promise<EntryPrecondition> {
+export async function entryPrecondition(services: Services, call: Call, request: ApiRequest): Promise<Precondition> {
   const demand = demandOf(request, '"5:42"');
   if (demand.kind === 'none') return {};
   if (demand.kind === 'absent') return { ifAbsent: true };

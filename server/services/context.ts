@@ -7,8 +7,10 @@ import type { ValueValidator } from './values/validator.ts';
 import type { RuleTable } from '../auth/rule-table.ts';
 import type { Instances } from '../features/rollouts/instances.ts';
 import type { Selections } from '../features/rollouts/selections.ts';
+import type { WriteStages } from './write/stages.ts';
+import type { RevealAudit } from './reveal-permission.ts';
 
-export interface Services extends Routing {
+export interface Services extends Routing, WriteStages {
   readonly settings: ServiceSettings;
   readonly sources: Sources;
   readonly accessRules: RuleTable;
@@ -16,6 +18,7 @@ export interface Services extends Routing {
   readonly refresh: (principal: Principal) => Principal | null;
   readonly instances: Instances;
   readonly selections: Selections;
+  readonly readAudit: RevealAudit;
   readonly values: ValueValidator;
   /** Guesses types for values that are written without one. */
   readonly types: TypeGuess;

@@ -1,9 +1,12 @@
 /** Checks a caller again after a wait, so that nothing that was written after a withdrawal of access is delivered. */
-import { type Principal, includesGrants } from '../auth/principal.ts';
+import { type Principal, includesGrants, type Right } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from './routing/place.ts';
 import type { Call } from './call.ts';
 import type { Services } from './context.ts';
 import { ServiceError } from './errors.ts';
+import type { CommandBody } from '../state/types.ts';
+import { requireNamespace } from './guards.ts';
+import type { WriteToCheck } from './write/stages.ts';
 
 /**
  * @returns the caller with its remaining permissions if it has lost some; null if it has lost none
@@ -55,4 +58,24 @@ export async function* whileAuthorized<T>(
     ({ grants } = now);
     yield item;
   }
+}
+
+/** Checks the author of a change of a namespace again if the rules have changed since the request was authenticated. */
+export function reauthorizeWrite({ rules, refresh }: Services, { principal, relayed }: Call, write: WriteToCheck): void {
+  const { namespace, body, attempt, right = usualRight(body) } = write;
+  // The first attempt of a relayed request is not checked again: the relaying node may know a new API key that this one has not applied
+  // yet.
+  if (right === 'open' || !rules.changedLately() || (relayed && attempt === 1)) return;
+  const now = refresh(principal);
+  if (now === null) throw goneOf(principal);
+  requireNamespace(now, right, namespace);
+}
+
+const usualRight = ({ type }: CommandBody): Right => (type === 'put-namespace' || type === 'delete-namespace' ? 'admin' : 'write');
+
+/** The error for a caller who has lost access since their request was authenticated. */
+function goneOf({ vouched, by }: Principal): ServiceError {
+  return vouched === undefined && by === undefined
+    ? new ServiceError('unauthenticated', 'this API key was revoked, or has expired, while the write was on its way: nothing was written')
+    : new ServiceError('no-access', 'no access rule lets you in any more, or your session has ended: nothing was written');
 }

@@ -3,6 +3,13 @@ import { mayReveal } from '../../lib/contract/restricted.ts';
 import type { Call } from './call.ts';
 import { ServiceError } from './errors.ts';
 
+/** Audits what a service does with restricted values outside of reads. Neither method waits. */
+export interface RevealAudit {
+  /** Audits a refusal, and returns the error for the caller. @param action such as `reading` */
+  refuse(call: Call, action: string, namespace: string, key: string): ServiceError;
+  backup(call: Call): void;
+}
+
 /** The call with another treatment of restricted values. */
 export function withRestricted<C extends Call>(call: C, restricted: Call['restricted']): C {
   return { ...call, restricted };

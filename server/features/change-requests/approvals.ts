@@ -10,6 +10,7 @@ import type { AnswerOf, Participant, PersonRow, RequestHead, RequestRow } from '
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import type { Services } from '../../services/context.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
+import { policyName } from '../../services/rules/policy-names.ts';
 
 /** The access rules that a user or workload matches, and the grants that follow. */
 interface Membership {
@@ -23,10 +24,6 @@ export interface ApprovalStatus {
   readonly counted: readonly string[];
   /** What keeps the request from being approved, as clauses of a sentence. */
   readonly missing: readonly string[];
-}
-
-export function policyName(path: string): string {
-  return `the policy of ${path === '' ? 'the cluster' : path}`;
 }
 
 /** @param approvers names of access rules; by default editors and administrators approve */

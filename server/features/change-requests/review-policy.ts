@@ -6,7 +6,8 @@ import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { Approvals, isApprover, policyName } from './approvals.ts';
+import { Approvals, isApprover } from './approvals.ts';
+import { policyName } from '../../services/rules/policy-names.ts';
 
 const PAGE_ROWS = 200;
 

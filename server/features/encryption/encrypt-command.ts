@@ -5,16 +5,12 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
+import type { CommandEncryption, Idempotency } from '../../services/write/stages.ts';
 
 interface Change {
   readonly key: string;
   readonly value?: string | null | undefined;
   readonly description?: string | null | undefined;
-}
-
-interface Idempotency {
-  readonly scope: string;
-  readonly request: string;
 }
 
 /** A put with a description makes no revision if its value is unchanged. `apply` has no key, so the values are compared here. */
@@ -43,7 +39,7 @@ async function unchangedOf(
   return found.flat();
 }
 
-export async function encryptBody(services: Services, call: Call, keyId: string, body: CommandBody): Promise<CommandBody> {
+async function encryptBody(services: Services, call: Call, keyId: string, body: CommandBody): Promise<CommandBody> {
   if (!('namespace' in body)) return body;
   const { namespace } = body;
   const encrypted = <C extends Change>(change: C): C => {
@@ -70,14 +66,16 @@ export async function encryptBody(services: Services, call: Call, keyId: string,
 }
 
 /** A password could be guessed against the plain hash of the request that wrote it. */
-export function encryptIdempotency({ engine }: Services, keyId: string, { scope, request }: Idempotency): Idempotency {
+function encryptIdempotency({ engine }: Services, keyId: string, { scope, request }: Idempotency): Idempotency {
   return { scope, request: formatRequestHash(engine.keyring.encrypt(keyId, requestHashName(scope), request)) };
 }
 
 /** Decides a replay that the state machine could not: it is refused if the first request had another body. */
-export function checkReplay({ engine }: Services, { scope, request }: Idempotency, applied: Applied): Applied {
+function checkReplay({ engine }: Services, { scope, request }: Idempotency, applied: Applied): Applied {
   const { firstRequest, position, stamp } = applied;
   if (firstRequest === undefined || engine.keyring.decrypt(requestHashName(scope), parseRequestHash(firstRequest)) === request)
     return applied;
   return { position, stamp, result: { kind: 'refused', code: 'idempotency-key-reused' }, replayed: false, resultPosition: position };
 }
+
+export const COMMAND_ENCRYPTION: CommandEncryption = { encryptBody, encryptIdempotency, checkReplay };

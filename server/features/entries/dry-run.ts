@@ -6,7 +6,6 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { toEntry } from '../../services/rows.ts';
 import { readDocument } from '../../services/rules/documents.ts';
-import { checkWrite } from '../write-checks.ts';
 import { validateOperations, type OperationInput, writeBody } from './write-entries.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 
@@ -50,7 +49,7 @@ export async function dryRunEntries(
   await readDocument(services, call, 'policy', namespace);
   const read = await services.reads.read(namespace, { type: 'namespace', namespace }, call);
   const body = writeBody(services, namespace, await validateOperations(services, call, namespace, wanted, pointerTo, false), '');
-  await checkWrite(services, call, { namespace, body, pointerTo, attempt: 1, isDryRun: true });
+  await services.checkWrite(services, call, { namespace, body, pointerTo, attempt: 1, isDryRun: true });
   if (read.data === null && !body.createNamespace)
     throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
   const entries: (EntryState | null)[] = [];

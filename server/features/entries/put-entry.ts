@@ -8,9 +8,6 @@ import { dryRunEntries } from './dry-run.ts';
 import { stateToEntry } from '../../services/rows.ts';
 import { writeEntries } from './write-entries.ts';
 
-/** Precondition on the entry, as it was before the write. */
-export type EntryPrecondition = Precondition;
-
 export interface PutEntryInput {
   readonly namespace: string;
   readonly key: string;

@@ -5,7 +5,6 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { checkWrite } from '../write-checks.ts';
 import { writeAnswer } from './put-entry.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand, writeDeadline } from '../../services/write/write-command.ts';
@@ -51,7 +50,7 @@ async function bringNamespaceBack(
   if (old.data?.purged === true)
     throw new ServiceError('revision-purged', `the value of revision ${revision} of ${key} was purged`, {}, { read: old });
   if (old.data === null || old.data.deleted) return;
-  await checkWrite(services, call, { namespace, body: restore, attempt: 1 });
+  await services.checkWrite(services, call, { namespace, body: restore, attempt: 1 });
   const create = { type: 'put-namespace', namespace, description: null, owner: null } as const;
   const own: WriteCall = { ...call, write: { ...call.write, idempotencyKey: null } };
   await writeCommand(services, own, { namespace, body: create, frees: false, right: 'write' }, deadlineMs);

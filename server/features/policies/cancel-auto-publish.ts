@@ -6,9 +6,10 @@ import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
-import { Approvals, policyName } from '../change-requests/approvals.ts';
+import { Approvals } from '../change-requests/approvals.ts';
 import { placeOf, scanRequests } from '../change-requests/read.ts';
 import { driverCall, stepBody, submit } from '../change-requests/submit.ts';
+import { policyName } from '../../services/rules/policy-names.ts';
 
 const PAGE_ROWS = 200;
 

@@ -104,7 +104,7 @@ export async function effectOf(
       ...requestWarnings(call, released),
       ...patternWarnings(services, found),
       ...(await accessWarnings(services, call, edit, found).catch(unlisted)),
-      ...(await missingWarnings(services, call, edit)),
+      ...(await missingWarnings(services, call, edit.path, edit.after)),
       ...ownWarnings(edit),
       ...stopped,
     ],

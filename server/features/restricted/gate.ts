@@ -4,23 +4,26 @@
  */
 import { LRUCache } from 'lru-cache';
 import { type Restriction, isRestricted } from '../../../lib/contract/restricted.ts';
-import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
+import type { Query, QueryName } from '../../state/types.ts';
 import { maxWaitOf } from '../../services/routing/replica-reads.ts';
 import type { Waits } from '../../services/routing/waits.ts';
-import type { Call, ReadResult } from '../../services/call.ts';
+import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { Rules } from '../../services/rules/rules.ts';
 import { canReveal } from '../../services/reveal-permission.ts';
 import type { ReadAudit } from './read-audit.ts';
 import { type Redaction, type ValueName, redactorOf } from './redact.ts';
+import type { GatedResult, GateFactory, ReadGate } from '../../services/routing/read-gate.ts';
 
 const RULES_POLL_MS = 10;
 /** Most characters of the names whose match with the patterns is cached. */
 const MATCHED_CHARS_MAX = 4 * 1024 * 1024;
 
-type Result<N extends QueryName> = Pick<ReadResult<AnswerOf<N>>, 'data' | 'guard' | 'rendered' | 'restricted'>;
+export function valueGate(audit: ReadAudit): GateFactory {
+  return (rules, waits) => new ValueGate(rules, waits, audit);
+}
 
-export class ValueGate {
+class ValueGate implements ReadGate {
   readonly #rules: Rules;
   readonly #waits: Waits;
   readonly #audit: ReadAudit;
@@ -33,8 +36,7 @@ export class ValueGate {
     this.#audit = audit;
   }
 
-  /** Like `pass`, but returns null if that would have to wait. This is the hot path. */
-  now<N extends QueryName, R extends Result<N>>(query: Query<N>, result: R, call: Call): R | null {
+  now<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, result: R, call: Call): R | null {
     if (!this.#rules.hasReached(result.guard ?? 0)) return null;
     if (this.#rules.restrictions.length === 0) return result;
     const revealed: ValueName[] = [];
@@ -42,8 +44,8 @@ export class ValueGate {
     return this.#audit.defer(call, revealed) ? passed : null;
   }
 
-  /** Returns a result as the caller may have it. @throws ServiceError `reveal-required`, `rules-not-reached`, `audit-unavailable` */
-  async pass<N extends QueryName, R extends Result<N>>(query: Query<N>, result: R, call: Call): Promise<R> {
+  /** @throws ServiceError `reveal-required`, `rules-not-reached`, `audit-unavailable` */
+  async pass<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, result: R, call: Call): Promise<R> {
     if (redactorOf(query) === undefined) return result;
     if (!this.#rules.hasReached(result.guard ?? 0)) await this.#waitForRules(result.guard ?? 0, call);
     const revealed: ValueName[] = [];
@@ -52,8 +54,8 @@ export class ValueGate {
     return passed;
   }
 
-  /** Runs a query and passes its result. A search gets the restrictions, because even its cursor would betray a match. */
-  async read<N extends QueryName, R extends Result<N>>(query: Query<N>, call: Call, run: (query: Query<N>) => Promise<R>): Promise<R> {
+  /** A search gets the restrictions, because even its cursor would betray a match. */
+  async read<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, call: Call, run: (query: Query<N>) => Promise<R>): Promise<R> {
     if (query.type !== 'search') return this.pass(query, await run(query), call);
     for (;;) {
       const { restrictions } = this.#rules;
@@ -76,7 +78,7 @@ export class ValueGate {
   }
 
   /** @param revealed receives the restricted values that stay in the result for the caller to see */
-  #redact<N extends QueryName, R extends Result<N>>(query: Query<N>, result: R, call: Call, revealed: ValueName[]): R {
+  #redact<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, result: R, call: Call, revealed: ValueName[]): R {
     const redactor = redactorOf(query);
     if (redactor === undefined || call.restricted === 'unchecked' || this.#rules.restrictions.length === 0) return result;
     let found = 0;

@@ -10,7 +10,7 @@ import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import { maxWaitOf } from '../../services/routing/replica-reads.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { revealRequired } from '../../services/reveal-permission.ts';
+import { revealRequired, type RevealAudit } from '../../services/reveal-permission.ts';
 import type { ValueName } from './redact.ts';
 import { RefusalAudit } from './refusal-audit.ts';
 
@@ -30,7 +30,7 @@ function eventOf({ principal: { keyId, name } }: Call, value: ValueName): Audite
   return { action: 'secret.revealed', actor: { keyId, name }, namespace: value.namespace, key: value.key, ...which };
 }
 
-export class ReadAudit {
+export class ReadAudit implements RevealAudit {
   readonly #engine: Pick<Engine, 'propose' | 'nodeId' | 'view'>;
   readonly #tickMs: () => number;
   readonly #auditedAtMs = new LRUCache<string, number>({ maxSize: EVENTS_MAX, sizeCalculation: () => 1 });
@@ -71,11 +71,6 @@ export class ReadAudit {
     );
   }
 
-  /**
-   * Audits a refusal without waiting, and returns the error for the caller.
-   *
-   * @param action such as `reading`
-   */
   refuse(call: Call, action: string, namespace: string, key: string): ServiceError {
     if (this.#refusals.note(call, action, namespace, key, this.#tickMs())) void this.#flushRefusals();
     return revealRequired(action, namespace, key);

@@ -1,5 +1,6 @@
 /** Where the results of queries have values, and how to leave them out. A query with values that is missing here does not compile. */
 import type { AnswerOf, EntryRow, Query, QueryName, RevisionRow } from '../../state/types.ts';
+import type { ValueQueryName } from '../../services/routing/read-gate.ts';
 
 /** Identifies a value: a revision, or what a change request proposes. */
 export type ValueName = { readonly namespace: string; readonly key: string } & (
@@ -14,15 +15,6 @@ export interface Redaction {
   mayReveal(namespace: string): boolean;
 }
 
-type HasValue<T> = T extends readonly (infer Item)[]
-  ? HasValue<Item>
-  : T extends object
-    ? { [Field in keyof T]-?: Field extends 'value' | 'preview' ? true : HasValue<T[Field]> }[keyof T]
-    : never;
-
-/** Deletions have no value, and the rows of moves, archives and rewrites go to no caller. */
-type Exempt = 'deleted' | 'lastDeletions' | 'rangeRows' | 'archiveRows' | 'rewritePage';
-export type ValueQueryName = Exclude<{ [N in QueryName]: true extends HasValue<AnswerOf<N>> ? N : never }[QueryName], Exempt>;
 type Redactor<N extends QueryName> = (data: AnswerOf<N>, by: Redaction, query: Query<N>) => AnswerOf<N>;
 
 function entry<Row extends EntryRow>(row: Row, by: Redaction): Row {

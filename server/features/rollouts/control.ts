@@ -20,7 +20,6 @@ import { type Submitted, stepBody, submit } from '../change-requests/submit.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { checkWrite } from '../write-checks.ts';
 import { checkHealth } from './health.ts';
 import { isSelected } from './selections.ts';
 import { previewRollout, toPlan } from './status.ts';
@@ -34,7 +33,7 @@ export async function startBody(services: Services, call: WriteCall, name: Reque
     history: historyOf(services.engine, CLUSTER_GROUP),
     approvals: [],
   });
-  await checkWrite(services, call, { namespace, body, attempt: 1, right: 'open' });
+  await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'open' });
   const { connected } = await services.instances.census(call, { namespace, id: null });
   if (connected.length === 0)
     throw new ServiceError(
@@ -76,7 +75,7 @@ export async function dryRunRollout(
   const { namespace } = name;
   if (publication.rollout === undefined) throw new ServiceError('invalid-parameter', 'dryRun needs "rollout" in the body');
   const [body, plan] = await prepare(services, call, name, publication);
-  await checkWrite(services, call, { namespace, body, attempt: 1, right: 'write' });
+  await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'write' });
   const read = await previewRollout(services, linearizable(call), namespace);
   const { latest } = read.data;
   if (isActive(latest?.state))

@@ -1,23 +1,38 @@
 /** Enforces the policy field `rollout`. */
-import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
-import { type Plan, completePlan, isSamePlan } from '../../../lib/contract/rollouts.ts';
-import { policyName } from '../change-requests/approvals.ts';
+import { type Plan, completePlan, isSamePlan, isActive } from '../../../lib/contract/rollouts.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import type { RequestRow, RolloutHead } from '../../state/types.ts';
+import type { CommandBody, PublishBody, RequestHead, StepBody } from '../../state/types.ts';
+import { policyName, coveredPart } from '../../services/rules/policy-names.ts';
+import type { Call } from '../../services/call.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
 
-/** Names what the policy of a path covers in a namespace: all of it, or the keys of one folder. */
-export function coveredPart(path: string, namespace: string): string {
-  const prefix = keyPrefixBelow(path, namespace) ?? '';
-  return prefix === '' ? namespace : `the keys below ${prefix} in ${namespace}`;
-}
-
-export function rolloutRequired(path: string, namespace: string): ServiceError {
+function rolloutRequired(path: string, namespace: string): ServiceError {
   return new ServiceError(
     'rollout-required',
     `${policyName(path)} requires a staged rollout of changes to ${coveredPart(path, namespace)}: use "Roll out gradually" in the console, --rollout on the command line, or publish a change request with "rollout": {}`,
   );
+}
+
+/** Where a rollout is required, the only direct write is the deletion of an empty namespace. @throws ServiceError `rollout-required` */
+export function checkDirectRollout(
+  { rules }: Pick<Services, 'rules'>,
+  namespace: string,
+  body: CommandBody,
+  keys: readonly string[],
+): CommandBody {
+  const { requiredBy } = rules.rollout(namespace, keys);
+  if (requiredBy === null) return body;
+  if (body.type === 'delete-namespace') return { ...body, ifEmpty: true };
+  throw rolloutRequired(requiredBy, namespace);
+}
+
+/** The plan by which a command publishes; undefined for all at once. */
+export function planOf(body: StepBody | PublishBody, { rollout }: RequestHead): Plan | undefined {
+  if (body.type === 'publish-change') return body.rollout === undefined ? undefined : rollout?.plan;
+  if (body.step.kind === 'rollout-stage') return rollout?.plan;
+  return 'plan' in body.step ? body.step.plan : undefined;
 }
 
 /** @param plan the plan by which the keys are to be published; undefined for all at once */
@@ -39,16 +54,18 @@ export function requirePlan({ rules }: Pick<Services, 'rules'>, namespace: strin
     );
 }
 
-export function checkAdvance(
-  { rules }: Services,
-  { namespace, keys }: RequestRow,
-  { plan, cause }: RolloutHead,
-  isEmergency: boolean,
-): void {
+/** Checks a step that ends the bake time of a stage early. Other steps pass. */
+export async function checkAdvance({ reads, rules }: Services, call: Call, { namespace, number, step }: StepBody): Promise<void> {
+  if (step.kind !== 'rollout-control' || step.action !== 'advance') return;
+  const { data } = await reads.scan(namespace, { type: 'changeRequest', namespace, number, detail: 'head' }, linearizable(call));
+  if (data?.rollout === undefined || !isActive(data.rollout.state)) return;
+  const { keys } = data;
+  const { plan, cause } = data.rollout;
   if (rules.rollout(namespace, keys).requiredBy === null || plan.bake === 'manual' || cause?.code === 'unaffected') return;
   if (!rules.review(namespace, keys).emergency)
     throw new ServiceError('rollout-required', `the policies of ${namespace} require the full bake time, even in an emergency`);
-  if (!isEmergency)
+  // An advance has a text only in an emergency.
+  if (step.text === '')
     throw new ServiceError(
       'rollout-required',
       `a policy of ${namespace} requires the full bake time: an administrator can end it with an emergency reason`,

@@ -1,11 +1,10 @@
 /** Enforces the required keys of policies, and reports where they are missing. */
-import type { PolicyOf } from '../../../lib/contract/policy.ts';
+import type { PolicyOf, PolicyContent } from '../../../lib/contract/policy.ts';
 import { missingKeys, requiredBy, requiredText } from '../../../lib/contract/required.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { scanBelow } from '../entries/scan-below.ts';
-import type { PolicyEdit } from '../policies/weakened.ts';
 
 const SCAN_MS_MAX = 2000;
 const NAMED_MAX = 10;
@@ -23,7 +22,7 @@ export function keepRequiredKeys(
 }
 
 /** Names the namespaces that lack a required key of a policy. */
-export async function missingWarnings(services: Services, call: Call, { path, after }: PolicyEdit): Promise<readonly string[]> {
+export async function missingWarnings(services: Services, call: Call, path: string, after: PolicyContent): Promise<readonly string[]> {
   if ((after.required ?? []).length === 0) return [];
   const policyOf: PolicyOf = (from) => (from === path ? after : undefined);
   const lacking = new Map<string, string[]>();

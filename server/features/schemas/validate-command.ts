@@ -7,9 +7,9 @@ import { checkValue } from '../entries/validate-put.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireSchemas, type TypedValue } from './match.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
+import type { PointerTo } from '../../services/write/stages.ts';
 
 type Body<T extends CommandBody['type']> = Extract<CommandBody, { type: T }>;
-export type PointerTo = (operation: number) => string;
 
 /** Returns the command to propose in place of `body`. */
 export async function validateCommand(

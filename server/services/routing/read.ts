@@ -11,8 +11,7 @@ import type { RemoteGroups } from './remote.ts';
 import { type ReplicaReads, maxWaitOf } from './replica-reads.ts';
 import type { ShardMap } from './shard-map.ts';
 import type { Waits } from './waits.ts';
-import type { ValueGate } from '../../features/restricted/gate.ts';
-import type { ValueQueryName } from '../../features/restricted/redact.ts';
+import type { ReadGate, ValueQueryName } from './read-gate.ts';
 
 export interface ReadParts {
   readonly engine: Engine;
@@ -21,7 +20,7 @@ export interface ReadParts {
   readonly replicas: ReplicaReads;
   readonly remote: RemoteGroups;
   readonly waits: Waits;
-  readonly gate: ValueGate;
+  readonly gate: ReadGate;
 }
 
 /** Thread of a read: `read` is this one; `scan` is the reader thread, for long reads. */

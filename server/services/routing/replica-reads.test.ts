@@ -10,6 +10,8 @@ import { placeOfWrite } from '../write/write-command.ts';
 import type { Call } from '../call.ts';
 import type { ServiceSettings } from '../settings.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../errors.ts';
+import { valueGate } from '../../features/restricted/gate.ts';
+import { ReadAudit } from '../../features/restricted/read-audit.ts';
 
 const HISTORY = '0a0b0c0d.00000001';
 const QUERY = { type: 'entry', namespace: 'a', key: 'k' } as const;
@@ -18,8 +20,14 @@ let cluster: TestCluster;
 let follower: TestEngine;
 let access: Routing;
 
-function accessWith(settings: Partial<ServiceSettings> = {}): Routing {
-  return createRouting(follower, { defaultConsistency: 'eventual', waitersMax: 100, ...settings }, () => performance.now());
+function accessWith(settings: Partial<ServiceSettings> = {}, engine = follower): Routing {
+  const tickMs = (): number => performance.now();
+  return createRouting(
+    engine,
+    { defaultConsistency: 'eventual', waitersMax: 100, ...settings },
+    tickMs,
+    valueGate(new ReadAudit(engine, tickMs)),
+  );
 }
 
 beforeEach(() => {
@@ -303,7 +311,7 @@ describe('reads of a replica', () => {
       { id: '00000002', forkIndex: null },
     ];
     const restored = new TestCluster({ lineages });
-    const local = createRouting(restored.engine('n1'), { defaultConsistency: 'eventual', waitersMax: 10 }, () => performance.now());
+    const local = accessWith({ waitersMax: 10 }, restored.engine('n1'));
     for (let at = 0; at < 5; at += 1) restored.newTerm(1);
     const read = async (min: string): Promise<unknown> => local.reads.ofCluster(QUERY, call(min));
     await expect(read('0a0b0c0d.00000001/1:3')).resolves.toMatchObject({ mode: 'read-your-writes' });

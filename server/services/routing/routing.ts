@@ -7,9 +7,8 @@ import { RemoteGroups } from './remote.ts';
 import { ReplicaReads } from './replica-reads.ts';
 import { ShardMap } from './shard-map.ts';
 import { Waits } from './waits.ts';
-import { ValueGate } from '../../features/restricted/gate.ts';
-import { ReadAudit } from '../../features/restricted/read-audit.ts';
 import { Rules } from '../rules/rules.ts';
+import type { GateFactory, ReadGate } from './read-gate.ts';
 
 export interface Routing {
   readonly engine: Engine;
@@ -25,12 +24,11 @@ export interface Routing {
   readonly remote: RemoteGroups;
   readonly rules: Rules;
   /** Enforces restricted values. Only values that do not come from `reads` have to be passed through it. */
-  readonly gate: ValueGate;
-  readonly readAudit: ReadAudit;
+  readonly gate: ReadGate;
 }
 
 /**
- * Builds the access objects of one node.
+ * Builds the routing objects of one node.
  *
  * @param tickMs monotonic clock, milliseconds
  */
@@ -38,6 +36,7 @@ export function createRouting(
   engine: Engine,
   { waitersMax, defaultConsistency }: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency'>,
   tickMs: () => number,
+  createGate: GateFactory,
 ): Routing {
   const waits = new Waits(waitersMax, tickMs);
   const map = new ShardMap(engine, tickMs);
@@ -45,8 +44,7 @@ export function createRouting(
   const places = new Places(engine, map, waits, remote);
   const replicas = new ReplicaReads(engine, waits, defaultConsistency);
   const rules = new Rules(engine, tickMs);
-  const readAudit = new ReadAudit(engine, tickMs);
-  const gate = new ValueGate(rules, waits, readAudit);
+  const gate = createGate(rules, waits);
   const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
-  return { engine, waits, map, places, reads, replicas, remote, rules, gate, readAudit };
+  return { engine, waits, map, places, reads, replicas, remote, rules, gate };
 }

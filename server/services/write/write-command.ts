@@ -8,10 +8,9 @@ import type { Call, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { LeaderRedirect, ServiceError } from '../errors.ts';
 import { CLUSTER_GROUP, type Place } from '../routing/place.ts';
-import { type WriteToCheck, checkWrite } from '../../features/write-checks.ts';
 import { stoppingError } from '../routing/read-errors.ts';
 import { clusterWriteEpoch } from '../reauthorize.ts';
-import { checkReplay, encryptBody, encryptIdempotency } from '../../features/encryption/encrypt-command.ts';
+import type { WriteToCheck } from './stages.ts';
 
 const GENERATED_KEY_BYTES = 10;
 const AGAIN_MS = 15;
@@ -53,7 +52,8 @@ export async function writeCommand(
   request: WriteRequest,
   deadlineMs = writeDeadline(services, call),
 ): Promise<Written> {
-  const { places, rules, sources, waits } = services;
+  const { checkWrite, places, rules, sources, waits } = services;
+  const { checkReplay, encryptBody, encryptIdempotency } = services.encryption;
   const { namespace, frees, right, pointerTo } = request;
   const key = call.write.idempotencyKey ?? generateKey(sources);
   const actor = { keyId: call.principal.keyId, name: call.principal.name };

@@ -8,6 +8,8 @@ import type { RemoteGroups } from '../../services/routing/remote.ts';
 import type { ShardMap } from '../../services/routing/shard-map.ts';
 import type { SimNode } from '../sim-node.ts';
 import { SimEngine } from './sim-engine.ts';
+import { valueGate } from '../../features/restricted/gate.ts';
+import { ReadAudit } from '../../features/restricted/read-audit.ts';
 
 /** Between two steps of the driver: shorter than in a real node, whose moves have hours to come. */
 const STEP_MS = 30;
@@ -25,7 +27,12 @@ export class Gateway {
   constructor(node: SimNode, life: ConsensusNode, { progress, failed }: GatewayEvents) {
     const tickMs = (): number => node.nowMs();
     this.engine = new SimEngine(node, life);
-    const access = createRouting(this.engine.whole, { defaultConsistency: 'eventual', waitersMax: 100 }, tickMs);
+    const access = createRouting(
+      this.engine.whole,
+      { defaultConsistency: 'eventual', waitersMax: 100 },
+      tickMs,
+      valueGate(new ReadAudit(this.engine.whole, tickMs)),
+    );
     this.map = access.map;
     this.reads = access.reads;
     // Every node comes to have a replica of every group in these worlds; until it has, its driver does not reach it.

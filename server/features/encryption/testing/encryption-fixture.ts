@@ -11,6 +11,8 @@ import { TestNamespace } from '../../change-requests/testing/review-fixture.ts';
 import { ShardsFixture, entry } from '../../shards/testing/shards-fixture.ts';
 import type { SuiteAnswer, SuiteRequest } from '../../../http/testing/suite-api.ts';
 import { TEST_SETTINGS, type TestApiOptions } from '../../testing/test-api.ts';
+import { valueGate } from '../../restricted/gate.ts';
+import { ReadAudit } from '../../restricted/read-audit.ts';
 
 export const OLD_KEY = Buffer.alloc(32, 1);
 export const NEW_KEY = Buffer.alloc(32, 2);
@@ -66,7 +68,7 @@ export class EncryptionFixture extends TestNamespace {
   /** Makes one round with a new driver, as after a change of leader. @param before runs between each read and its proposal */
   async step(before?: (...proposal: Parameters<GroupClient['propose']>) => unknown): Promise<boolean> {
     const engine = this.bed.apis.cluster.engine('n1');
-    const { remote } = createRouting(engine, TEST_SETTINGS, () => 0);
+    const { remote } = createRouting(engine, TEST_SETTINGS, () => 0, valueGate(new ReadAudit(engine, () => 0)));
     const ports = new EngineGroupClient({ engine, remote, tickMs: () => 0, stopping: new AbortController().signal });
     const propose = ports.propose.bind(ports);
     ports.propose = async (group, body) => {

@@ -1,0 +1,28 @@
+/** Enforces the policy field `protected`: large deletions need a confirmation. */
+import { bindingPolicies, DELETIONS_MAX, type PolicyContent } from '../../../lib/contract/policy.ts';
+import type { WriteCall } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { policyName } from '../../services/rules/policy-names.ts';
+
+/** @param deleted keys that the change deletes. If that is the whole namespace, one protected key is enough, or a policy with required keys */
+export function checkProtection(
+  { rules }: Services,
+  call: WriteCall,
+  namespace: string,
+  deleted: readonly string[],
+  isWhole: boolean,
+): void {
+  const allowed = isWhole ? 0 : DELETIONS_MAX;
+  if (deleted.length <= allowed || call.write.confirmed === namespace) return;
+  const guards = ({ protected: isProtected, required = [] }: PolicyContent): boolean =>
+    isProtected === true || (isWhole && required.length > 0);
+  const paths = deleted.flatMap((key) => bindingPolicies(namespace, rules.policyOf, key).find(({ value }) => guards(value))?.from ?? []);
+  const [path] = paths;
+  if (path === undefined || paths.length <= allowed) return;
+  const what = isWhole ? 'deleting it' : `deleting ${paths.length} entries at once`;
+  throw new ServiceError(
+    'confirmation-needed',
+    `${namespace} is protected by ${policyName(path)}: ${what} needs ?confirm=${encodeURIComponent(namespace)}; nothing was deleted`,
+  );
+}
