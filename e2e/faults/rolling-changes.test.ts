@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { joinKey, questionProof, recoveryProof } from '../../server/auth/join-proof.ts';
 import { hashSecret } from '../../server/auth/secret.ts';
-import { TestAuthority } from '../../server/peers/testing-certificates.ts';
+import { TestAuthority } from '../../server/peers/testing/certificates.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';

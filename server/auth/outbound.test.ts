@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { TestAuthority } from '../peers/testing-certificates.ts';
+import { TestAuthority } from '../peers/testing/certificates.ts';
 import { fetchFromIssuer } from './outbound.ts';
 
 async function listen(server: Server): Promise<number> {

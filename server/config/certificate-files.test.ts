@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { TestAuthority } from '../peers/testing-certificates.ts';
+import { TestAuthority } from '../peers/testing/certificates.ts';
 import { checkCertificates } from './certificate-files.ts';
 
 test('certificates that a node cannot use are refused by the names of their settings', () => {

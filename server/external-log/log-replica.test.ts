@@ -8,7 +8,7 @@ import { Stamper } from '../node/stamper.ts';
 import { encodeCommand } from '../state/codec.ts';
 import { SqliteStateMachine } from '../state/sqlite-state-machine.ts';
 import { LogReplica } from './log-replica.ts';
-import { MemoryLog } from './memory-log.ts';
+import { MemoryLog } from './testing/memory-log.ts';
 import { encodeRecord } from './record.ts';
 import type { Append, ExternalLog } from './types.ts';
 

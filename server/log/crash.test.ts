@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
 import type { HardState } from '../raft/types.ts';
-import { difference, GROUPS, lastOf, World } from './crash-model.ts';
-import type { CrashMode } from './memory-device.ts';
+import { difference, GROUPS, lastOf, World } from './testing/crash-model.ts';
+import type { CrashMode } from './testing/memory-device.ts';
 import { segmentName } from './segment-header.ts';
-import { confState, entry } from './test-support.ts';
+import { confState, entry } from './testing/fixtures.ts';
 import type { GroupWrite } from './types.ts';
 
 type Command =

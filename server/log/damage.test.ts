@@ -1,11 +1,11 @@
 import { crc32c } from '@node-rs/crc32';
 import { describe, expect, test } from 'vitest';
 
-import { MemoryDisk } from './memory-device.ts';
-import { MemoryLogStore } from './memory-log-store.ts';
+import { MemoryDisk } from './testing/memory-device.ts';
+import { MemoryLogStore } from './testing/memory-log-store.ts';
 import { readRecord, emptyRecordHeader } from './record.ts';
 import { decodeSegmentHeader, SEGMENT_HEADER_BYTES, segmentName } from './segment-header.ts';
-import { append, confState, entry, ManualScheduler, stateOf, type PlainGroup } from './test-support.ts';
+import { append, confState, entry, ManualScheduler, stateOf, type PlainGroup } from './testing/fixtures.ts';
 import { type GroupWrite, LogCorruptionError, LogVersionError } from './types.ts';
 
 const FIRST = segmentName(1);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 
 import { FileLogStore } from './file-log-store.ts';
-import { runLogStoreSuite } from './log-store-suite.ts';
+import { runLogStoreSuite } from './testing/log-store-suite.ts';
 
 runLogStoreSuite('files', () => {
   const root = mkdtempSync(join(tmpdir(), 'confman-log-'));

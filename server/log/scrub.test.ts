@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { GROUPS, World } from './crash-model.ts';
-import { entry } from './test-support.ts';
+import { GROUPS, World } from './testing/crash-model.ts';
+import { entry } from './testing/fixtures.ts';
 
 const [BUSY, QUIET] = GROUPS;
 const secret = (index: number) => ({ ...entry(index, 1, 0), data: Buffer.from('secret'.repeat(50)) });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { MemoryDisk } from './memory-device.ts';
-import { MemoryLogStore } from './memory-log-store.ts';
-import { confState, entries, ManualScheduler } from './test-support.ts';
+import { MemoryDisk } from './testing/memory-device.ts';
+import { MemoryLogStore } from './testing/memory-log-store.ts';
+import { confState, entries, ManualScheduler } from './testing/fixtures.ts';
 
 test('a torn write leaves no replaced entry below the commit index', () => {
   for (let bytes = 0; bytes <= 600; bytes += 8) {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { TestAuthority } from '../peers/testing-certificates.ts';
+import { TestAuthority } from '../peers/testing/certificates.ts';
 import type { PeerTls } from '../peers/types.ts';
 import { certificateExpiries } from './certificate-expiries.ts';
 import { checkPeerCertificate, PeerCertificates } from './peer-tls.ts';

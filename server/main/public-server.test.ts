@@ -11,7 +11,7 @@ import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import { undiciFetch } from '../../lib/client/node/undici-fetch.ts';
 import type { NodeSettings } from '../config/node-settings.ts';
 import { ENTRY, apiFixture, ask } from '../features/testing/api-fixture.ts';
-import { TestAuthority } from '../peers/testing-certificates.ts';
+import { TestAuthority } from '../peers/testing/certificates.ts';
 import { PublicServer, type PublicServerOptions } from './public-server.ts';
 import type { WebProxy } from './web-proxy.ts';
 

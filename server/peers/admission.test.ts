@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, eventsOf, ManualTimers, type TestNode, TestNodes, until } from './testing.ts';
+import { connected, eventsOf, ManualTimers, type TestNode, TestNodes, until } from './testing/fixtures.ts';
 import type { PeerRefusal } from './types.ts';
 
 const nodes = new TestNodes();

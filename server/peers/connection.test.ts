@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { Connection } from './connection.ts';
 import { encodeFrame, type FrameKind, FrameReader } from './frame.ts';
 import { PEER_LIMITS } from './limits.ts';
-import { ManualTimers } from './testing.ts';
+import { ManualTimers } from './testing/fixtures.ts';
 import type { RemotePeer } from './types.ts';
 
 const clock = { ms: 1, counter: 0 };

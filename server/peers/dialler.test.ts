@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Dialler, type DialOutcome } from './dialler.ts';
 import { PEER_LIMITS } from './limits.ts';
-import { ManualTimers } from './testing.ts';
+import { ManualTimers } from './testing/fixtures.ts';
 
 function rig(
   random = 1,

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { WireError } from './bytes.ts';
 import { Handshake, handshakeKey, type HandshakeOptions, type HandshakeResult } from './handshake.ts';
-import { hello, SECRET } from './testing.ts';
+import { hello, SECRET } from './testing/fixtures.ts';
 import type { PeerRefusal } from './types.ts';
 
 type Over = Partial<HandshakeOptions>;

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { Message } from '../raft/types.ts';
 import { HeartbeatsIn, HeartbeatsOut } from './heartbeats.ts';
 import { WireError } from './bytes.ts';
-import { hello, introduce, TestNodes, until } from './testing.ts';
+import { hello, introduce, TestNodes, until } from './testing/fixtures.ts';
 
 const beat = (term: number, commit: number, read = 0): Message => ({ type: 'heartbeat', from: 'n1@a', to: 'n2@b', term, commit, read });
 const answer = (term: number, read = 0): Message => ({ type: 'heartbeat-resp', from: 'n1@a', to: 'n2@b', term, read });

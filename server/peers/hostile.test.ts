@@ -15,7 +15,7 @@ import {
 } from './bulk-frames.ts';
 import { encodeFrame, FrameReader } from './frame.ts';
 import { type Channel, Handshake, handshakeKey } from './handshake.ts';
-import { hello, SECRET, type TestNode, TestNodes, until } from './testing.ts';
+import { hello, SECRET, type TestNode, TestNodes, until } from './testing/fixtures.ts';
 
 const nodes = new TestNodes();
 const sockets: Socket[] = [];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LogLimiter } from './log-limiter.ts';
-import { ManualTimers } from './testing.ts';
+import { ManualTimers } from './testing/fixtures.ts';
 
 test('logs each key once per interval and says how often it was silent', () => {
   const timers = new ManualTimers();

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { ConnectionContext } from './connection.ts';
 import { PEER_LIMITS } from './limits.ts';
 import { Peer } from './peer.ts';
-import { hello, ManualTimers } from './testing.ts';
+import { hello, ManualTimers } from './testing/fixtures.ts';
 
 /** A socket that accepts everything and never sends anything. */
 class MuteSocket extends Duplex {

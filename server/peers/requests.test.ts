@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, heartbeat, introduce, ManualTimers, type TestNode, TestNodes, until } from './testing.ts';
+import { connected, heartbeat, introduce, ManualTimers, type TestNode, TestNodes, until } from './testing/fixtures.ts';
 import { type IncomingContext, type PeerHandlers, type PeerLimits, PeerReplyError } from './types.ts';
 
 const nodes = new TestNodes();

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, introduce, type TestNode, TestNodes, until } from './testing.ts';
+import { connected, introduce, type TestNode, TestNodes, until } from './testing/fixtures.ts';
 import { type IncomingContext, type IncomingStream, type PeerHandlers, type PeerLimits, PeerReplyError } from './types.ts';
 
 const nodes = new TestNodes();

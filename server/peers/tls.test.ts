@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { certificateFault } from './own-certificate.ts';
-import { TestAuthority } from './testing-certificates.ts';
-import { connected, heartbeat, introduce, type TestNode, TestNodes, until } from './testing.ts';
+import { TestAuthority } from './testing/certificates.ts';
+import { connected, heartbeat, introduce, type TestNode, TestNodes, until } from './testing/fixtures.ts';
 
 const nodes = new TestNodes();
 afterEach(() => nodes.stop());

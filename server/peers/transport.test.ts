@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { connected, eventsOf, heartbeat, hello, introduce, ManualTimers, type TestNode, TestNodes, until } from './testing.ts';
+import { connected, eventsOf, heartbeat, hello, introduce, ManualTimers, type TestNode, TestNodes, until } from './testing/fixtures.ts';
 import type { ClockValue } from './types.ts';
 
 const nodes = new TestNodes();

@@ -1,5 +1,5 @@
 /** Makes things go wrong, as the profile says, until it is told to stop; then puts everything right. */
-import type { CrashMode } from '../log/memory-device.ts';
+import type { CrashMode } from '../log/testing/memory-device.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { SimNetwork } from './network.ts';
 import { CALM } from './network.ts';

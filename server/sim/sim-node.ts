@@ -1,8 +1,8 @@
 /** One simulated node: its disks, which outlive its processes, its clocks, and the process that runs now, if one does. */
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { assert } from '../../lib/kernel/assert.ts';
-import { MemoryDisk, type CrashMode } from '../log/memory-device.ts';
-import { MemoryLogStore } from '../log/memory-log-store.ts';
+import { MemoryDisk, type CrashMode } from '../log/testing/memory-device.ts';
+import { MemoryLogStore } from '../log/testing/memory-log-store.ts';
 import { type GroupLog, LogCorruptionError, type LogStore } from '../log/types.ts';
 import type { Message, PeerId } from '../raft/types.ts';
 import { ConsensusNode } from '../replica/consensus-node.ts';

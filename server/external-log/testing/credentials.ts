@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { TestAuthority } from '../../peers/testing-certificates.ts';
+import { TestAuthority } from '../../peers/testing/certificates.ts';
 
 /** Password of the user `confman` on every test server. It has characters that URLs and password files must escape. */
 export const STORE_PASSWORD = 'p@ss: w/rd%';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { HybridClock } from '../../clock/hlc.ts';
-import { MemoryDisk } from '../../log/memory-device.ts';
-import { MemoryLogStore } from '../../log/memory-log-store.ts';
+import { MemoryDisk } from '../../log/testing/memory-device.ts';
+import { MemoryLogStore } from '../../log/testing/memory-log-store.ts';
 import type { GroupWrite } from '../../log/types.ts';
 import { encodeCommand, readLevel, readStamp } from '../../state/codec.ts';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { MemoryDisk } from '../../log/memory-device.ts';
-import { MemoryLogStore } from '../../log/memory-log-store.ts';
+import { MemoryDisk } from '../../log/testing/memory-device.ts';
+import { MemoryLogStore } from '../../log/testing/memory-log-store.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import { beginGroup } from './begin-group.ts';
 import { GENESIS } from './genesis.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { MemoryDisk } from '../../log/memory-device.ts';
-import { MemoryLogStore } from '../../log/memory-log-store.ts';
+import { MemoryDisk } from '../../log/testing/memory-device.ts';
+import { MemoryLogStore } from '../../log/testing/memory-log-store.ts';
 import type { Entry, ProgressStatus } from '../../raft/types.ts';
 import { CHECKPOINT_LIMITS, Checkpointer, type CheckpointerOptions, type CheckpointSubject } from '../../node/snapshots/checkpoints.ts';
 import { type CompactedReplica, LOG_TAIL_LIMITS, LogCompactor } from './log-compactor.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { MemoryLogStore } from '../../log/memory-log-store.ts';
+import { MemoryLogStore } from '../../log/testing/memory-log-store.ts';
 import { encodeCommand } from '../../state/codec.ts';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
 import type { CommandBody, CommandResult } from '../../state/types.ts';

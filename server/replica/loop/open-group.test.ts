@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { MemoryDisk } from '../../log/memory-device.ts';
-import { MemoryLogStore } from '../../log/memory-log-store.ts';
+import { MemoryDisk } from '../../log/testing/memory-device.ts';
+import { MemoryLogStore } from '../../log/testing/memory-log-store.ts';
 import type { GroupWrite } from '../../log/types.ts';
 import type { Entry } from '../../raft/types.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';

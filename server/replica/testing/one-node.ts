@@ -1,6 +1,6 @@
 /** One node of the engine in memory, for tests of the shell around the core. */
-import { MemoryDisk } from '../../log/memory-device.ts';
-import { MemoryLogStore } from '../../log/memory-log-store.ts';
+import { MemoryDisk } from '../../log/testing/memory-device.ts';
+import { MemoryLogStore } from '../../log/testing/memory-log-store.ts';
 import { PeerError, type PeerTransport } from '../../peers/types.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { ConsensusNode } from '../consensus-node.ts';

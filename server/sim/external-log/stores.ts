@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { assert } from '../../../lib/kernel/assert.ts';
-import { MemoryLog } from '../../external-log/memory-log.ts';
+import { MemoryLog } from '../../external-log/testing/memory-log.ts';
 import { decodeRecord } from '../../external-log/record.ts';
 import { type Append, type LogRecord, type ExternalLog, StoreUnreachableError } from '../../external-log/types.ts';
 import type { Random } from '../random.ts';

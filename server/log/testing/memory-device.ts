@@ -1,5 +1,5 @@
-import { assert } from '../../lib/kernel/assert.ts';
-import type { LogDevice, LogDeviceFile } from './device.ts';
+import { assert } from '../../../lib/kernel/assert.ts';
+import type { LogDevice, LogDeviceFile } from '../device.ts';
 
 /** Bytes that a disk writes completely or not at all, unless a sector itself tears. */
 const SECTOR_BYTES = 512;

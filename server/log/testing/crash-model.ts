@@ -1,9 +1,9 @@
-import { must } from '../../lib/kernel/assert.ts';
-import type { Entry, HardState } from '../raft/types.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import type { Entry, HardState } from '../../raft/types.ts';
 import { type CrashMode, MemoryDisk } from './memory-device.ts';
 import { MemoryLogStore } from './memory-log-store.ts';
-import { confState, ManualScheduler } from './test-support.ts';
-import { type GroupWrite, LogWriteError } from './types.ts';
+import { confState, ManualScheduler } from './fixtures.ts';
+import { type GroupWrite, LogWriteError } from '../types.ts';
 
 export const GROUPS = ['a', 'b', 'c'] as const;
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 
-import { InvariantError } from '../../lib/kernel/assert.ts';
-import type { Entry } from '../raft/types.ts';
-import { append, confState, entries, entry, stateOf } from './test-support.ts';
-import type { GroupWrite, LogStore } from './types.ts';
+import { InvariantError } from '../../../lib/kernel/assert.ts';
+import type { Entry } from '../../raft/types.ts';
+import { append, confState, entries, entry, stateOf } from './fixtures.ts';
+import type { GroupWrite, LogStore } from '../types.ts';
 
 /** One disk for one test. Stores are opened on it one after the other. */
 export interface LogStoreHarness {

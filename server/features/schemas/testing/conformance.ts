@@ -1,9 +1,9 @@
 /** `npm run check:schemas -- DIR` runs the validator on a checkout of the JSON Schema Test Suite, or of SchemaStore. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { compileSchema, lintSchema } from '../../../lib/values/schema/compile.ts';
-import { standardMismatches } from '../../../lib/values/schema/mismatches.ts';
-import { matchValues } from '../../schema-match/match-job.ts';
+import { compileSchema, lintSchema } from '../../../../lib/values/schema/compile.ts';
+import { standardMismatches } from '../../../../lib/values/schema/mismatches.ts';
+import { matchValues } from '../../../schema-match/match-job.ts';
 
 interface Group {
   readonly description: string;

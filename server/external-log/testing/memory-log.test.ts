@@ -1,5 +1,5 @@
 import { MemoryLog } from './memory-log.ts';
-import { logSuite } from './testing/log-suite.ts';
+import { logSuite } from './log-suite.ts';
 
 logSuite('a log in memory', async () => {
   const log = new MemoryLog(() => 0);

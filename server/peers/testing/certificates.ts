@@ -1,6 +1,6 @@
 /** Makes certificates for the TLS tests: just enough DER for X.509 v3 with ECDSA P-256. */
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
-import type { PeerTls } from './types.ts';
+import type { PeerTls } from '../types.ts';
 
 function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);

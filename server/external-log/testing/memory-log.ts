@@ -1,8 +1,8 @@
 /** A log in memory, for tests and the simulator. Any number of nodes may share one. */
-import type { LogStore } from '../../lib/contract/cluster.ts';
-import type { LogPosition } from '../../lib/contract/model.ts';
-import { must } from '../../lib/kernel/assert.ts';
-import { encodeRecord } from './record.ts';
+import type { LogStore } from '../../../lib/contract/cluster.ts';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import { must } from '../../../lib/kernel/assert.ts';
+import { encodeRecord } from '../record.ts';
 import {
   type Append,
   type LogHead,
@@ -14,7 +14,7 @@ import {
   type SnapshotDescriptor,
   type SnapshotSeen,
   StoreUnreachableError,
-} from './types.ts';
+} from '../types.ts';
 
 /** Everything that the store keeps besides the records. It is replaced as a whole, never changed. */
 interface Beside {

@@ -1,7 +1,7 @@
 import { runLogStoreSuite } from './log-store-suite.ts';
 import { MemoryDisk } from './memory-device.ts';
 import { MemoryLogStore } from './memory-log-store.ts';
-import { ManualScheduler } from './test-support.ts';
+import { ManualScheduler } from './fixtures.ts';
 
 runLogStoreSuite('memory', () => {
   const scheduler = new ManualScheduler();

@@ -1,5 +1,5 @@
-import type { ConfState, Entry, HardState } from '../raft/types.ts';
-import type { AppendOptions, GroupLog, GroupWrite, LogStore } from './types.ts';
+import type { ConfState, Entry, HardState } from '../../raft/types.ts';
+import type { AppendOptions, GroupLog, GroupWrite, LogStore } from '../types.ts';
 
 /** An entry whose data, `bytes` long, is derived from its index and term. */
 export function entry(index: number, term: number, bytes: number): Entry {

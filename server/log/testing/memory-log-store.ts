@@ -1,5 +1,5 @@
 import type { MemoryDisk } from './memory-device.ts';
-import { SegmentLog } from './segment-log.ts';
+import { SegmentLog } from '../segment-log.ts';
 
 export interface MemoryLogStoreOptions {
   /** Bytes per segment; 64 KiB by default. */

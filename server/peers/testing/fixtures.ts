@@ -1,9 +1,9 @@
 /** Shared parts of the transport's tests: nodes on loopback, a clock that is moved by hand, and a proxy that can be frozen. */
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { vi } from 'vitest';
-import type { Message } from '../raft/types.ts';
-import { createPeerTransport } from './transport.ts';
-import type { Hello, PeerHandlers, PeerState, PeerTransport, PeerTransportOptions, RaftDropReason, Timers } from './types.ts';
+import type { Message } from '../../raft/types.ts';
+import { createPeerTransport } from '../transport.ts';
+import type { Hello, PeerHandlers, PeerState, PeerTransport, PeerTransportOptions, RaftDropReason, Timers } from '../types.ts';
 
 export const SECRET = 'correct horse battery staple';
 
