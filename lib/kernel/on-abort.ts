@@ -39,7 +39,11 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   };
 }
 
-/** Number of calls that listen to a signal through `onAbort`. */
+/**
+ * Number of calls that listen to a signal through `onAbort`.
+ *
+ * @internal for tests of leaks
+ */
 export function listenersOf(signal: AbortSignal): number {
   return callbacks.get(signal)?.size ?? 0;
 }

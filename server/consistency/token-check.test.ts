@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseToken } from '../../lib/contract/token.ts';
 import type { TokenElement } from '../../lib/contract/token.ts';
-import { checkElement } from './token-check.ts';
+import { checkApplied, checkHistory } from './token-check.ts';
 import type { Ancestry, TermAt } from './token-check.ts';
 
 const CLUSTER = 'c0ffee00';
@@ -19,11 +19,11 @@ const ONE: Ancestry = { clusterId: CLUSTER, lineages: [{ id: '00000003', forkInd
 const termAt: TermAt = (index) => (index > 100 ? 'not-applied' : index < 10 ? 'below-floor' : index <= 40 ? 5 : 6);
 const element = (text: string): TokenElement => parseToken(text)[0] as TokenElement;
 const judge = (text: string, applied = 100, ancestry = ANCESTRY) => {
-  const judgement = checkElement(element(text), ancestry, applied, termAt);
+  const judgement = checkHistory(element(text), ancestry) ?? checkApplied(element(text), applied, termAt);
   return judgement.kind === 'refuse' ? judgement.code : judgement.kind;
 };
 
-describe('checkElement', () => {
+describe('checking the history, then the applied entry', () => {
   test.each([
     // Rule 2: the history is judged at once, whatever has been applied.
     [`deadbeef.00000003/6:100`, 100, 'version-of-another-cluster'],
@@ -70,6 +70,6 @@ describe('checkElement', () => {
   });
 
   test('looks again when the state is behind the applied index it was asked with', () => {
-    expect(checkElement(element('6:101'), ANCESTRY, 200, termAt)).toEqual({ kind: 'wait' });
+    expect(checkApplied(element('6:101'), 200, termAt)).toEqual({ kind: 'wait' });
   });
 });

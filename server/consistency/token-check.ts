@@ -82,8 +82,3 @@ export function checkApplied(element: TokenElement, appliedIndex: number, termAt
   if (BigInt(term) === element.term) return SERVE;
   return refuse('version-of-another-history', `the entry ${element.index} of this cluster has the term ${term}, not ${element.term}`);
 }
-
-/** Applies rules 2 and 3. */
-export function checkElement(element: TokenElement, ancestry: Ancestry, appliedIndex: number, termAt: TermAt): TokenVerdict {
-  return checkHistory(element, ancestry) ?? checkApplied(element, appliedIndex, termAt);
-}

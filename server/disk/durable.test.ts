@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 
 import { readCheckedJson, writeCheckedJson } from './checked-json.ts';
-import { freeBytes, makeDirDurable, removeDurable, renameDurable, writeFileDurable } from './durable.ts';
+import { freeBytes, makeDirDurable, renameDurable, writeFileDurable } from './durable.ts';
 import { DataDirError } from './errors.ts';
 import { readIdentity, writeIdentity } from './identity-file.ts';
 
@@ -32,14 +32,12 @@ describe('durable files', () => {
     expect(readdirSync(dir)).toEqual(['taken']);
   });
 
-  test('are renamed and removed', () => {
+  test('are renamed', () => {
     writeFileDurable(join(dir, 'a'), '1');
     makeDirDurable(join(dir, 'x', 'y'));
     renameDurable(join(dir, 'a'), join(dir, 'x', 'y', 'b'));
     expect(existsSync(join(dir, 'a'))).toBe(false);
     expect(readFileSync(join(dir, 'x', 'y', 'b'), 'utf8')).toBe('1');
-    removeDurable(join(dir, 'x', 'y', 'b'));
-    expect(readdirSync(join(dir, 'x', 'y'))).toEqual([]);
   });
 
   test('have a file system with a countable rest', () => {

@@ -61,12 +61,6 @@ export function writeFileDurable(path: string, bytes: Uint8Array | string, mode 
   fsyncDir(dirname(path));
 }
 
-/** Removes a file durably. */
-export function removeDurable(path: string): void {
-  unlinkSync(path);
-  fsyncDir(dirname(path));
-}
-
 /** Returns how many bytes this process may still write on the file system of `dir`. */
 export function freeBytes(dir: string): number {
   const stats = statfsSync(dir);

@@ -3,7 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ConfState, Entry, Message, MessageType } from '../raft/types.ts';
 import { ByteWriter, WireError } from './bytes.ts';
-import { decodeMessage, encodeMessage, messageBytes, planRaftFrames, readRaftBody, writeRaftBody } from './codec.ts';
+import { messageBytes, planRaftFrames, readRaftBody, writeRaftBody } from './codec.ts';
+import { decodeMessage, encodeMessage } from './testing/single-message.ts';
 
 // ---------------------------------------------------------------- arbitrary messages
 

@@ -182,20 +182,13 @@ function writePayload(writer: ByteWriter, message: Message): void {
   }
 }
 
-function writeMessage(writer: ByteWriter, message: Message): void {
+export function writeMessage(writer: ByteWriter, message: Message): void {
   writer.u8(TAGS[message.type]);
   writer.u8(flagOf(message) ? 1 : 0);
   writer.str8(message.from);
   writer.str8(message.to);
   writer.u64(message.term);
   writePayload(writer, message);
-}
-
-/** Encodes one message by itself, to be sent with something else such as the stream of a snapshot. */
-export function encodeMessage(message: Message): Uint8Array {
-  const writer = new ByteWriter(Buffer.allocUnsafeSlow(messageBytes(message)));
-  writeMessage(writer, message);
-  return writer.buffer;
 }
 
 /** Messages that go into one frame. */
@@ -324,7 +317,7 @@ function readUnflagged(type: MessageType, envelope: Envelope, reader: ByteReader
   }
 }
 
-function readMessage(reader: ByteReader): Message {
+export function readMessage(reader: ByteReader): Message {
   const tag = reader.u8();
   const type = TYPES.get(tag);
   if (type === undefined) throw new WireError(`message type ${tag}`);
@@ -347,14 +340,6 @@ function readMessage(reader: ByteReader): Message {
       return message;
     }
   }
-}
-
-/** @throws WireError */
-export function decodeMessage(bytes: Uint8Array): Message {
-  const reader = new ByteReader(new Uint8Array(bytes));
-  const message = readMessage(reader);
-  reader.end();
-  return message;
 }
 
 /**

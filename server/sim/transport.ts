@@ -1,5 +1,5 @@
 /** One node's end of the simulated network, for one life of its process. */
-import { decodeMessage, encodeMessage } from '../peers/codec.ts';
+import { decodeMessage, encodeMessage } from '../peers/testing/single-message.ts';
 import {
   NO_PEER_STATS,
   PeerError,

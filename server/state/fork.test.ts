@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createGenesis } from './snapshot.ts';
 import { forkState } from './fork.ts';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';
@@ -27,12 +26,13 @@ const member = (incarnation: string): MemberInfo => ({
 test('a fork closes the lineage at the applied index, begins a new one of one member, and says so in the audit', () => {
   const path = join(dir, 'state.db');
   const confState = { voters: ['n1@1', 'n2@1'], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
-  createGenesis(path, {
+  const create = {
     identity: { group: 'default', clusterId: '0a0b0c0d', lineages: [{ id: '00000001', forkIndex: null }] },
     confState,
     members: [member('1')],
     position: { term: 3, index: 40 },
-  });
+  };
+  SqliteStateMachine.open(path, { create }).close();
   expect(forkState(path, { lineageId: '00000002', member: member('2'), message: 'for a test', atMs: 1000 })).toEqual({
     term: 3,
     index: 40,

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { copyTo, createGenesis, verifySnapshot } from './snapshot.ts';
+import { copyTo, verifySnapshot } from './snapshot.ts';
 import { StateCorruptionError, StateFormatError } from './errors.ts';
 import { SqliteStateMachine } from './sqlite-state-machine.ts';
 import { SqliteStateReader } from './sqlite-state-reader.ts';
@@ -132,17 +132,16 @@ describe('damage', () => {
   });
 });
 
-describe('createGenesis', () => {
+describe('opening with a genesis', () => {
   test('makes an empty state, and leaves one that is there alone', () => {
     inTempDir((dir) => {
       const path = join(dir, 'state.db');
-      createGenesis(path, GENESIS);
+      SqliteStateMachine.open(path, { create: GENESIS }).close();
       const h = new Harness(SqliteStateMachine.open(path));
       expect([h.machine.applied(), h.machine.level(), h.machine.lastStamp()]).toEqual([{ term: 0, index: 0 }, 1, null]);
       h.run(write('a', [put('k', 'v')]));
       h.machine.close();
-      createGenesis(path, GENESIS);
-      const again = SqliteStateMachine.open(path);
+      const again = SqliteStateMachine.open(path, { create: GENESIS });
       expect(again.applied().index).toBe(1);
       again.close();
     });

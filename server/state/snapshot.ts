@@ -12,8 +12,8 @@ import { type Connection, connectCopier } from './database.ts';
 import { checkFormat } from './ddl.ts';
 import { type KeyUse, readKeyUse } from './encryption/key-ids.ts';
 import { StateFormatError, withNamedErrors } from './errors.ts';
-import { type Genesis, readApplied, readCluster } from './genesis.ts';
-import { SqliteStateMachine, checkStructure } from './sqlite-state-machine.ts';
+import { readApplied, readCluster } from './genesis.ts';
+import { checkStructure } from './sqlite-state-machine.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { StateIdentity } from './types.ts';
 
@@ -139,15 +139,4 @@ export class StateSnapshot {
   close(): void {
     this.#connection.sqlite.close();
   }
-}
-
-/** Creates the first state of a group at `path`, durably. Does nothing if the state of the same group exists there. */
-export function createGenesis(path: string, genesis: Genesis): void {
-  const machine = SqliteStateMachine.open(path, { create: genesis });
-  try {
-    machine.checkpoint();
-  } finally {
-    machine.close();
-  }
-  makeDurable(path);
 }
