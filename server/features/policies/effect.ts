@@ -4,6 +4,7 @@ import { PATHS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { policyPaths } from '../../../lib/contract/coverage.ts';
 import { countText, namesText } from '../../../lib/contract/policy-text.ts';
 import type { PolicyChange, SchemaImpact } from '../../../lib/contract/schemas/policies.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { mayIn } from '../../auth/principal.ts';
 import type { RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
@@ -19,10 +20,6 @@ import { type PolicyEdit, weakened } from './weakened.ts';
 const NAMED_MAX = 50;
 
 type Effect = Pick<PolicyChange, 'weaker' | 'matches' | 'mismatches'> & { readonly warnings: string[] };
-
-function listText(names: readonly string[]): string {
-  return names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '');
-}
 
 function patternWarnings({ engine }: Services, { patterns, complete, exposed }: Matches): readonly string[] {
   const isUpgrading = engine.view(CLUSTER_GROUP).level < PATHS_LEVEL;
@@ -55,7 +52,7 @@ async function accessWarnings(
     patterns.some(({ field, pattern, count }) => field === 'restricted' && pattern === one && count > 0),
   );
   const effect = matching.length === 0 ? 'cannot read keys that match later' : `lose access to ${matching.join(', ')}`;
-  return [`these lack the reveal permission and ${effect}: ${listText(readers)}`];
+  return [`these lack the reveal permission and ${effect}: ${joinTruncated(readers, NAMED_MAX)}`];
 }
 
 function requestWarnings({ principal }: Call, rows: readonly RequestRow[]): readonly string[] {
@@ -63,7 +60,7 @@ function requestWarnings({ principal }: Call, rows: readonly RequestRow[]): read
   const names = rows.map(({ namespace, number }) =>
     mayIn(principal.grants, 'read', namespace) ? `${namespace} #${number}` : 'a request in another namespace',
   );
-  return [`automatic publication is turned off for requests that lack approvals: ${listText(names)}`];
+  return [`automatic publication is turned off for requests that lack approvals: ${joinTruncated(names, NAMED_MAX)}`];
 }
 
 function ownWarnings({ before, after }: PolicyEdit): readonly string[] {

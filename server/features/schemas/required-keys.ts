@@ -1,6 +1,7 @@
 /** Enforces the required keys of policies, and reports where they are missing. */
 import type { PolicyOf, PolicyContent } from '../../../lib/contract/policy.ts';
 import { missingKeys, requiredBy, requiredText } from '../../../lib/contract/required.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -43,9 +44,6 @@ export async function missingWarnings(services: Services, call: Call, path: stri
     open.keys.push(...rows.map(({ key }) => key));
   });
   if (complete) close();
-  const warnings = Array.from(lacking, ([key, all]) => {
-    const more = all.length > NAMED_MAX ? ` and ${all.length - NAMED_MAX} more` : '';
-    return `the required key ${key} is missing in ${all.slice(0, NAMED_MAX).join(', ')}${more}`;
-  });
+  const warnings = Array.from(lacking, ([key, all]) => `the required key ${key} is missing in ${joinTruncated(all, NAMED_MAX)}`);
   return complete ? warnings : [...warnings, 'not all namespaces could be scanned for missing required keys'];
 }
