@@ -19,9 +19,8 @@ import type { PlanOptions as TypeOptions } from '../../../lib/changes/plan-impor
 import { operationOf } from '../../../lib/changes/operation.ts';
 import type { Connection } from '../connect.ts';
 import type { Run } from '../declaration.ts';
-import type { SourceReader } from '../commands/import-export/open-source.ts';
 import type { PruneOptions } from './prune.ts';
-import type { Note, Origin, Refused, SourceEntry } from './source.ts';
+import type { Note, Origin, Refused, SourceEntry, SourceReader } from './source.ts';
 
 export interface Change extends Origin {
   readonly namespace: string;

@@ -60,3 +60,6 @@ export function originOf({ path, file, line }: Origin): Origin {
 export function locationOf({ path, file = path, line }: Origin): string {
   return `${file}${line === undefined ? '' : `:${line}`}${file === path || file.endsWith(`/${path}`) ? '' : `: ${path}`}`;
 }
+
+/** Reads a source. The namespaces that exist decide where the paths of other systems are split. */
+export type SourceReader = (existing: ReadonlySet<string>) => Source | Promise<Source>;

@@ -4,7 +4,7 @@ import type { EntryType } from '../../../../lib/contract/model.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { ChangeRequest, RequestEdit } from '../../../../lib/contract/schemas/change-requests.ts';
 import { flagOption, keyArgument, numberArgument, readValueFile, refuseOptions, textOption } from '../../arguments.ts';
-import { inEditor } from '../entries/edit.ts';
+import { inEditor } from '../../editor.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, exitCodeOf, explain } from '../../exit.ts';

@@ -10,10 +10,7 @@ import { readDocument } from './read-document.ts';
 import { scanDocuments, scanTree } from './scan.ts';
 import { importShape } from './shape-options.ts';
 import type { Run } from '../../declaration.ts';
-import type { Source } from '../../plan/source.ts';
-
-/** Reads a source. The namespaces that exist decide where the paths of other systems are split. */
-export type SourceReader = (existing: ReadonlySet<string>) => Source | Promise<Source>;
+import type { SourceReader } from '../../plan/source.ts';
 
 /** @throws UsageError */
 export function openSource(run: Run, path: string): SourceReader {
