@@ -38,16 +38,18 @@ async function bundle(sources: string, source: string, suffix: string, plugins: 
   return { program: join(folder, 'dist', 'node.mjs'), version, source, remove: () => rm(folder, { recursive: true, force: true }) };
 }
 
-/** Commit of the previous release, or the one that `CONFMAN_UPGRADE_FROM` names. */
-const PREVIOUS = `${process.env['CONFMAN_UPGRADE_FROM'] ?? '14b631a'}^{commit}`;
+/** Commit of the pre-release at command level 3, which has neither rollouts nor encryption. */
+export const PRE_RELEASE = '14b631a';
+/** Commits of the releases that a cluster may be upgraded from: the pre-release, and 0.1.0. */
+export const RELEASES = [PRE_RELEASE, '6b0b2d0'] as const;
 
 /** False in a checkout without the git history. */
-export function hasPreviousRelease(): boolean {
-  return spawnSync('git', ['rev-parse', '--verify', '--quiet', PREVIOUS], { cwd: ROOT }).status === 0;
+export function hasCommit(revision: string): boolean {
+  return spawnSync('git', ['rev-parse', '--verify', '--quiet', `${revision}^{commit}`], { cwd: ROOT }).status === 0;
 }
 
-export async function previousBuild(): Promise<Build> {
-  const commit = (await run('git', ['rev-parse', '--verify', PREVIOUS], { cwd: ROOT })).stdout.trim();
+export async function buildOfCommit(revision: string): Promise<Build> {
+  const commit = (await run('git', ['rev-parse', '--verify', `${revision}^{commit}`], { cwd: ROOT })).stdout.trim();
   await mkdir(CACHE, { recursive: true });
   const sources = await mkdtemp(join(CACHE, 'confman-sources-'));
   try {

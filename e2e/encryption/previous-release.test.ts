@@ -1,4 +1,4 @@
-/** The data and the clients of the previous release. */
+/** The data and the clients of the last release without encryption. */
 import { spawn } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -6,7 +6,7 @@ import { entryPath } from '../../lib/contract/api-paths.ts';
 import { idOfKey } from '../../server/encryption/keyring.ts';
 import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
-import { type Build, hasPreviousRelease, previousBuild } from '../cluster/builds.ts';
+import { type Build, buildOfCommit, hasCommit, PRE_RELEASE } from '../cluster/builds.ts';
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
@@ -59,9 +59,9 @@ function previousRun({ cluster }: EncryptionFixture, key: string): Run {
   return run;
 }
 
-describe.runIf(hasPreviousRelease())('with the git history of the previous release', () => {
+describe.runIf(hasCommit(PRE_RELEASE))('with the git history of the previous release', () => {
   beforeAll(async () => {
-    previous = await previousBuild();
+    previous = await buildOfCommit(PRE_RELEASE);
   });
   afterAll(async () => previous?.remove());
 

@@ -1,9 +1,9 @@
-/** A rolling upgrade: node by node, under load, from the previous release to a program of the next level. */
+/** A rolling upgrade: node by node, under load, from each release to a program of the next level. */
 import { cp, rename, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../lib/contract/command-levels.ts';
 import { expectAllWritten } from '../cluster/convergence.ts';
-import { hasPreviousRelease, nextLevelBuild, previousBuild } from '../cluster/builds.ts';
+import { buildOfCommit, hasCommit, nextLevelBuild, RELEASES } from '../cluster/builds.ts';
 import type { Build } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { Load } from '../cluster/load.ts';
@@ -11,6 +11,8 @@ import { PROGRAM } from '../cluster/node-process.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 
+/** `CONFMAN_UPGRADE_FROM` names other commits to start from. */
+const FROM: readonly string[] = process.env['CONFMAN_UPGRADE_FROM']?.split(',') ?? RELEASES;
 const WRITERS = 4;
 const NEXT = COMMAND_LEVEL_MAX + 1;
 
@@ -19,18 +21,19 @@ let previous: Build;
 let next: Build;
 
 beforeAll(async () => {
-  [previous, next] = await Promise.all([previousBuild(), nextLevelBuild(COMMAND_LEVEL_MAX)]);
+  next = await nextLevelBuild(COMMAND_LEVEL_MAX);
+});
+afterAll(async () => next?.remove());
+
+async function startFrom(commit: string): Promise<void> {
+  previous = await buildOfCommit(commit);
   cluster = await RealCluster.prepare({ flags: ['--compare-interval', '2s'] });
   for (const node of cluster.nodes) {
     node.program = previous.program;
     node.start();
   }
   await cluster.ready();
-});
-afterAll(async () => {
-  await cluster?.stop();
-  await Promise.all([previous?.remove(), next?.remove()]);
-});
+}
 
 async function moreWritten(load: Load, count: number): Promise<void> {
   const goal = load.acknowledged + count;
@@ -49,8 +52,14 @@ async function raisings(node: NodeProcess): Promise<readonly unknown[]> {
 /** The data of n3 as it was before the level rose, as from a disk that somebody puts back. */
 const aside = (node: NodeProcess): string => `${node.spec.data}.aside`;
 
-describe.runIf(hasPreviousRelease())('with the git history of the previous release, a cluster', () => {
-  test('goes from the previous release to the next level, node by node under load, without a failed write', async () => {
+describe.runIf(FROM.every(hasCommit)).each(FROM)('with the git history, a cluster of %s', (commit) => {
+  beforeAll(async () => startFrom(commit));
+  afterAll(async () => {
+    await cluster?.stop();
+    await previous?.remove();
+  });
+
+  test('goes to the next level, node by node under load, without a failed write', async () => {
     const last = cluster.node('n3');
     const load = Load.begin(cluster, WRITERS);
     try {

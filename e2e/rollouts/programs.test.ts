@@ -5,8 +5,8 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
 import { must } from '../../lib/kernel/assert.ts';
-import { condaForge, ensureTool, onPath } from '../../scripts/tools.mjs';
-import { previousBuild } from '../cluster/builds.ts';
+import { condaForge, debian, ensureTool, onPath } from '../../scripts/tools.mjs';
+import { buildOfCommit, PRE_RELEASE } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../cluster/ports.ts';
 import { until } from '../cluster/until.ts';
@@ -62,7 +62,14 @@ test.concurrent('nginx keeps serving through a bad value, gets a good one, and l
     advice: 'install nginx',
   };
   const nginx = join(
-    must(await ensureTool({ ...tool, folders: () => [...onPath(), '/usr/sbin'], ways: condaForge }), 'nginx is installed'),
+    must(
+      await ensureTool({
+        ...tool,
+        folders: () => [...onPath(), '/usr/sbin'],
+        ways: () => [...debian('nginx', 'usr/sbin'), ...condaForge()],
+      }),
+      'nginx is installed',
+    ),
     'nginx',
   );
   const fleet = await Fleet.open(cluster, onTestFinished);
@@ -118,11 +125,11 @@ test.concurrent.for([
   await until('the program has recovered', () => fleet.starts[0] === 'good sick good');
 });
 
-test.concurrent('the previous release and --no-rollout see one change, at the end, and an unaffected program none', async ({
+test.concurrent('a release without rollouts and --no-rollout see one change, at the end, and an unaffected program none', async ({
   expect,
   onTestFinished,
 }) => {
-  const previous = await previousBuild();
+  const previous = await buildOfCommit(PRE_RELEASE);
   onTestFinished(async () => previous.remove());
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(1, [], join(dirname(previous.program), 'cli.mjs'));
