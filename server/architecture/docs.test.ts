@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readTree, ROOT } from './source-tree.ts';
+import { isCode, isTest, readTree, ROOT } from './source-tree.ts';
 
 const tree = readTree();
 const documents = [...tree].filter(([path]) => path.endsWith('.md'));
@@ -58,6 +58,20 @@ function* testsNamed(from: string, line: string): Iterable<{ readonly file: stri
   }
 }
 
+/** Returns the first group of every match in the prose of the chosen documents. */
+function matchesIn(chosen: RegExp, pattern: RegExp): { readonly from: string; readonly match: string }[] {
+  return documents
+    .filter(([from]) => chosen.test(from))
+    .flatMap(([from, text]) => [...[...prose(text)].join('\n').matchAll(pattern)].map(([, match = '']) => ({ from, match })));
+}
+
+/** Returns the first group of every match in the sources below a folder. */
+function declaredIn(folder: string, pattern: RegExp): string[] {
+  return [...tree]
+    .filter(([path]) => path.startsWith(folder) && isCode(path) && !isTest(path))
+    .flatMap(([, text]) => [...text.matchAll(pattern)].map(([, name = '']) => name));
+}
+
 describe('documents', () => {
   test('link to what is there, down to the heading', () => {
     const broken = documents.flatMap(([from, text]) =>
@@ -80,13 +94,18 @@ describe('documents', () => {
     expect(missing).toEqual([]);
   });
 
+  test('name no source file by a short path that no file ends in', () => {
+    const paths = [...tree.keys()].map((path) => `/${path}`);
+    const named = matchesIn(/^(?!docs\/(?:guides|operating|reference)\/)/, /`([\w-]+(?:\/[\w-]+)*(?:\.[a-z]+)*\.tsx?)`/g);
+    expect(named.filter(({ match }) => !/[A-Z]{4}/.test(match) && !paths.some((path) => path.endsWith(`/${match}`)))).toEqual([]);
+    expect(named.length).toBeGreaterThan(100);
+  });
+
   test('name tests that are there, word for word', () => {
-    const named = documents
-      .filter(([from]) => from.startsWith('docs/') || from === 'README.md' || /^server\/(?:node|replica)\//.test(from))
-      .flatMap(([from, text]) => [...prose(text)].flatMap((line) => [...testsNamed(from, line)]));
+    const named = documents.flatMap(([from, text]) => [...prose(text)].flatMap((line) => [...testsNamed(from, line)]));
     const absent = named.filter(({ file, name }) => !textOf(file).includes(name));
     expect(absent).toEqual([]);
-    expect(named.length).toBeGreaterThan(20);
+    expect(named.length).toBeGreaterThan(10);
   });
 
   test('tell of every metric, in docs/operating/monitoring.md, and of no other', () => {
@@ -97,7 +116,7 @@ describe('documents', () => {
     expect(new Set(told)).toEqual(new Set(exported));
   });
 
-  test('tell of every metric of a shared log, and of no other', () => {
+  test('tell of every metric of an external log, and of no other', () => {
     const exported = [...textOf('server/external-log/log-status.ts').matchAll(/'(confman_shared_log_[a-z_]+)'/g)].map(([, name]) => name);
     const told = [...textOf('docs/operating/external-log.md').matchAll(/`(confman_shared_log_[a-z_]+)`/g)].map(([, name]) => name);
     expect(exported.length).toBeGreaterThan(5);
@@ -111,6 +130,33 @@ describe('documents', () => {
     const metrics = rules.flatMap((rule) => rule.match(/confman_[a-z_]+/g) ?? []);
     expect(metrics.filter((name) => !documents.some(([, text]) => text.includes(`\`${name}\``)))).toEqual([]);
     expect(rules.length).toBeGreaterThan(10);
+  });
+
+  test('name a version or command level instead of "this release"', () => {
+    // The CLI reference means version tokens.
+    const pages = /^(?:README|docs\/(?!internals|reference\/cli))/;
+    expect(matchesIn(pages, /\b(this (?:release|version)|(?:earlier|older|previous|next) releases?)\b/gi)).toEqual([]);
+  });
+
+  test('list every resource and method of the client', () => {
+    const rows = textOf('docs/guides/client.md').split('\n');
+    const resources = [...textOf('lib/client/create-client.ts').matchAll(/^ {2}readonly (\w+): (\w+);$/gm)];
+    const sources = declaredIn('lib/client/resources/', /^export class (\w+ [^]*?)^}/gm);
+    for (const [, name, type] of resources) {
+      const source = sources.find((text) => text.startsWith(`${type} `)) ?? '';
+      const methods = [...source.matchAll(/^ {2}(?:async )?\*?(?!constructor)(\w+)[(<]/gm)].map(([, method]) => method);
+      const listed = /`([\w ]+)` \|$/.exec(rows.find((row) => row.startsWith(`| \`client.${name}\` |`)) ?? '')?.[1];
+      expect(new Set(listed?.split(' ')), name).toEqual(new Set(methods));
+      expect(methods, name).not.toEqual([]);
+    }
+    expect(resources.length).toBeGreaterThan(10);
+  });
+
+  test('describe every table of the state', () => {
+    const tables = declaredIn('server/state/', /sqliteTable\(\s*'(\w+)'/g);
+    const rows = textOf('server/state/README.md').match(/^\| `[^|]+\|/gm) ?? [];
+    expect(tables.filter((name) => !rows.some((row) => row.includes(`\`${name}\``)))).toEqual([]);
+    expect(tables.length).toBeGreaterThan(20);
   });
 
   test('are all in the index of the manual', () => {
