@@ -159,6 +159,16 @@ describe('documents', () => {
     expect(tables.length).toBeGreaterThan(20);
   });
 
+  test('name the version of the package, as the manifests do', () => {
+    const { version } = JSON.parse(textOf('package.json')) as { readonly version: string };
+    expect(/^## (\d\S+)/m.exec(textOf('CHANGELOG.md'))?.[1]).toBe(version);
+    expect(textOf('docs/operating/upgrades.md')).toContain(`\n| ${version} | `);
+    const named = [...tree]
+      .filter(([path]) => /^(?:deploy|docs)\//.test(path))
+      .flatMap(([, text]) => text.match(/(?<=newTag: |confman-\w+-)\d+\.\d+\.\d+/g) ?? []);
+    expect(new Set(named)).toEqual(new Set([version]));
+  });
+
   test('are all in the index of the manual', () => {
     const pages = documents.flatMap(([path]) => /^docs\/(?!README|internals\/adr)(.+)/.exec(path)?.[1] ?? []);
     expect(pages.filter((page) => !textOf('docs/README.md').includes(`](${page})`))).toEqual([]);

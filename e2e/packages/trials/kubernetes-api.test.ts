@@ -9,6 +9,7 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from '../../cluster/until.ts';
 import { DEPLOY, podProcess } from '../manifests.ts';
+import manifest from '../../../package.json' with { type: 'json' };
 import { ControlPlane, hasKubernetes } from './control-plane.ts';
 
 interface Pod {
@@ -204,20 +205,20 @@ describe.runIf(hasKubernetes)('with an API server of Kubernetes (by micromamba)'
   });
 
   test('a new version replaces one pod after the other, and waits for a pod that does not get ready', async () => {
-    edit('kubernetes/kustomization.yaml', 'newTag: 0.1.0', 'newTag: broken');
+    edit('kubernetes/kustomization.yaml', `newTag: ${manifest.version}`, 'newTag: broken');
     place.apply();
     expect(await place.replace('confman-2')).toEqual([]);
     place.report('confman-2', false);
     const updated = (): string => place.kubectl('get', 'statefulset', 'confman', '--output=jsonpath={.status.updatedReplicas}');
     await until('the controllers have seen it', () => updated() === '1');
     expect(place.pods().filter(({ metadata }) => metadata.deletionTimestamp !== undefined)).toEqual([]);
-    edit('kubernetes/kustomization.yaml', 'newTag: broken', 'newTag: 0.2.0');
+    edit('kubernetes/kustomization.yaml', 'newTag: broken', 'newTag: next');
     place.apply();
     for (const name of ['confman-2', 'confman-1', 'confman-0']) {
       expect(await place.replace(name)).toEqual([]);
       place.report(name, true);
     }
-    expect(place.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('confman:0.2.0'));
+    expect(place.pods().map(({ spec }) => spec.containers[0].image)).toEqual(Array(3).fill('confman:next'));
   });
 
   test('growing gives the fourth and fifth pod a machine and a volume of their own, and the budget counts them', async () => {
