@@ -1,7 +1,7 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { text } from '@/components/catalogue.ts';
+import { PAGE_FAILURE_HINT } from '@/components/shell/strings.ts';
 import './globals.css';
 
 /** Page that is shown if even the layout has failed. It depends on nothing else. */
@@ -10,8 +10,8 @@ export default function GlobalError(): ReactElement {
     <html lang="en">
       <body>
         <main className="p-8">
-          <h1 className="text-xl font-semibold">{text.failure.pageTitle}</h1>
-          <p>{text.failure.pageBody}</p>
+          <h1 className="text-xl font-semibold">Something went wrong on this page</h1>
+          <p>{PAGE_FAILURE_HINT}</p>
         </main>
       </body>
     </html>

@@ -3,13 +3,12 @@ import { GeistSans } from 'geist/font/sans';
 import type { Metadata, Viewport } from 'next';
 import { cookies, headers } from 'next/headers';
 import type { ReactElement, ReactNode } from 'react';
-import { text } from '@/components/catalogue.ts';
 import { decodeZone, ZONE_COOKIE } from '@/components/ui/time-zone.ts';
 import { cx } from '@/components/ui/cx.ts';
 import { Providers } from '@/components/shell/providers.tsx';
 import './globals.css';
 
-export const metadata: Metadata = { title: { default: text.product, template: `%s · ${text.product}` } };
+export const metadata: Metadata = { title: { default: 'Confman', template: '%s · Confman' } };
 
 export const viewport: Viewport = {
   themeColor: [

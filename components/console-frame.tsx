@@ -6,7 +6,6 @@ import type { ReactElement, ReactNode } from 'react';
 import { Suspense, useState } from 'react';
 import { ReviewHost } from './entries/review/review-host.tsx';
 import { InboxCount } from './change-requests/inbox-count.tsx';
-import { text } from './catalogue.ts';
 import { paths } from './shell/paths.ts';
 import type { ThemeName } from './shell/navigation/account-menu.tsx';
 import { AccountMenu } from './shell/navigation/account-menu.tsx';
@@ -54,7 +53,7 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactElem
         href="#content"
         className="absolute top-2 left-2 z-50 -translate-y-20 rounded-md bg-accent px-3 py-1.5 text-on-accent focus:translate-y-0"
       >
-        {text.skipToContent}
+        Skip to content
       </a>
       <TopBar inbox={<InboxCount />} clusterName={clusterName} clusterId={clusterId} path={path} role={session.role}>
         <LiveStatus place="bar" />

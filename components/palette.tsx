@@ -6,16 +6,15 @@ import { useTheme } from 'next-themes';
 import { usePathname, useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useDeferredValue } from 'react';
-import { text } from './catalogue.ts';
-import { menusText } from './catalogue/menus.ts';
-import { paletteText } from './catalogue/palette.ts';
 import { MASK } from './policies/secret-masking.tsx';
 import { snippetOf } from './entries/search/snippet.ts';
+import { ANY_NODE, READ_MODE_LABELS, THEME_LABELS, ZONE_LABELS } from './shell/navigation/strings.ts';
 import { namespaceOfPath, paths } from './shell/paths.ts';
 import type { Command, CommandGroup } from './shell/navigation/command-palette.tsx';
 import { CommandPalette } from './shell/navigation/command-palette.tsx';
 import { iconOf } from './shell/navigation/nav-icons.ts';
 import { pagesFor } from './shell/navigation/nav.ts';
+import { pluralize } from './ui/format.ts';
 import { useZoneChoice } from './ui/time.tsx';
 import { policyInForce } from '../lib/contract/policy.ts';
 import { isSecretKey } from '../lib/contract/secrets.ts';
@@ -72,22 +71,22 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
   const entries = searching ? (found.data ?? []) : [];
   const values = searching ? (valued.data?.pages[0]?.data.items ?? []) : [];
   const groups: readonly CommandGroup[] = [
-    { label: paletteText.pages, items: pages.filter(fits(wanted)) },
+    { label: 'Pages', items: pages.filter(fits(wanted)) },
     {
-      label: paletteText.namespaces,
+      label: 'Namespaces',
       items: names
         .filter(({ namespace }) => isNamedBy({ namespace, key: '' }, wordsOf(wanted)))
         .slice(0, SHOWN)
         .map(({ namespace, entries: count }) => ({
           id: `namespace ${namespace}`,
           label: namespace,
-          hint: text.entries(count),
+          hint: pluralize(count, 'entry', 'entries'),
           Icon: Folder,
           run: () => router.push(paths.namespace(namespace)),
         })),
     },
     {
-      label: paletteText.entries,
+      label: 'Entries',
       items: entries.map(({ namespace, key }) => ({
         id: `entry ${namespace} ${key}`,
         label: key,
@@ -97,7 +96,7 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
       })),
     },
     {
-      label: paletteText.values,
+      label: 'Found in values',
       items: values
         .filter((entry) => !entries.some(({ namespace, key }) => namespace === entry.namespace && key === entry.key))
         .map(({ namespace, key, value = '' }) => ({
@@ -109,14 +108,14 @@ export function Palette({ query, onQuery, onClose, onSignOut }: PaletteProps): R
           run: () => openEntry(namespace, key),
         })),
     },
-    { label: paletteText.actions, items: actions.filter(fits(wanted)) },
+    { label: 'Actions', items: actions.filter(fits(wanted)) },
     {
       // Matches in values come last, because a matching name is more likely to be what the reader wants.
-      label: paletteText.everywhere,
+      label: 'Search',
       items:
         wanted === ''
           ? []
-          : [{ id: 'search', label: paletteText.searchAll(wanted), Icon: Search, run: () => router.push(paths.search(wanted)) }],
+          : [{ id: 'search', label: `Search keys and values for “${wanted}”`, Icon: Search, run: () => router.push(paths.search(wanted)) }],
     },
   ];
   return (
@@ -179,31 +178,31 @@ function useActions(onSignOut: () => void): readonly Command[] {
   return [
     ...(namespace === null || !writes
       ? []
-      : [{ id: 'new', label: paletteText.newEntry(namespace), Icon: Plus, run: () => router.push(paths.newEntry(namespace)) }]),
+      : [{ id: 'new', label: `New entry in ${namespace}`, Icon: Plus, run: () => router.push(paths.newEntry(namespace)) }]),
     ...(['light', 'dark', 'system'] as const).map((theme) => ({
       id: `theme ${theme}`,
-      label: paletteText.theme(menusText.theme[theme]),
+      label: `Theme: ${THEME_LABELS[theme]}`,
       Icon: themes[theme],
       run: () => setTheme(theme),
     })),
     ...(['local', 'utc'] as const).map((zone) => ({
       id: `time ${zone}`,
-      label: paletteText.times(text.time[zone]),
+      label: `Times: ${ZONE_LABELS[zone]}`,
       Icon: Clock,
       run: () => choose(zone),
     })),
     ...(['session', 'eventual', 'linearizable'] as const).map((mode) => ({
       id: `mode ${mode}`,
-      label: paletteText.mode(menusText.reading.modes[mode]),
+      label: `Read mode: ${READ_MODE_LABELS[mode]}`,
       Icon: SlidersHorizontal,
       run: () => setChoice({ ...choice, mode }),
     })),
     ...[null, ...(status?.nodes.map(({ id }) => id) ?? [])].map((node) => ({
       id: `node ${node ?? ''}`,
-      label: paletteText.node(node ?? menusText.reading.anyNode),
+      label: `Read from: ${node ?? ANY_NODE}`,
       Icon: Server,
       run: () => setChoice({ ...choice, node }),
     })),
-    { id: 'sign-out', label: menusText.account.signOut, Icon: LogOut, run: onSignOut },
+    { id: 'sign-out', label: 'Sign out', Icon: LogOut, run: onSignOut },
   ];
 }

@@ -1,14 +1,13 @@
 import type { Metadata } from 'next';
 import { redirect } from 'next/navigation';
 import type { ReactElement } from 'react';
-import { signInText } from '../../components/catalogue/sign-in.ts';
 import { safeNext } from '@/components/shell/paths.ts';
 import { nodeHandle } from '../_server/node-handle.ts';
 import { signedIn } from '../_server/signed-in.ts';
 import { SignIn } from '@/components/shell/sign-in/sign-in-page.tsx';
 import { Card } from '@/components/shell/sign-in/sign-in-card.tsx';
 
-export const metadata: Metadata = { title: signInText.title };
+export const metadata: Metadata = { title: 'Sign in' };
 
 type Parameter = string | string[] | undefined;
 
@@ -26,7 +25,7 @@ export default async function SignInPage({
   if ((await signedIn()).kind === 'signed-in') redirect(target);
   const { clusterName, signIn } = nodeHandle().settings;
   return (
-    <Card title={signInText.title} lead={signInText.lead(clusterName)}>
+    <Card title="Sign in" lead={`to the cluster ${clusterName}`}>
       <SignIn next={target} {...signIn} passwords={nodeHandle().hasLocalUsers()} problem={textOf(problem)} />
     </Card>
   );

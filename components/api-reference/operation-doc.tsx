@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
 import { PROBLEMS } from '../../lib/contract/problems.ts';
-import { referenceText } from '../catalogue/reference.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
@@ -22,18 +21,18 @@ export function OperationDoc({ operation, schemas }: OperationDocProps): ReactEl
   return (
     <>
       {parameters.length === 0 ? null : (
-        <Panel title={referenceText.parameters} flush>
-          <ParameterTable label={referenceText.parameters} parameters={parameters} schemas={schemas} />
+        <Panel title="Parameters" flush>
+          <ParameterTable label="Parameters" parameters={parameters} schemas={schemas} />
         </Panel>
       )}
       {operation.body === null ? null : (
-        <Panel title={`${referenceText.body} · ${refName(operation.body) ?? 'JSON'}`} flush>
-          <SchemaTable label={referenceText.body} schema={operation.body} schemas={schemas} />
+        <Panel title={`Body · ${refName(operation.body) ?? 'JSON'}`} flush>
+          <SchemaTable label="Body" schema={operation.body} schemas={schemas} />
         </Panel>
       )}
       {headers.length === 0 ? null : (
-        <Panel title={referenceText.headers} flush>
-          <ParameterTable label={referenceText.headers} parameters={headers} schemas={schemas} />
+        <Panel title="Headers" flush>
+          <ParameterTable label="Headers" parameters={headers} schemas={schemas} />
         </Panel>
       )}
       {operation.answers.map(({ status, description, media, schema }) => (
@@ -45,23 +44,24 @@ export function OperationDoc({ operation, schemas }: OperationDocProps): ReactEl
               <Badge tone="ok">{status}</Badge>
               {description}
               {schema === null ? null : <span className="font-mono text-xs font-normal text-ink-soft">{refName(schema)}</span>}
-              {media.length < 2 ? null : (
-                <span className="text-xs font-normal text-ink-soft">{referenceText.otherMedia(media.slice(1).join(', '))}</span>
-              )}
+              {media.length < 2 ? null : <span className="text-xs font-normal text-ink-soft">or {media.slice(1).join(', ')}</span>}
             </span>
           }
         >
           {schema === null ? (
-            <p className="px-4 py-3 text-sm text-ink-soft">{media.length === 0 ? referenceText.noBody : media.join(', ')}</p>
+            <p className="px-4 py-3 text-sm text-ink-soft">{media.length === 0 ? 'No body' : media.join(', ')}</p>
           ) : (
-            <SchemaTable label={`${referenceText.answers} ${status}`} schema={schema} schemas={schemas} />
+            <SchemaTable label={`Responses ${status}`} schema={schema} schemas={schemas} />
           )}
         </Panel>
       ))}
-      <Panel title={referenceText.problems} flush>
-        <p className="px-4 py-3 text-sm text-ink-soft">{referenceText.problemsLead}</p>
+      <Panel title="Errors" flush>
+        <p className="px-4 py-3 text-sm text-ink-soft">
+          Errors are returned as application/problem+json and identified by their code. If one is retryable, the same request may succeed a
+          little later.
+        </p>
         <details>
-          <summary className="border-t px-4 py-2 text-sm text-accent">{referenceText.problemColumns.code}</summary>
+          <summary className="border-t px-4 py-2 text-sm text-accent">Code</summary>
           <ProblemTable />
         </details>
       </Panel>
@@ -116,13 +116,12 @@ function SchemaTable({ label, schema, schemas }: SchemaTableProps): ReactElement
 }
 
 function Head(): ReactElement {
-  const { fields } = referenceText;
   return (
     <thead>
       <tr>
-        <Th className="w-64">{fields.name}</Th>
-        <Th className="w-56">{fields.type}</Th>
-        <Th className="max-sm:hidden">{fields.meaning}</Th>
+        <Th className="w-64">Field</Th>
+        <Th className="w-56">Type</Th>
+        <Th className="max-sm:hidden">Meaning</Th>
       </tr>
     </thead>
   );
@@ -136,7 +135,7 @@ function Name({ name, depth, required }: { readonly name: string; readonly depth
     <Td>
       <span className={indents[Math.min(depth, indents.length - 1)]}>
         <span className="font-mono text-[0.8125rem] break-words">{name}</span>{' '}
-        {required ? <span className="text-2xs text-ink-faint">{referenceText.required}</span> : null}
+        {required ? <span className="text-2xs text-ink-faint">required</span> : null}
       </span>
     </Td>
   );
@@ -147,15 +146,14 @@ function Type({ type }: { readonly type: string }): ReactElement {
 }
 
 function ProblemTable(): ReactElement {
-  const { problemColumns } = referenceText;
   return (
-    <Table label={referenceText.problems}>
+    <Table label="Errors">
       <thead>
         <tr>
-          <Th className="w-20">{problemColumns.status}</Th>
-          <Th>{problemColumns.code}</Th>
-          <Th className="max-sm:hidden">{problemColumns.title}</Th>
-          <Th className="w-24 max-sm:hidden">{problemColumns.retryable}</Th>
+          <Th className="w-20">Status</Th>
+          <Th>Code</Th>
+          <Th className="max-sm:hidden">Meaning</Th>
+          <Th className="w-24 max-sm:hidden">Retryable</Th>
         </tr>
       </thead>
       <tbody>
@@ -164,7 +162,7 @@ function ProblemTable(): ReactElement {
             <Td className="tnum">{status}</Td>
             <Td className="font-mono text-xs">{code}</Td>
             <Td className="text-ink-soft max-sm:hidden">{title}</Td>
-            <Td className="text-ink-soft max-sm:hidden">{retryable ? referenceText.yes : ''}</Td>
+            <Td className="text-ink-soft max-sm:hidden">{retryable ? 'yes' : ''}</Td>
           </tr>
         ))}
       </tbody>

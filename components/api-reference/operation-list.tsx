@@ -3,12 +3,21 @@
 import { Link } from '../ui/link.tsx';
 import type { MouseEvent, ReactElement } from 'react';
 import { useState } from 'react';
-import { referenceText } from '../catalogue/reference.ts';
 import { cx } from '../ui/cx.ts';
 import { NativeSelect, TextInput } from '../ui/field.tsx';
 import { Method } from './method.tsx';
 import type { Operation } from './openapi.ts';
 import { findOperations, GROUPS } from './openapi.ts';
+
+const GROUP_LABELS = {
+  entries: 'Entries',
+  namespaces: 'Namespaces',
+  audit: 'Audit',
+  streams: 'Streams',
+  cluster: 'Cluster',
+  access: 'Access',
+  node: 'Node',
+} as const;
 
 export interface OperationListProps {
   readonly operations: readonly Operation[];
@@ -30,9 +39,9 @@ export function OperationList({ operations, current, hrefOf, onChoose }: Operati
   return (
     <>
       <div className="border-b bg-surface p-3 lg:hidden">
-        <NativeSelect aria-label={referenceText.operation} value={current} onChange={(event) => onChoose(event.target.value)}>
+        <NativeSelect aria-label="Operation" value={current} onChange={(event) => onChoose(event.target.value)}>
           {GROUPS.map((group) => (
-            <optgroup key={group} label={referenceText.groups[group]}>
+            <optgroup key={group} label={GROUP_LABELS[group]}>
               {operations
                 .filter((operation) => operation.group === group)
                 .map(({ id, method, path }) => (
@@ -50,17 +59,17 @@ export function OperationList({ operations, current, hrefOf, onChoose }: Operati
             type="search"
             value={filter}
             onChange={(event) => setFilter(event.target.value)}
-            placeholder={referenceText.filter}
-            aria-label={referenceText.filter}
+            placeholder="Filter operations"
+            aria-label="Filter operations"
           />
         </div>
-        <nav aria-label={referenceText.operations} className="scroll-thin min-h-0 flex-1 overflow-auto px-2 pb-3">
-          {shown.length === 0 ? <p className="px-2 py-3 text-sm text-ink-soft">{referenceText.noMatch(filter.trim())}</p> : null}
+        <nav aria-label="Operations" className="scroll-thin min-h-0 flex-1 overflow-auto px-2 pb-3">
+          {shown.length === 0 ? <p className="px-2 py-3 text-sm text-ink-soft">No operation matches “{filter.trim()}”.</p> : null}
           {GROUPS.map((group) => {
             const inGroup = shown.filter((operation) => operation.group === group);
             return inGroup.length === 0 ? null : (
               <div key={group} className="pt-2">
-                <h2 className="px-2 py-1 text-xs font-medium text-ink-soft">{referenceText.groups[group]}</h2>
+                <h2 className="px-2 py-1 text-xs font-medium text-ink-soft">{GROUP_LABELS[group]}</h2>
                 <ul>
                   {inGroup.map(({ id, method, path, summary }) => (
                     <li key={id}>

@@ -5,7 +5,6 @@ import { ExternalLink } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useMemo, useSyncExternalStore } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
-import { referenceText } from '../catalogue/reference.ts';
 import { paths } from '../shell/paths.ts';
 import { ResponsePanel } from './response-panel.tsx';
 import { Method } from './method.tsx';
@@ -25,6 +24,13 @@ import type { FirstFailure } from '../shell/reads/read-state.ts';
 import { readState } from '../shell/reads/read-state.ts';
 import { useTryRequest } from './use-try-request.ts';
 
+const REQUIRED_ROLES: Readonly<Record<string, string>> = {
+  open: 'anyone',
+  read: 'viewer',
+  write: 'editor',
+  admin: 'admin',
+};
+
 /** Page with the reference of the API, from the document that the node provides. */
 export function ReferencePage({ failure }: { readonly failure: FirstFailure | null }): ReactElement {
   const { reader } = useConsole();
@@ -35,12 +41,12 @@ export function ReferencePage({ failure }: { readonly failure: FirstFailure | nu
   return (
     <Page
       fit="full"
-      title={referenceText.title}
-      lead={referenceText.lead}
+      title="API"
+      lead="Everything in this console goes through this API. Try requests right here, with your own session."
       actions={
         <a href="/api/v1/openapi.json" target="_blank" rel="noreferrer" className={buttonStyle()}>
           <ExternalLink aria-hidden />
-          {referenceText.document}
+          OpenAPI document
         </a>
       }
     >
@@ -75,8 +81,8 @@ function OperationView({ operation, document }: { readonly operation: Operation;
         <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
           <Method method={operation.method} />
           <h2 className="min-w-0 font-mono text-sm font-semibold break-all">{operation.path}</h2>
-          <span title={referenceText.right}>
-            <Badge>{referenceText.rights[operation.right] ?? operation.right}</Badge>
+          <span title="Required role">
+            <Badge>{REQUIRED_ROLES[operation.right] ?? operation.right}</Badge>
           </span>
         </div>
         <p className="text-ink-soft">{operation.summary}</p>

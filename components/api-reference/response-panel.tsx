@@ -1,11 +1,8 @@
 import type { ReactElement } from 'react';
-import { referenceText } from '../catalogue/reference.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { readable } from './request.ts';
-
-const said = referenceText.attempt;
 
 /** Number of bytes after which a shown answer is cut off, because nobody reads more. */
 export const SHOWN_BYTES_MAX = 200_000;
@@ -34,21 +31,21 @@ export function ResponsePanel({ attempt }: { readonly attempt: Attempt }): React
       <Panel
         title={
           <span className="flex flex-wrap items-center gap-2">
-            {said.answer}
+            Response
             {attempt.kind === 'answered' ? (
               <>
-                <Badge tone={attempt.status < 400 ? 'ok' : 'bad'}>{said.status(attempt.status, attempt.statusText)}</Badge>
-                <span className="tnum text-xs font-normal text-ink-soft">{said.took(attempt.ms)}</span>
-                {attempt.end === 'open' ? <Badge tone="warn">{said.streaming}</Badge> : null}
-                {attempt.end === 'stopped' ? <Badge>{said.ended}</Badge> : null}
+                <Badge tone={attempt.status < 400 ? 'ok' : 'bad'}>{`${attempt.status} ${attempt.statusText}`.trim()}</Badge>
+                <span className="tnum text-xs font-normal text-ink-soft">{attempt.ms} ms</span>
+                {attempt.end === 'open' ? <Badge tone="warn">receiving</Badge> : null}
+                {attempt.end === 'stopped' ? <Badge>stopped</Badge> : null}
               </>
             ) : null}
           </span>
         }
       >
-        {attempt.kind === 'sent' ? <p className="text-sm text-ink-soft">{said.sending}</p> : null}
+        {attempt.kind === 'sent' ? <p className="text-sm text-ink-soft">Waiting for a response</p> : null}
         {attempt.kind === 'failed' ? (
-          <Notice look="bad" title={said.failed}>
+          <Notice look="bad" title="The request did not reach the node, or the response was lost">
             {attempt.message}
           </Notice>
         ) : null}
@@ -72,18 +69,18 @@ function Answered({ attempt }: { readonly attempt: Extract<Attempt, { kind: 'ans
         ))}
       </dl>
       {body === '' && end !== 'open' ? (
-        <p className="text-sm text-ink-soft">{said.emptyBody}</p>
+        <p className="text-sm text-ink-soft">The response has no body.</p>
       ) : (
         <section
           // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the body must scroll by keyboard too
           tabIndex={0}
-          aria-label={referenceText.body}
+          aria-label="Body"
           className="scroll-thin max-h-[28rem] overflow-auto rounded-md border bg-sunken px-3 py-2"
         >
           <pre className="font-mono text-xs break-all whitespace-pre-wrap">{end === 'whole' ? readable(body, mediaType) : body}</pre>
         </section>
       )}
-      {end === 'cut' ? <p className="text-xs text-ink-soft">{said.cut(SHOWN_BYTES_MAX / 1000)}</p> : null}
+      {end === 'cut' ? <p className="text-xs text-ink-soft">Only the first {SHOWN_BYTES_MAX / 1000} kB are shown.</p> : null}
     </div>
   );
 }

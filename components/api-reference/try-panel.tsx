@@ -3,8 +3,6 @@
 import { Copy, Play, Square } from 'lucide-react';
 import type { ReactElement, SubmitEvent } from 'react';
 import { useState } from 'react';
-import { referenceText } from '../catalogue/reference.ts';
-import { text } from '../catalogue.ts';
 import { Button } from '../ui/button.tsx';
 import { Field, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -15,8 +13,6 @@ import type { Operation, Parameter, Schema } from './openapi.ts';
 import type { RequestDraft, TriedRequest } from './request.ts';
 import { curlOf, draftKey, prepare, requestOf } from './request.ts';
 import { exampleOf } from './schema-rows.ts';
-
-const said = referenceText.attempt;
 
 /** Operations that cannot be tried, because they would end the session of the page. */
 const NOT_HERE: ReadonlySet<string> = new Set(['signIn', 'signOut']);
@@ -51,7 +47,7 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
     event.preventDefault();
     const prepared = prepare(operation, draft);
     if (prepared.kind !== 'ready') {
-      setFault(prepared.kind === 'missing' ? said.missing(prepared.name) : said.badBody);
+      setFault(prepared.kind === 'missing' ? `${prepared.name} is missing` : 'The body is not valid JSON.');
       return;
     }
     if (operation.method === 'GET') onSend(prepared.request);
@@ -69,11 +65,11 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
     ));
 
   return (
-    <Panel title={said.title}>
+    <Panel title="Try it">
       <form onSubmit={submit} noValidate className="flex flex-col gap-4">
         <div className="grid gap-3 empty:hidden sm:grid-cols-2">{inputs([...place('path'), ...place('query')])}</div>
         {operation.body === null ? null : (
-          <Field label={referenceText.body}>
+          <Field label="Body">
             {(control) => (
               <TextArea
                 {...control}
@@ -88,7 +84,7 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
         )}
         {place('header').length === 0 ? null : (
           <details>
-            <summary className="w-fit rounded-sm text-sm text-accent">{said.moreHeaders}</summary>
+            <summary className="w-fit rounded-sm text-sm text-accent">Headers</summary>
             <div className="mt-3 grid gap-3 sm:grid-cols-2">{inputs(place('header'))}</div>
           </details>
         )}
@@ -104,17 +100,19 @@ export function TryPanel({ operation, schemas, origin, running, onSend, onStop }
           />
         )}
         {NOT_HERE.has(operation.id) ? (
-          <p className="text-sm text-ink-soft">{said.notHere}</p>
+          <p className="text-sm text-ink-soft">
+            You cannot try signing in or out here, because it would end your session. Copy the request as curl instead.
+          </p>
         ) : (
           <div className="flex flex-wrap items-center gap-2">
             <Button type="submit" look="primary" disabled={!hydrated || running || asking !== null}>
               <Play aria-hidden />
-              {said.send}
+              Send
             </Button>
             {running ? (
               <Button onClick={onStop}>
                 <Square aria-hidden />
-                {said.stop}
+                Stop
               </Button>
             ) : null}
           </div>
@@ -137,19 +135,21 @@ function Confirm({ request, onCancel, onSend }: ConfirmProps): ReactElement {
     <Notice
       look="warn"
       live="assertive"
-      title={said.confirmTitle}
+      title="This request changes the cluster"
       actions={
         <>
           <Button size="sm" onClick={onCancel}>
-            {text.cancel}
+            Cancel
           </Button>
           <Button size="sm" look="danger" onClick={onSend}>
-            {said.confirmSend}
+            Send request
           </Button>
         </>
       }
     >
-      <span className="break-all">{said.confirm(`${request.method} ${request.url}`)}</span>
+      <span className="break-all">
+        {request.method} {request.url} will be sent to this cluster, in your name.
+      </span>
     </Notice>
   );
 }
@@ -158,22 +158,22 @@ function Curl({ curl }: { readonly curl: string }): ReactElement {
   const copy = async (): Promise<void> => {
     try {
       await navigator.clipboard.writeText(curl);
-      toast({ title: said.copied, look: 'ok' });
+      toast({ title: 'Copied as curl', look: 'ok' });
     } catch {
-      toast({ title: said.copyFailed, look: 'bad' });
+      toast({ title: 'Your browser did not allow copying. Select the text and copy it.', look: 'bad' });
     }
   };
   return (
     <div>
       <div className="mb-1 flex items-center justify-between gap-2">
-        <span className="text-sm font-medium">{said.curl}</span>
+        <span className="text-sm font-medium">As curl</span>
         <Button size="sm" look="quiet" onClick={() => void copy()}>
           <Copy aria-hidden />
-          {said.copy}
+          Copy as curl
         </Button>
       </div>
       <pre className="rounded-md border bg-sunken px-3 py-2 font-mono text-xs break-all whitespace-pre-wrap">{curl}</pre>
-      <p className="mt-1 text-xs text-ink-faint">{said.curlHint}</p>
+      <p className="mt-1 text-xs text-ink-faint">Set $CONFMAN_KEY to an API key first.</p>
     </div>
   );
 }
@@ -188,7 +188,7 @@ function ParameterInput({ parameter, value, onChange }: ParameterInputProps): Re
   const { name, required, description, schema } = parameter;
   const choices = schema.enum?.map(String);
   return (
-    <Field label={required ? name : `${name} (${said.optional})`} hint={description === '' ? undefined : description}>
+    <Field label={required ? name : `${name} (optional)`} hint={description === '' ? undefined : description}>
       {(control) =>
         choices === undefined ? (
           <TextInput

@@ -6,7 +6,6 @@ import { useState } from 'react';
 import { AUDIT_ACTIONS } from '../../lib/contract/model.ts';
 import { namespaceFault } from '../../lib/contract/names.ts';
 import type { AuditFilter } from './filter.ts';
-import { auditText } from '../catalogue/audit.ts';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Field, NativeSelect, TextInput } from '../ui/field.tsx';
@@ -37,37 +36,35 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
           type="search"
           value={filter.search ?? ''}
           onCommit={(value) => onChange({ search: value === '' ? undefined : value })}
-          placeholder={auditText.search}
-          aria-label={auditText.search}
+          placeholder="Search all fields"
+          aria-label="Search all fields"
           aria-keyshortcuts="/"
-          title={auditText.searchHint}
+          title="Press / to search"
           className="w-72! max-sm:w-full!"
         />
         <Button onClick={() => setShown(!shown)} aria-expanded={shown} className={cx(exact > 0 && 'border-accent/50 text-accent')}>
           <SlidersHorizontal aria-hidden />
-          {auditText.filters}
+          Filters
           {exact === 0 ? null : <span className="tnum">{exact}</span>}
         </Button>
-        <Button onClick={() => onChange({ from: new Date(Date.now() - WEEK_MS).toISOString(), to: undefined })}>
-          {auditText.lastWeek}
-        </Button>
+        <Button onClick={() => onChange({ from: new Date(Date.now() - WEEK_MS).toISOString(), to: undefined })}>Last 7 days</Button>
         {any ? (
           <Button look="quiet" onClick={onClear}>
             <X aria-hidden />
-            {auditText.clear}
+            Clear all filters
           </Button>
         ) : null}
       </div>
       {shown ? (
         <div className="grid grid-cols-2 gap-3 lg:grid-cols-6">
-          <Field label={auditText.action}>
+          <Field label="Action">
             {(control) => (
               <NativeSelect
                 {...control}
                 value={filter.action ?? ''}
                 onChange={(event) => onChange({ action: AUDIT_ACTIONS.find((action) => action === event.target.value) })}
               >
-                <option value="">{auditText.anyAction}</option>
+                <option value="">Any action</option>
                 {AUDIT_ACTIONS.map((action) => (
                   <option key={action} value={action}>
                     {actionText(action)}
@@ -77,31 +74,31 @@ export function AuditFilters({ filter, utc, search, onChange, onClear }: AuditFi
             )}
           </Field>
           <Field
-            label={auditText.namespace}
-            error={filter.namespace !== undefined && namespaceFault(filter.namespace) !== null ? auditText.fault.namespace : null}
+            label="Namespace"
+            error={filter.namespace !== undefined && namespaceFault(filter.namespace) !== null ? 'This is not a valid namespace' : null}
           >
             {(control) => (
               <Typed
                 {...control}
                 value={filter.namespace ?? ''}
                 onCommit={text('namespace')}
-                placeholder={auditText.namespaceHint}
+                placeholder="includes namespaces below"
                 spellCheck={false}
                 autoCapitalize="none"
               />
             )}
           </Field>
-          <Field label={auditText.key}>
+          <Field label="Key">
             {(control) => <Typed {...control} value={filter.key ?? ''} onCommit={text('key')} spellCheck={false} autoCapitalize="none" />}
           </Field>
-          <Field label={auditText.actor}>
+          <Field label="Actor">
             {(control) => (
               <Typed {...control} value={filter.actor ?? ''} onCommit={text('actor')} spellCheck={false} autoCapitalize="none" />
             )}
           </Field>
           {(['from', 'to'] as const).map((edge) => (
             // On a phone, each field takes the full width. Otherwise its end would be cut off.
-            <Field key={edge} label={auditText[edge]} className="max-sm:col-span-2">
+            <Field key={edge} label={edge === 'from' ? 'From' : 'To'} className="max-sm:col-span-2">
               {(control) => (
                 <TextInput
                   {...control}

@@ -6,13 +6,13 @@ import type { ReactElement } from 'react';
 import { Suspense, useMemo, useRef, useState } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
 import { administers } from '../shell/administers.ts';
+import { formatNumber, pluralize } from '../ui/format.ts';
 import { AuditFilters } from './audit-filters.tsx';
 import { AuditTable } from './audit-table.tsx';
 import type { NamedField } from './describe.ts';
-import { filterText, mergeEvents, NAMED_FIELDS, namesLike } from './describe.ts';
+import { FILTER_LABELS, filterText, mergeEvents, NAMED_FIELDS, namesLike } from './describe.ts';
 import type { Change } from './event-detail.tsx';
 import { EventDetail } from './event-detail.tsx';
-import { auditText } from '../catalogue/audit.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { paths } from '../shell/paths.ts';
@@ -74,16 +74,20 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
   return (
     <Page
       fit="full"
-      title={auditText.title}
-      lead={groups > 1 ? auditText.leadGroups(groups) : auditText.lead}
+      title="Audit"
+      lead={
+        groups > 1
+          ? `Every change to this cluster, newest first, across all ${formatNumber(groups)} groups.`
+          : 'Every change to this cluster, newest first.'
+      }
       beside={list.data?.pages[0] === undefined ? null : <FreshnessBadge read={list.data.pages[0].meta} />}
       actions={
         <>
           <LiveSwitch on={following} onChange={(on) => go((now) => now, on)} />
           <Redact />
-          <Button onClick={exporting.start} disabled={exporting.running} title={auditText.exportTitle}>
+          <Button onClick={exporting.start} disabled={exporting.running} title="Export all matching events as NDJSON, one per line">
             <Download aria-hidden />
-            {auditText.export}
+            Export
           </Button>
         </>
       }
@@ -129,7 +133,7 @@ function Redact(): ReactElement | null {
     <>
       <Button look="quiet" onClick={() => setOpen(true)}>
         <Eraser aria-hidden />
-        {auditText.redact}
+        Redact
       </Button>
       <Suspense>{isOpen ? <RedactDialog onClose={() => setOpen(false)} /> : null}</Suspense>
     </>
@@ -163,11 +167,19 @@ function LiveSwitch({ on, onChange }: { readonly on: boolean; readonly onChange:
       role="switch"
       aria-checked={on}
       onClick={() => onChange(!on)}
-      title={lost ? (connection === 'lost' ? auditText.lost : auditText.partial) : on ? auditText.liveOn : auditText.liveOff}
+      title={
+        lost
+          ? connection === 'lost'
+            ? 'Live updates have stopped. New events will appear when the connection is back.'
+            : 'A group cannot be reached. Its new events will appear when it is back.'
+          : on
+            ? 'New events are counted as they arrive. Click to stop.'
+            : 'New events are not shown. Click to follow them.'
+      }
       className={cx(on && !lost && 'border-ok/40 bg-ok-wash text-ok', lost && 'border-warn/40 bg-warn-wash text-warn')}
     >
       <Radio aria-hidden />
-      {auditText.live}
+      Live
     </Button>
   );
 }
@@ -182,9 +194,9 @@ function Fresh({ count, capped, onShow }: { readonly count: number; readonly cap
           onClick={onShow}
           className="flex w-full items-center justify-center gap-2 bg-accent-wash px-4 py-1.5 text-sm font-medium text-accent hover:underline"
         >
-          {auditText.fresh(count, capped)}
+          {capped ? `More than ${formatNumber(count)} new events` : pluralize(count, 'new event', 'new events')}
           <span aria-hidden>·</span>
-          {auditText.showFresh}
+          Show
         </button>
       )}
     </output>
@@ -199,14 +211,15 @@ interface NothingProps {
 
 function Nothing({ filter, onClear, onFilter }: NothingProps): ReactElement {
   const filters = filterText(filter);
-  if (filters === '') return <EmptyState title={auditText.empty} lead={auditText.emptyHint} />;
+  if (filters === '')
+    return <EmptyState title="No events yet" lead="Changes to entries, namespaces, API keys and members will appear here." />;
   return (
-    <EmptyState title={auditText.noMatch} lead={auditText.noMatchHint(filters)}>
+    <EmptyState title="No matching events" lead={`Filters: ${filters}.`}>
       <div className="flex flex-col items-center gap-3">
         {NAMED_FIELDS.map((field) =>
           filter[field] === undefined ? null : <Suggestions key={field} field={field} asked={filter[field]} onFilter={onFilter} />,
         )}
-        <Button onClick={onClear}>{auditText.clear}</Button>
+        <Button onClick={onClear}>Clear all filters</Button>
       </div>
     </EmptyState>
   );
@@ -230,7 +243,7 @@ function Suggestions({
   if (names.length === 0) return null;
   return (
     <div className="flex flex-wrap items-center justify-center gap-2 text-sm text-ink-soft">
-      {auditText.didYouMean(auditText[field])}
+      {FILTER_LABELS[field]}: did you mean
       {names.map((name) => (
         <Button key={name} size="sm" onClick={() => onFilter({ [field]: name })} className="font-mono">
           {name}
@@ -253,19 +266,19 @@ function End({ found, filtered, oldestKept, loading, onMore }: EndProps): ReactE
     <div className="flex items-center gap-3 p-4 text-xs text-ink-faint sm:px-6">
       {onMore === null ? (
         <p>
-          {filtered ? auditText.endFiltered : auditText.end}
+          {filtered ? 'These are all events that match.' : 'These are all events.'}
           {oldestKept === null ? null : (
             <>
               {' '}
-              {auditText.kept} <Moment time={oldestKept} />
+              Older events are no longer kept. The oldest one is from <Moment time={oldestKept} />
             </>
           )}
         </p>
       ) : (
         <>
-          {found ? null : <p>{auditText.looking}</p>}
+          {found ? null : <p>Nothing found in the latest events.</p>}
           <Button size="sm" onClick={onMore} disabled={loading}>
-            {loading ? auditText.loadingMore : found ? auditText.more : auditText.lookOn}
+            {loading ? 'Loading older events' : found ? 'Show older events' : 'Search older events'}
           </Button>
         </>
       )}
@@ -293,12 +306,12 @@ function Detail({ event, filter, onFilter }: DetailProps): ReactElement {
         <>
           {namespace !== null && key !== null && filter.key !== key ? (
             <Button size="sm" look="quiet" onClick={() => onFilter({ namespace, key })}>
-              {auditText.detail.onlyKey}
+              Only this key
             </Button>
           ) : null}
           {filter.actor === actor ? null : (
             <Button size="sm" look="quiet" onClick={() => onFilter({ actor })}>
-              {auditText.detail.onlyActor}
+              Only this actor
             </Button>
           )}
         </>

@@ -4,7 +4,6 @@ import { ChevronRight } from 'lucide-react';
 import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
 import { Fragment, useId, useSyncExternalStore } from 'react';
 import type { AuditEvent } from '../../lib/contract/model.ts';
-import { auditText } from '../catalogue/audit.ts';
 import { Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
@@ -22,7 +21,6 @@ export interface AuditTableProps {
   readonly renderDetail: (event: AuditEvent) => ReactNode;
 }
 
-const { columns } = auditText;
 const edges = 'sm:first:pl-6 sm:last:pr-6';
 const head = cx('sticky top-0 z-10 h-8 text-left whitespace-nowrap', tableStyle.head, edges);
 const cell = cx('h-9 truncate', tableStyle.cell, edges);
@@ -68,31 +66,31 @@ export function AuditTable({ events, grouped, open, onOpen, renderDetail }: Audi
   };
   return (
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the buttons inside
-    <table aria-label={auditText.label} onKeyDown={onKeyDown} className={cx(tableStyle.table, 'table-fixed')}>
+    <table aria-label="Audit events" onKeyDown={onKeyDown} className={cx(tableStyle.table, 'table-fixed')}>
       <thead>
         <tr>
           <th scope="col" className={cx(head, 'w-44 max-sm:w-40')}>
-            {columns.time}
+            Time
           </th>
           <th scope="col" className={cx(head, 'w-36 max-md:hidden')}>
-            {columns.actor}
+            Actor
           </th>
           <th scope="col" className={cx(head, 'w-40 max-sm:hidden')}>
-            {columns.action}
+            Action
           </th>
           <th scope="col" className={head}>
-            {columns.target}
+            Target
           </th>
           {grouped ? (
             <th scope="col" className={cx(head, 'w-28 max-lg:hidden')}>
-              {columns.group}
+              Group
             </th>
           ) : null}
           <th scope="col" className={cx(head, 'w-20 text-right max-lg:hidden')}>
-            {columns.revision}
+            Rev.
           </th>
           <th scope="col" className={cx(head, 'max-lg:hidden')}>
-            {columns.message}
+            Message
           </th>
         </tr>
       </thead>
@@ -137,7 +135,7 @@ function Row({
           data-event
           onClick={onToggle}
           aria-expanded={open}
-          aria-label={auditText.expand(action, target, event.time)}
+          aria-label={`${action} ${target}, ${event.time}`}
           aria-describedby={described}
           className="-ml-1 inline-flex items-center gap-1 text-left align-middle after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
         >

@@ -1,12 +1,90 @@
-import type { AuditEvent } from '../../lib/contract/model.ts';
+import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
 import type { AuditFilter } from './filter.ts';
 import { AUDIT_FIELDS } from './filter.ts';
-import { auditText } from '../catalogue/audit.ts';
 import type { Tone } from '../ui/badge.tsx';
+
+export const FILTER_LABELS = { action: 'Action', namespace: 'Namespace', key: 'Key', actor: 'Actor', from: 'From', to: 'To' } as const;
+
+const ACTION_LABELS: Readonly<Record<string, string>> = {
+  'namespace.created': 'Namespace created',
+  'namespace.updated': 'Namespace changed',
+  'namespace.deleted': 'Namespace deleted',
+  'config.created': 'Entry created',
+  'config.updated': 'Entry changed',
+  'config.deleted': 'Entry deleted',
+  'config.described': 'Description changed',
+  'config.restored': 'Entry restored',
+  'key.created': 'API key created',
+  'key.revoked': 'API key revoked',
+  'access-rule.changed': 'Access rule changed',
+  'access-rule.deleted': 'Access rule deleted',
+  'person.signed-in': 'Signed in',
+  'person.signed-out': 'Signed out',
+  'person.sessions-ended': 'Sessions ended',
+  'person.access-lost': 'Access lost at sign-in',
+  'user.invited': 'User invited',
+  'user.reset': 'Password reset',
+  'user.password-set': 'Password set',
+  'user.changed': 'User changed',
+  'user.invitation-revoked': 'Invitation revoked',
+  'user.removed': 'Access removed',
+  'key.signed-in': 'Signed in with API key',
+  'secret.revealed': 'Restricted value revealed',
+  'secret.refused': 'Restricted value refused',
+  'message.redacted': 'Text redacted',
+  'config.purged': 'Value purged',
+  'encryption.key-activated': 'Encryption key activated',
+  'cluster.scrubbed': 'Files scrubbed on all nodes',
+  'backup.created': 'Backup created',
+  'sign-in.refused': 'Sign-ins refused',
+  'member.added': 'Member added',
+  'member.removed': 'Member removed',
+  'member.promoted': 'Member given a vote',
+  'cluster.formed': 'Cluster formed',
+  'cluster.restored': 'Cluster restored from a backup',
+  'cluster.level-raised': 'Cluster level raised',
+  'retention.applied': 'Old revisions removed',
+  'group.created': 'Group created',
+  'group.retired': 'Group retired',
+  'group.removed': 'Group removed',
+  'routes.changed': 'Routes changed',
+  'move.completed': 'Move completed',
+  'move.voided': 'Move reverted',
+  'move.abort-requested': 'Move cancelled',
+  'range.fenced': 'Range fenced',
+  'range.unfenced': 'Range unfenced',
+  'range.taken': 'Range taken over',
+  'range.refused': 'Range refused',
+  'policy.changed': 'Policy changed',
+  'policy.weakened': 'Policy weakened',
+  'policy.deleted': 'Policy deleted',
+  'request.opened': 'Change request opened',
+  'request.edited': 'Change request edited',
+  'request.commented': 'Comment added',
+  'request.approved': 'Change request approved',
+  'request.changes-requested': 'Changes requested',
+  'request.review-removed': 'Review withdrawn or dismissed',
+  'request.auto-publish-on': 'Auto-publish turned on',
+  'request.auto-publish-off': 'Auto-publish turned off',
+  'request.published': 'Change request published',
+  'request.emergency': 'Emergency publication',
+  'request.acknowledged': 'Emergency acknowledged',
+  'request.closed': 'Change request closed',
+  'request.reopened': 'Change request reopened',
+  'rollout.started': 'Rollout started',
+  'rollout.stage': 'Rollout stage started',
+  'rollout.paused': 'Rollout paused',
+  'rollout.resumed': 'Rollout resumed',
+  'rollout.advanced': 'Rollout advanced',
+  'rollout.rolled-back': 'Rollout rolled back',
+  'rollout.published': 'Rollout published',
+  'webhook.changed': 'Webhook changed',
+  'webhook.deleted': 'Webhook deleted',
+} satisfies Record<AuditAction, string>;
 
 /** Returns the name of an action; its code if this console does not know it yet. */
 export function actionText(action: string): string {
-  return auditText.actions[action] ?? action;
+  return ACTION_LABELS[action] ?? action;
 }
 
 /** Returns the colour of an action: red for removing, green for adding, neutral for all others. */
@@ -19,15 +97,15 @@ export function actionTone(action: string): Tone {
 /** Describes the target of an event in one line. */
 export function targetText({ namespace, key, action, message }: AuditEvent): string {
   if (namespace !== null) return key === null ? namespace : `${namespace} ${key}`;
-  if (key !== null) return action.startsWith('key.') ? `${auditText.apiKey} ${key}` : key;
+  if (key !== null) return action.startsWith('key.') ? `API key ${key}` : key;
   // The messages of these events begin with the name of the target.
   const [named = ''] = message.split(' ');
-  if (action.startsWith('group.')) return auditText.aboutGroup(named);
-  if (/^(?:move|range)\./.test(action)) return auditText.aboutMove(named);
-  if (action.startsWith('access-rule.')) return auditText.aboutRule(named.replace(/:$/, ''));
-  if (/^(?:person|user)\./.test(action)) return auditText.aboutUser(message.replace(/: groups .*/, ''));
-  if (action === 'key.created' || action === 'key.revoked') return `${auditText.apiKey} ${message.replace(/ \(.*/, '')}`;
-  return auditText.cluster;
+  if (action.startsWith('group.')) return `group ${named}`;
+  if (/^(?:move|range)\./.test(action)) return `move ${named}`;
+  if (action.startsWith('access-rule.')) return `access rule ${named.replace(/:$/, '')}`;
+  if (/^(?:person|user)\./.test(action)) return `user ${message.replace(/: groups .*/, '')}`;
+  if (action === 'key.created' || action === 'key.revoked') return `API key ${message.replace(/ \(.*/, '')}`;
+  return 'the cluster';
 }
 
 /** Returns the name of the person or key that has acted, with the e-mail address if another person has the same name. */
@@ -40,7 +118,7 @@ export function filterText(filter: AuditFilter): string {
   return AUDIT_FIELDS.flatMap((field) => {
     const value = filter[field];
     if (value === undefined) return [];
-    return [field === 'search' ? `“${value}”` : `${auditText[field].toLowerCase()} ${field === 'action' ? actionText(value) : value}`];
+    return [field === 'search' ? `“${value}”` : `${FILTER_LABELS[field].toLowerCase()} ${field === 'action' ? actionText(value) : value}`];
   }).join(', ');
 }
 

@@ -1,9 +1,9 @@
 'use client';
 
+import { formatNumber } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
 import type { AuditEvent, Revision } from '../../lib/contract/model.ts';
-import { auditText } from '../catalogue/audit.ts';
 import { MaskedDiff } from '../policies/masked-diff.tsx';
 import { Secret } from '../policies/secret-masking.tsx';
 import { DiffView } from '../ui/editor/diff-view.tsx';
@@ -14,8 +14,6 @@ import { SkeletonLines } from '../ui/skeleton.tsx';
 import { actorText } from './describe.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { PurgedNotice } from '../restricted/purged.tsx';
-
-const said = auditText.detail;
 
 /** Values before and after a change, or the reason why they cannot be shown. */
 export type Change =
@@ -43,27 +41,27 @@ export function EventDetail({ event, change, actions }: EventDetailProps): React
       <div className="flex flex-wrap items-start gap-x-6 gap-y-3">
         <dl className="grid min-w-64 flex-1 grid-cols-[auto_1fr] gap-x-4 gap-y-1 text-xs">
           {event.message === '' ? null : (
-            <Line term={said.message}>
+            <Line term="Message">
               <span className="text-sm whitespace-pre-wrap">{event.message}</span>
             </Line>
           )}
-          <Line term={said.time}>
+          <Line term="Time">
             <Moment time={event.time} />
           </Line>
-          <Line term={auditText.actor}>{actorText(event)}</Line>
-          <Line term={said.group}>
+          <Line term="Actor">{actorText(event)}</Line>
+          <Line term="Group">
             <span className="font-mono">{event.group}</span>
           </Line>
-          <Line term={said.version}>
+          <Line term="Version">
             <span className="font-mono">{event.version}</span>
           </Line>
-          <Line term={said.request}>
+          <Line term="Request">
             <span className="font-mono">{event.requestId === '' ? '–' : event.requestId}</span>
           </Line>
-          <Line term={said.id}>
+          <Line term="Event">
             <span className="font-mono">{event.id}</span>
           </Line>
-          <Line term={said.clock}>
+          <Line term="Clock">
             <span className="font-mono">{event.hlc}</span>
           </Line>
         </dl>
@@ -77,12 +75,12 @@ export function EventDetail({ event, change, actions }: EventDetailProps): React
               )}
               className={buttonStyle({ size: 'sm' })}
             >
-              {said.openHistory}
+              Open history
             </Link>
           ) : null}
           {event.action === 'namespace.deleted' && namespace !== null ? (
             <Link href={paths.deleted(namespace)} className={buttonStyle({ size: 'sm' })}>
-              {said.openDeleted}
+              Deleted keys in this namespace
             </Link>
           ) : null}
           {actions}
@@ -98,7 +96,7 @@ function Difference({ change }: { readonly change: Change }): ReactElement | nul
     case 'none':
       return null;
     case 'gone':
-      return <p className="text-sm text-ink-soft">{said.gone}</p>;
+      return <p className="text-sm text-ink-soft">These revisions are no longer kept, so the change cannot be shown.</p>;
     case 'purged':
       return <PurgedNotice revision={change.revision} />;
     case 'failed':
@@ -109,15 +107,15 @@ function Difference({ change }: { readonly change: Change }): ReactElement | nul
           <DiffView
             before={change.before}
             after={change.after}
-            beforeLabel={change.before === '' ? said.nothing : said.before(change.revision - 1)}
-            afterLabel={said.after(change.revision, change.after === '')}
+            beforeLabel={change.before === '' ? 'Before it existed' : `Revision ${formatNumber(change.revision - 1)}`}
+            afterLabel={revisionLabel(change.revision, change.after === '')}
             type="json"
           />
         </div>
       );
     case 'loading':
       return (
-        <output aria-label={said.loading} className="block min-h-36 rounded-md border bg-surface p-4">
+        <output aria-label="Loading the change" className="block min-h-36 rounded-md border bg-surface p-4">
           <SkeletonLines lines={4} />
         </output>
       );
@@ -140,8 +138,8 @@ function Difference({ change }: { readonly change: Change }): ReactElement | nul
             <DiffView
               before={before?.value ?? ''}
               after={after.value ?? ''}
-              beforeLabel={before === null ? said.nothing : said.before(before.revision)}
-              afterLabel={said.after(after.revision, after.deleted)}
+              beforeLabel={before === null ? 'Before it existed' : `Revision ${formatNumber(before.revision)}`}
+              afterLabel={revisionLabel(after.revision, after.deleted)}
               type={after.type}
             />
           </Secret>
@@ -158,4 +156,8 @@ function Line({ term, children }: { readonly term: string; readonly children: Re
       <dd className="tnum min-w-0 break-words">{children}</dd>
     </>
   );
+}
+
+function revisionLabel(n: number, deleted: boolean): string {
+  return deleted ? `Revision ${formatNumber(n)}, deleted` : `Revision ${formatNumber(n)}`;
 }

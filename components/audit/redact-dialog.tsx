@@ -4,13 +4,21 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
-import { redactionText as words } from '../catalogue/redaction.ts';
+import { formatNumber, pluralize } from '../ui/format.ts';
 import { MessageField } from '../ui/message-field.tsx';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
 import { REDACTED_LENGTH } from '../../lib/contract/redaction.ts';
+
+const KIND_LABELS = {
+  history: 'History',
+  audit: 'Audit log',
+  'change-request': 'Change requests',
+  description: 'Descriptions',
+  'policy-or-rule': 'Policies and access rules',
+} as const;
 
 /** Finds a text in all messages, shows where it is, and erases it on a second click. */
 export function RedactDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
@@ -23,7 +31,10 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
     mutationFn: async () => (await cluster.redact({ text, message })).data,
     onSuccess: ({ total }) => {
       void queries.invalidateQueries();
-      toast({ title: words.done(total), detail: words.doneHint });
+      toast({
+        title: `${pluralize(total, 'text', 'texts')} redacted`,
+        detail: 'The nodes now scrub their files. Change a leaked credential: older backups and the receivers of webhooks still have it.',
+      });
       onClose();
     },
   });
@@ -37,18 +48,21 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
   return (
     <ConfirmDialog
       danger={plan !== undefined}
-      title={words.title}
-      submit={plan === undefined ? words.find : words.submit(plan.total)}
-      submitting={words.working}
+      title="Redact a text"
+      submit={plan === undefined ? 'Find' : `Redact ${pluralize(plan.total, 'text', 'texts')}`}
+      submitting="Working…"
       pending={find.isPending || redact.isPending}
       disabled={text.trim().length < REDACTED_LENGTH.min}
-      error={error && { title: words.failed, body: error.message }}
+      error={error && { title: 'The request failed', body: error.message }}
       onSubmit={() => (plan === undefined ? find.mutate() : redact.mutate())}
       onClose={onClose}
     >
-      <p>{words.lead}</p>
+      <p>
+        Masks a text, such as a pasted password, in all messages, change requests, descriptions and audit events. Values are not changed.
+        This cannot be undone.
+      </p>
       <div className="flex flex-col gap-3 text-sm text-ink">
-        <Field label={words.text} hint={words.textHint(REDACTED_LENGTH.min)}>
+        <Field label="Text to erase" hint={`At least ${REDACTED_LENGTH.min} characters. The match is exact, including case.`}>
           {(control) => (
             <TextInput
               {...control}
@@ -64,10 +78,11 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
         </Field>
         {plan === undefined ? null : (
           <>
-            <Notice look={plan.total === 0 ? 'info' : 'warn'} live="polite" title={words.found(plan.total)}>
+            <Notice look={plan.total === 0 ? 'info' : 'warn'} live="polite" title={foundText(plan.total)}>
               {plan.places.map(({ kind, namespace, count }) => (
                 <span key={`${kind} ${namespace}`} className="block break-words">
-                  {words.place(words.kinds[kind], namespace, count)}
+                  {KIND_LABELS[kind]}
+                  {namespace === null ? '' : ` of ${namespace}`}: {formatNumber(count)}
                 </span>
               ))}
             </Notice>
@@ -77,4 +92,10 @@ export function RedactDialog({ onClose }: { readonly onClose: () => void }): Rea
       </div>
     </ConfirmDialog>
   );
+}
+
+function foundText(n: number): string {
+  return n === 0
+    ? 'Not found. Redacting still removes old copies from the files of the nodes.'
+    : `Found in ${pluralize(n, 'text', 'texts')}`;
 }

@@ -2,7 +2,6 @@
 
 import type { ReactElement } from 'react';
 import { useEffect, useRef, useState } from 'react';
-import { auditText } from '../catalogue/audit.ts';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { toast } from '../ui/toast.ts';
@@ -41,7 +40,7 @@ export function useExport(filter: AuditFilter): Exporting {
         setProgress({ kind: 'running', bytes });
       }
       save(new Blob(pieces, { type: 'application/x-ndjson' }), `audit-${new Date().toISOString().slice(0, 19).replaceAll(':', '')}.ndjson`);
-      toast({ title: auditText.exported(auditText.bytes(bytes)), look: 'ok' });
+      toast({ title: `Exported ${formatSize(bytes)}`, look: 'ok' });
       setProgress({ kind: 'idle' });
     } catch (error) {
       setProgress(
@@ -60,15 +59,15 @@ export function useExport(filter: AuditFilter): Exporting {
             <Notice
               look="info"
               live="polite"
-              title={auditText.exporting(auditText.bytes(progress.bytes))}
+              title={`Exporting, ${formatSize(progress.bytes)}`}
               actions={
                 <Button size="sm" onClick={() => running.current?.abort()}>
-                  {auditText.stop}
+                  Stop
                 </Button>
               }
             />
           ) : (
-            <Notice look="bad" live="assertive" title={auditText.exportFailed}>
+            <Notice look="bad" live="assertive" title="The export failed">
               {progress.message}
             </Notice>
           )}
@@ -83,4 +82,8 @@ function save(file: Blob, name: string): void {
   link.download = name;
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}
+
+function formatSize(n: number): string {
+  return n < 1000 ? `${n} B` : n < 1_000_000 ? `${(n / 1000).toFixed(0)} kB` : `${(n / 1_000_000).toFixed(1)} MB`;
 }

@@ -2,7 +2,6 @@
 
 import { useInfiniteQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { text } from '../catalogue.ts';
 import { requestsQuery } from './queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 
@@ -14,7 +13,7 @@ export function InboxCount(): ReactElement | null {
     <span className="tnum ml-1.5 rounded-full bg-accent px-1.5 text-2xs font-medium text-on-accent">
       {page.items.length}
       {page.nextCursor === null ? null : '+'}
-      <span className="sr-only"> {text.waitingForYou}</span>
+      <span className="sr-only"> waiting for you</span>
     </span>
   );
 }

@@ -7,10 +7,10 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
-import { requestsText } from '../catalogue/requests.ts';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
+import { pluralize } from '../ui/format.ts';
 import { RequestBadges } from './request-badges.tsx';
 import { Ago } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
@@ -20,6 +20,8 @@ import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import { requestsQuery } from './queries.ts';
+
+const FILTER_LABELS = { waiting: 'Waiting for me', open: 'Open', draft: 'Drafts', published: 'Published', closed: 'Closed' } as const;
 
 const FILTERS = ['waiting', 'open', 'draft', 'published', 'closed'] as const;
 
@@ -36,15 +38,15 @@ export function InboxPage(): ReactElement {
   const requests = hydrated ? list.data?.pages.flatMap(({ data }) => data.items) : undefined;
   return (
     <Page
-      title={requestsText.title}
-      lead={requestsText.lead}
+      title="Change requests"
+      lead="Proposed changes to namespaces that require approval."
       below={
         <LinkTabs
-          label={requestsText.title}
+          label="Change requests"
           className="-mb-3 border-b-0"
           tabs={FILTERS.map((each) => ({
             href: `${paths.requests}?show=${each}`,
-            label: requestsText.filters[each],
+            label: FILTER_LABELS[each],
             current: each === filter,
           }))}
         />
@@ -54,7 +56,10 @@ export function InboxPage(): ReactElement {
       {requests === undefined ? (
         <SkeletonLines />
       ) : requests.length === 0 ? (
-        <EmptyState title={requestsText.empty} lead={requestsText.emptyHint} />
+        <EmptyState
+          title="No change requests here"
+          lead="Administrators require approval in the Settings of a service or namespace. Save then becomes Propose."
+        />
       ) : (
         <Panel flush>
           <ul className="divide-y">
@@ -68,7 +73,7 @@ export function InboxPage(): ReactElement {
                   </span>
                   <span className="text-xs break-words text-ink-soft">
                     {request.namespace} #{request.number} · {request.author.name} · <Ago time={request.createdAt} /> ·{' '}
-                    {requestsText.size(request.changeCount, request.commentCount)}
+                    {sizeText(request.changeCount, request.commentCount)}
                   </span>
                 </Link>
               </li>
@@ -78,9 +83,13 @@ export function InboxPage(): ReactElement {
       )}
       {more.load === null ? null : (
         <Button className="mt-3" disabled={more.isLoading} onClick={more.load}>
-          {requestsText.more}
+          Show more
         </Button>
       )}
     </Page>
   );
+}
+
+function sizeText(changes: number, comments: number): string {
+  return `${pluralize(changes, 'change', 'changes')}${comments === 0 ? '' : ` · ${pluralize(comments, 'comment', 'comments')}`}`;
 }

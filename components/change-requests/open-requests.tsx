@@ -2,7 +2,6 @@ import { GitPullRequest } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../lib/contract/schemas/change-requests.ts';
-import { requestsText } from '../catalogue/requests.ts';
 import { leafOf } from '../../lib/changes/stages.ts';
 import { paths } from '../shell/paths.ts';
 import { Link } from '../ui/link.tsx';
@@ -15,7 +14,7 @@ export function OpenRequests({ requests }: { readonly requests: readonly Request
   const sorted = requests.toSorted((a, b) => Number(isActive(b.rollout?.state)) - Number(isActive(a.rollout?.state)));
   const row = 'flex min-h-8 items-center gap-2 px-4 text-sm -outline-offset-2 hover:bg-ink/4';
   return (
-    <nav aria-label={requestsText.openHere} className="shrink-0 border-t bg-ground">
+    <nav aria-label="Open change requests" className="shrink-0 border-t bg-ground">
       {sorted.slice(0, SHOWN_MAX).map((request) => (
         <Link key={paths.request(request)} href={paths.request(request)} className={row}>
           <GitPullRequest className="size-3.5 shrink-0 text-accent" aria-hidden />
@@ -30,7 +29,7 @@ export function OpenRequests({ requests }: { readonly requests: readonly Request
       ))}
       {sorted.length > SHOWN_MAX ? (
         <Link href={`${paths.requests}?show=open`} className={row}>
-          {requestsText.moreOpen(sorted.length - SHOWN_MAX)}
+          and {sorted.length - SHOWN_MAX} more
         </Link>
       ) : null}
     </nav>

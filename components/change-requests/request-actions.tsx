@@ -2,8 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { changeText } from '../catalogue/change.ts';
-import { requestsText } from '../catalogue/requests.ts';
+import { confirmDeletionLabel } from '../entries/review/strings.ts';
 import { useIsProtected } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
 import type { ButtonProps } from '../ui/button.tsx';
@@ -18,11 +17,15 @@ import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
-import { rolloutsText } from '../catalogue/rollouts.ts';
 import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { StartRolloutDialog } from './request-rollout.tsx';
 
-const words = requestsText;
+const PUBLISH_LABELS = {
+  publish: 'Publish',
+  publishAnyway: 'Publish anyway',
+  whenApproved: 'Publish when approved',
+  publishEmergency: 'Emergency publish',
+} as const;
 
 type Publication = 'publish' | 'publishAnyway' | 'whenApproved' | 'publishEmergency';
 
@@ -46,26 +49,26 @@ export function RequestActions(props: RequestProps): ReactElement {
   const step = (method: 'close' | 'reopen' | 'revert' | 'acknowledge' | 'cancelAutoPublish') => (): void =>
     run(async (api) => api[method](request, { iteration }));
   const buttons: readonly (readonly [shown: boolean, label: string, onClick: () => void, look?: ButtonProps['look']])[] = [
-    [ways.now && !rolledBack, words.publish, publish('publish'), 'primary'],
-    [ways.gradually, rolloutsText.start, () => setStarting(preview)],
-    [ways.now && rolledBack, words.publishAnyway, publish('publishAnyway'), 'danger'],
-    [state === 'draft', words.ready, () => run(async (api) => api.edit(request, { iteration, draft: false })), 'primary'],
-    [allowed.includes('acknowledge'), words.acknowledge, step('acknowledge'), 'primary'],
-    [ways.later, words.whenApproved, publish('whenApproved')],
-    [allowed.includes('publish') && whenApproved !== null, words.cancelAuto, step('cancelAutoPublish')],
-    [ways.emergency, words.publishEmergency, publish('publishEmergency'), 'danger'],
+    [ways.now && !rolledBack, 'Publish', publish('publish'), 'primary'],
+    [ways.gradually, 'Roll out gradually', () => setStarting(preview)],
+    [ways.now && rolledBack, 'Publish anyway', publish('publishAnyway'), 'danger'],
+    [state === 'draft', 'Ready for review', () => run(async (api) => api.edit(request, { iteration, draft: false })), 'primary'],
+    [allowed.includes('acknowledge'), 'Acknowledge', step('acknowledge'), 'primary'],
+    [ways.later, 'Publish when approved', publish('whenApproved')],
+    [allowed.includes('publish') && whenApproved !== null, 'Cancel auto-publish', step('cancelAutoPublish')],
+    [ways.emergency, 'Emergency publish', publish('publishEmergency'), 'danger'],
     [
       allowed.includes('revert') && !request.changes.some(({ op, basePurged }) => op !== 'describe' && basePurged === true),
-      changeText.revert,
+      'Revert',
       step('revert'),
     ],
-    [allowed.includes('reopen') && !request.changes.some(({ purged }) => purged === true), words.reopen, step('reopen')],
-    [allowed.includes('close'), words.close, step('close'), 'quiet'],
+    [allowed.includes('reopen') && !request.changes.some(({ purged }) => purged === true), 'Reopen', step('reopen')],
+    [allowed.includes('close'), 'Close request', step('close'), 'quiet'],
   ];
   return (
     <>
       <Notice look={blocked ? 'warn' : lookOf(request)} title={<output>{request.status}</output>}>
-        {state === 'open' && whenApproved !== null ? words.autoBy(whenApproved.name) : null}
+        {state === 'open' && whenApproved !== null ? `It will be published once approved (set by ${whenApproved.name}).` : null}
         <div className="mt-2 flex flex-wrap gap-2 empty:hidden">
           {buttons
             .filter(([shown]) => shown)
@@ -76,7 +79,7 @@ export function RequestActions(props: RequestProps): ReactElement {
             ))}
           {publishedVersion === null ? null : (
             <Link href={paths.change(namespace, publishedVersion)} className={buttonStyle({ look: 'quiet' })}>
-              {words.viewChange(publishedVersion)}
+              Version {publishedVersion}
             </Link>
           )}
         </div>
@@ -127,11 +130,22 @@ function PublishDialog({
       { confirm: guarded ? fieldText(form, 'name') : undefined },
     );
   return (
-    <StepDialog {...props} title={words[how]} lead={urgent ? words.emergencyLead : undefined} submit={words[how]} call={call}>
-      {request.rollout?.state === 'rolled-back' ? <Notice look="warn" title={words.afterRollback} /> : null}
-      {urgent ? <RequiredField label={words.reason} name="reason" /> : null}
+    <StepDialog
+      {...props}
+      title={PUBLISH_LABELS[how]}
+      lead={urgent ? 'Publishes without approvals. The request stays flagged until an approver acknowledges it.' : undefined}
+      submit={PUBLISH_LABELS[how]}
+      call={call}
+    >
+      {request.rollout?.state === 'rolled-back' ? (
+        <Notice
+          look="warn"
+          title="The last rollout was rolled back. Publishing sends this change to every client at once, with no automatic rollback."
+        />
+      ) : null}
+      {urgent ? <RequiredField label="Reason" name="reason" /> : null}
       {guarded ? (
-        <RequiredField label={changeText.confirm(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
+        <RequiredField label={confirmDeletionLabel(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
       ) : null}
     </StepDialog>
   );

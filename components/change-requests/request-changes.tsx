@@ -4,14 +4,10 @@ import { Ellipsis, MessageSquare, Pencil, X, Eye } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { useState } from 'react';
 import { SchemaHint } from '../entries/editor/schema-hint.tsx';
+import { DELETED_SINCE } from '../entries/review/strings.ts';
 import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
-import { restrictedText } from '../catalogue/restricted.ts';
 import { mayReveal } from '../../lib/contract/restricted.ts';
-import { text } from '../catalogue.ts';
-import { changeText } from '../catalogue/change.ts';
-import { entryText } from '../catalogue/entry.ts';
-import { requestsText } from '../catalogue/requests.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
 import type { Edit } from '../../lib/changes/edit.ts';
 import { storedOf } from '../../lib/changes/edit.ts';
@@ -27,11 +23,12 @@ import type { EntryType } from '../../lib/contract/model.ts';
 import type { ChangeRequest, RequestEdit } from '../../lib/contract/schemas/change-requests.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { StepDialog, StepError } from './step-dialog.tsx';
+import { EDIT_VOIDS_REVIEWS } from './strings.ts';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 import { RevealedChanges } from './revealed-changes.tsx';
 
-const words = requestsText;
+const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to propose.';
 
 type Change = ChangeRequest['changes'][number];
 type Operation = NonNullable<RequestEdit['operations']>[number];
@@ -48,9 +45,9 @@ function editOf(
   const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, purged: basePurged, value: '…', type: type ?? 'text' }) };
   const warning =
     allowed.includes('edit') && outOfDate.includes(key)
-      ? words.changedSince
+      ? 'This entry has changed since it was proposed.'
       : revision > 0 && base === null && restricted !== true && basePurged !== true
-        ? words.noBase
+        ? 'This replaces an existing value, which cannot be shown.'
         : undefined;
   return {
     namespace,
@@ -86,24 +83,25 @@ export function RequestChanges(props: RequestProps): ReactElement {
     const change = request.changes.find((each) => each.key === key);
     if (change === undefined) return null;
     const parts: MenuPart[] = [
-      { kind: 'action', label: words.comment, Icon: MessageSquare, onChoose: () => setOpen({ kind: 'comment', change }) },
+      { kind: 'action', label: 'Comment', Icon: MessageSquare, onChoose: () => setOpen({ kind: 'comment', change }) },
     ];
     if (reveals && change.restricted === true)
-      parts.push({ kind: 'action', label: restrictedText.reveal, Icon: Eye, onChoose: () => setOpen({ kind: 'reveal', change }) });
+      parts.push({ kind: 'action', label: 'Reveal', Icon: Eye, onChoose: () => setOpen({ kind: 'reveal', change }) });
     if (edits && change.op === 'put')
-      parts.push({ kind: 'action', label: words.editValue, Icon: Pencil, onChoose: () => setOpen({ kind: 'edit', change }) });
-    if (edits && request.changes.length > 1) parts.push({ kind: 'action', label: words.drop, Icon: X, onChoose: () => drop(key) });
+      parts.push({ kind: 'action', label: 'Edit value', Icon: Pencil, onChoose: () => setOpen({ kind: 'edit', change }) });
+    if (edits && request.changes.length > 1)
+      parts.push({ kind: 'action', label: 'Remove from request', Icon: X, onChoose: () => drop(key) });
     return (
       <span className="-my-1 ml-auto flex gap-1 self-center">
         {edits && request.outOfDate.includes(key) ? (
-          <Button size="sm" look="primary" aria-label={words.resolveKey(key)} onClick={() => setOpen({ kind: 'resolve', change })}>
-            {words.resolve}
+          <Button size="sm" look="primary" aria-label={`Resolve ${key}`} onClick={() => setOpen({ kind: 'resolve', change })}>
+            Resolve
           </Button>
         ) : null}
         <Menu
           parts={parts}
           trigger={
-            <Button size="icon-sm" look="quiet" aria-label={text.table.actionsFor(key)}>
+            <Button size="icon-sm" look="quiet" aria-label={`Actions for ${key}`}>
               <Ellipsis aria-hidden />
             </Button>
           }
@@ -122,12 +120,12 @@ export function RequestChanges(props: RequestProps): ReactElement {
       {open?.kind === 'comment' ? (
         <StepDialog
           {...props}
-          title={words.commentOn(open.change.key)}
-          submit={words.comment}
+          title={`Comment on ${open.change.key}`}
+          submit="Comment"
           onClose={onClose}
           call={async (api, form) => api.comment(request, { iteration, key: open.change.key, text: fieldText(form, 'text') })}
         >
-          <TextArea required name="text" aria-label={words.comment} rows={4} maxLength={COMMENT_CHARS_MAX} />
+          <TextArea required name="text" aria-label="Comment" rows={4} maxLength={COMMENT_CHARS_MAX} />
         </StepDialog>
       ) : null}
       {open?.kind === 'reveal' ? <RevealedChanges request={request} editOf={editOf} onClose={onClose} /> : null}
@@ -160,14 +158,14 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
     <StepDialog
       {...props}
       title={change.key}
-      lead={words.voids}
-      submit={entryText.review.save}
+      lead={EDIT_VOIDS_REVIEWS}
+      submit="Save"
       call={async (api) => {
-        if (change.restricted === true && value === '') throw new Error(restrictedText.enterAgain);
+        if (change.restricted === true && value === '') throw new Error(ENTER_AGAIN_HINT);
         return api.edit(request, { iteration, operations: [operationFor({ ...change, value })] });
       }}
     >
-      {change.restricted === true ? <p className="text-sm text-ink-soft">{restrictedText.enterAgain}</p> : null}
+      {change.restricted === true ? <p className="text-sm text-ink-soft">{ENTER_AGAIN_HINT}</p> : null}
       <StepError error={value === change.value ? error : null} />
       <div className="flex h-64 flex-col overflow-hidden rounded-md border">
         <Secret namespace={request.namespace} entryKey={change.key} values={[change.value]}>
@@ -175,7 +173,7 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
             value={value}
             type={type}
             readOnly={false}
-            label={entryText.entry.valueLabel}
+            label="Value"
             takesFocus
             onChange={setValue}
             onFault={() => undefined}
@@ -208,12 +206,12 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
     return (
       <StepDialog
         {...props}
-        title={words.resolveKey(key)}
-        lead={words.voids}
-        submit={theirs === null ? words.drop : words.keep}
+        title={`Resolve ${key}`}
+        lead={EDIT_VOIDS_REVIEWS}
+        submit={theirs === null ? 'Remove from request' : 'Keep in request'}
         call={async (api) => api.edit(request, { iteration, operations: [operation] })}
       >
-        {theirs === null ? changeText.deletedSince : <EditList namespace={namespace} edits={[editOf(request, rebased)]} />}
+        {theirs === null ? DELETED_SINCE : <EditList namespace={namespace} edits={[editOf(request, rebased)]} />}
       </StepDialog>
     );
   }

@@ -7,9 +7,6 @@ import { useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-import { entryText } from '../catalogue/entry.ts';
-import { requestsText } from '../catalogue/requests.ts';
-import { serviceText } from '../catalogue/service.ts';
 import { paths } from '../shell/paths.ts';
 import { RequestBadges } from './request-badges.tsx';
 import { RequestTimeline } from './request-timeline.tsx';
@@ -30,10 +27,9 @@ import { RequestChanges } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
 import { RequestRollout } from './request-rollout.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
+import { EDIT_VOIDS_REVIEWS } from './strings.ts';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
-
-const words = requestsText;
 
 /** Page of one change request. */
 export function RequestPage(name: RequestName): ReactElement {
@@ -90,8 +86,8 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
       }
       actions={
         request.allowed.includes('edit') ? (
-          <Button aria-label={words.editTitle} onClick={() => setEditing(true)}>
-            {words.edit}
+          <Button aria-label="Edit title and description" onClick={() => setEditing(true)}>
+            Edit
           </Button>
         ) : undefined
       }
@@ -103,10 +99,10 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
             <Notice
               look="warn"
               live="assertive"
-              title={words.edited}
+              title="This request was edited after you opened it. Read its changes again."
               actions={
                 <Button size="sm" onClick={() => setRead(request.iteration)}>
-                  {words.seen}
+                  I have read them
                 </Button>
               }
             />
@@ -119,7 +115,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
             </Panel>
           )}
           <RequestChanges {...props} />
-          <Panel title={words.activity}>
+          <Panel title="Activity">
             <RequestTimeline steps={request.steps} />
             <CommentBox {...props} />
           </Panel>
@@ -129,16 +125,16 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
       {editing ? (
         <StepDialog
           {...props}
-          title={words.editTitle}
-          lead={words.voids}
-          submit={entryText.review.save}
+          title="Edit title and description"
+          lead={EDIT_VOIDS_REVIEWS}
+          submit="Save"
           onClose={() => setEditing(false)}
           call={async (api, form) =>
             api.edit(request, { iteration, title: fieldText(form, 'title'), description: fieldText(form, 'description') })
           }
         >
-          <RequiredField label={words.titleField} name="title" maxLength={TITLE_CHARS_MAX} defaultValue={title} />
-          <Field label={serviceText.entry.description}>
+          <RequiredField label="Title" name="title" maxLength={TITLE_CHARS_MAX} defaultValue={title} />
+          <Field label="Description">
             {(control) => <TextArea {...control} name="description" rows={5} maxLength={COMMENT_CHARS_MAX} defaultValue={description} />}
           </Field>
         </StepDialog>
@@ -162,8 +158,8 @@ function CommentBox(props: RequestProps): ReactElement {
   return (
     <div className="mt-4 flex flex-col gap-2">
       <TextArea
-        aria-label={words.comment}
-        placeholder={words.comment}
+        aria-label="Comment"
+        placeholder="Comment"
         rows={2}
         maxLength={COMMENT_CHARS_MAX}
         value={typed}
@@ -172,7 +168,11 @@ function CommentBox(props: RequestProps): ReactElement {
       <StepError error={error} />
       <div className="flex flex-wrap items-center justify-end gap-2">
         {request.state === 'open' && request.requirements.length > 0 && (wrote || actor.kind !== 'person') ? (
-          <p className="mr-auto text-xs text-ink-soft">{wrote ? words.ownRequest : words.usersOnly}</p>
+          <p className="mr-auto text-xs text-ink-soft">
+            {wrote
+              ? 'You wrote or edited this request, so another user has to approve it.'
+              : 'API keys cannot approve. Sign in as a user to review.'}
+          </p>
         ) : null}
         <Button
           disabled={typed.trim() === ''}
@@ -183,16 +183,16 @@ function CommentBox(props: RequestProps): ReactElement {
             )
           }
         >
-          {words.comment}
+          Comment
         </Button>
-        {mine !== undefined && request.state === 'open' ? <Button onClick={() => review('withdraw')}>{words.withdraw}</Button> : null}
+        {mine !== undefined && request.state === 'open' ? <Button onClick={() => review('withdraw')}>Withdraw review</Button> : null}
         {request.allowed.includes('review') ? (
           <>
-            {mine === 'request-changes' ? null : <Button onClick={() => review('request-changes')}>{words.requestChanges}</Button>}
+            {mine === 'request-changes' ? null : <Button onClick={() => review('request-changes')}>Request changes</Button>}
             {mine === 'approve' ? null : (
               <Button look="primary" onClick={() => review('approve')}>
                 <Check aria-hidden />
-                {words.approve}
+                Approve
               </Button>
             )}
           </>

@@ -3,11 +3,10 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
+import { confirmDeletionLabel } from '../entries/review/strings.ts';
+import { audienceText } from '../rollouts/strings.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
-import { changeText } from '../catalogue/change.ts';
-import { requestsText } from '../catalogue/requests.ts';
-import { rolloutsText } from '../catalogue/rollouts.ts';
 import { RolloutInstances, RolloutStages } from '../rollouts/rollout-progress.tsx';
 import { Button } from '../ui/button.tsx';
 import { fieldText } from '../ui/field.tsx';
@@ -21,7 +20,7 @@ import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 
-const words = rolloutsText;
+const ACTION_LABELS = { pause: 'Pause', resume: 'Resume', advance: 'Advance', rollback: 'Roll back' } as const;
 
 /** The latest rollout of a change request: what it waits for, its stages and its instances. */
 export function RequestRollout(props: RequestProps): ReactElement {
@@ -29,7 +28,7 @@ export function RequestRollout(props: RequestProps): ReactElement {
   const rollout = data?.data;
   const remainingMs = rollout?.bakeRemainingMs ?? 0;
   return (
-    <Panel title={words.title}>
+    <Panel title="Rollout">
       <div className="flex flex-col gap-4">
         <StepError error={error} />
         {rollout === undefined ? (
@@ -39,7 +38,7 @@ export function RequestRollout(props: RequestProps): ReactElement {
             <div className="flex flex-wrap items-center gap-2">
               <p className="mr-auto min-w-0 text-sm break-words first-letter:uppercase">
                 <output>{rollout.status}</output>
-                {remainingMs > 0 ? <span className="text-ink-soft"> · {words.remaining(remainingMs)}</span> : null}
+                {remainingMs > 0 ? <span className="text-ink-soft"> · {remainingText(remainingMs)}</span> : null}
               </p>
               {props.request.allowed.includes('close') ? <RolloutControls {...props} rollout={rollout} /> : null}
             </div>
@@ -78,7 +77,7 @@ function RolloutControls({ rollout, ...props }: RequestProps & { readonly rollou
             aria-disabled={pending}
             onClick={() => (needsReason(action) ? setAsking(true) : run(async (api) => api.controlRollout(request, { id, action })))}
           >
-            {words.actions[action]}
+            {ACTION_LABELS[action]}
           </Button>
         ))}
       <div className="basis-full empty:hidden">
@@ -87,13 +86,13 @@ function RolloutControls({ rollout, ...props }: RequestProps & { readonly rollou
       {asking ? (
         <StepDialog
           {...props}
-          title={words.actions.advance}
-          lead={words.emergencyLead}
-          submit={words.actions.advance}
+          title="Advance"
+          lead="A policy requires the full bake time. Ending it early is recorded in the audit log."
+          submit="Advance"
           onClose={() => setAsking(false)}
           call={async (api, form) => api.controlRollout(request, { id, action: 'advance', emergency: fieldText(form, 'reason') })}
         >
-          <RequiredField label={requestsText.reason} name="reason" />
+          <RequiredField label="Reason" name="reason" />
         </StepDialog>
       ) : null}
     </>
@@ -114,14 +113,18 @@ export function StartRolloutDialog({ preview: { plan, required, instances, other
     const rollout = { stages: fieldText(form, 'stages').split(',').map(Number), bake: fieldText(form, 'bake') };
     return api.publish(request, { iteration, whenApproved: true, rollout }, { confirm: guarded ? fieldText(form, 'name') : undefined });
   };
-  const lead = `${words.audience(instances, otherReaders)} ${request.approved ? '' : words.afterApproval}`;
+  const lead = `${audienceText(instances, otherReaders)} ${request.approved ? '' : 'It starts once the request is approved.'}`;
   return (
-    <StepDialog {...props} title={words.start} lead={lead} submit={words.start} call={call}>
-      <RequiredField label={words.stagesField} name="stages" defaultValue={plan.stages.join(', ')} readOnly={required} />
-      <RequiredField label={words.bakeField} name="bake" defaultValue={plan.bake} readOnly={required} />
+    <StepDialog {...props} title="Roll out gradually" lead={lead} submit="Roll out gradually" call={call}>
+      <RequiredField label="Stages, in percent" name="stages" defaultValue={plan.stages.join(', ')} readOnly={required} />
+      <RequiredField label='Bake time per stage, or "manual"' name="bake" defaultValue={plan.bake} readOnly={required} />
       {guarded ? (
-        <RequiredField label={changeText.confirm(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
+        <RequiredField label={confirmDeletionLabel(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
       ) : null}
     </StepDialog>
   );
+}
+
+function remainingText(ms: number): string {
+  return ms > 90_000 ? `${Math.ceil(ms / 60_000)} min left` : `${Math.ceil(ms / 1000)} s left`;
 }

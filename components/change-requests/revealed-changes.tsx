@@ -3,7 +3,6 @@
 import type { ReactElement } from 'react';
 import { useRef } from 'react';
 import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
-import { restrictedText } from '../catalogue/restricted.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
 import type { Edit } from '../../lib/changes/edit.ts';
 import { Dialog, DialogBody } from '../ui/dialog.tsx';
@@ -22,7 +21,7 @@ export function RevealedChanges({ request, editOf, onClose }: RevealedChangesPro
   const keys = new Set(request.changes.filter(({ restricted }) => restricted === true).map(({ key }) => key));
   const edits = data?.changes.filter(({ key }) => keys.has(key)).map((change) => editOf(data, change));
   return (
-    <Dialog open onOpenChange={onClose} initialFocus={body} size="medium" title={restrictedText.ofRequest}>
+    <Dialog open onOpenChange={onClose} initialFocus={body} size="medium" title="Restricted values">
       <DialogBody>
         <div ref={body} tabIndex={-1} className="outline-none">
           {edits === undefined ? notice : <EditList namespace={request.namespace} edits={edits} />}

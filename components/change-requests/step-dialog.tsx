@@ -2,7 +2,6 @@
 
 import type { ComponentProps, ReactElement, ReactNode, SubmitEvent } from 'react';
 import { useRef } from 'react';
-import { text } from '../catalogue.ts';
 import { ChangesIn } from '../policies/environment.tsx';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
@@ -46,7 +45,7 @@ export function StepDialog({ title, lead, submit, call, onClose, children, ...pr
           {children}
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" aria-disabled={pending}>
             {submit}
           </Button>

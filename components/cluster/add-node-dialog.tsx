@@ -3,8 +3,7 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement, RefObject, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
-import { membersText } from '../catalogue/members.ts';
-import { text } from '../catalogue.ts';
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningOf, removalEffect } from './joining.ts';
 import { Button } from '../ui/button.tsx';
@@ -16,6 +15,7 @@ import { baseUrlFault, hostPortFault, nodeIdFault } from '../../lib/contract/nam
 import type { AddMemberRequest } from '../../lib/contract/schemas/cluster.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { MEMBERS_MS, memberFailure } from './member-failure.ts';
+import { joiningTitle, STANDBY_HINT } from './page-strings.ts';
 
 export interface AddDialogProps {
   readonly status: ClusterStatus;
@@ -37,7 +37,6 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
     mutationFn: (body: AddMemberRequest) => reader.client.cluster.addMember(body, { timeoutMs: MEMBERS_MS }),
   });
   const added = add.data === undefined ? null : joiningOf(status, add.data.data.id, add.data.data.incarnation);
-  const words = replaces === null ? membersText.adding : membersText.replacing;
 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
@@ -57,7 +56,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       <Dialog
         open
         onOpenChange={(open) => (open ? undefined : onClose())}
-        title={membersText.joining.title(add.data.data.id, add.data.data.replaces === add.data.data.id ? null : add.data.data.replaces)}
+        title={joiningTitle(add.data.data.id, add.data.data.replaces === add.data.data.id ? null : add.data.data.replaces)}
         initialFocus={way}
       >
         <DialogBody className="flex flex-col gap-3">
@@ -77,14 +76,12 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
             program={command}
           />
           {added?.step === 'votes' ? null : (
-            <p className="text-xs text-ink-faint">
-              {membersText.joining.close} {membersText.joining.reserve}
-            </p>
+            <p className="text-xs text-ink-faint">You can close this dialog: the page keeps showing the progress. {STANDBY_HINT}</p>
           )}
         </DialogBody>
         <DialogFooter>
           <Button ref={way} look="primary" onClick={onClose}>
-            {text.close}
+            Close
           </Button>
         </DialogFooter>
       </Dialog>
@@ -95,8 +92,12 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
     <Dialog
       open
       onOpenChange={(open) => (open || add.isPending ? undefined : onClose())}
-      title={replaces === null ? membersText.adding.title : membersText.replacing.title(replaces)}
-      description={replaces === null ? membersText.adding.lead : undefined}
+      title={replaces === null ? 'Add a node' : `Replace ${replaces}?`}
+      description={
+        replaces === null
+          ? 'Add the node here, then start it. It copies the data while the cluster keeps working, and gets a vote once it has caught up.'
+          : undefined
+      }
       initialFocus={replaces === null ? first : way}
     >
       <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
@@ -112,10 +113,10 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
         </DialogBody>
         <DialogFooter>
           <Button ref={way} look="quiet" onClick={onClose} disabled={add.isPending}>
-            {text.cancel}
+            Cancel
           </Button>
           <Button type="submit" look="primary" aria-disabled={add.isPending}>
-            {add.isPending ? words.submitting : words.submit}
+            {add.isPending ? (replaces === null ? 'Adding' : 'Replacing') : replaces === null ? 'Add node' : 'Replace node'}
           </Button>
         </DialogFooter>
       </form>
@@ -125,7 +126,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
 
 function faultsOf({ id, peer, url }: AddMemberRequest, { nodes }: ClusterStatus): Readonly<Record<'id' | 'peer' | 'url', string | null>> {
   return {
-    id: nodes.some((node) => node.id === id) ? membersText.adding.taken(id) : nodeIdFault(id),
+    id: nodes.some((node) => node.id === id) ? `${id} is already a member.` : nodeIdFault(id),
     peer: hostPortFault(peer),
     url: baseUrlFault(url),
   };
@@ -134,7 +135,7 @@ function faultsOf({ id, peer, url }: AddMemberRequest, { nodes }: ClusterStatus)
 /** Describes how one more voter changes the majority. */
 function effect(status: ClusterStatus): string {
   const { left: voters, spare } = removalEffect(status, '');
-  return membersText.adding.majority(voters + 1, Math.max(0, Math.ceil((voters + 1) / 2) - 1), spare);
+  return majorityText(voters + 1, Math.max(0, Math.ceil((voters + 1) / 2) - 1), spare);
 }
 
 function Fields({
@@ -144,17 +145,24 @@ function Fields({
   readonly first: RefObject<HTMLInputElement | null>;
   readonly faults: Readonly<Record<string, string | null>>;
 }): ReactElement {
-  const words = membersText.adding;
   const plain = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
   return (
     <>
-      <Field label={words.id} hint={words.idHint} error={faults['id']}>
+      <Field label="Name" hint="The value of its id setting." error={faults['id']}>
         {(control) => <TextInput {...control} {...plain} ref={first} name="id" maxLength={63} />}
       </Field>
-      <Field label={words.peer} hint={words.peerHint} error={faults['peer']}>
+      <Field
+        label="Peer address"
+        hint="Host and port where the other nodes can reach it, such as node4.example.com:8444."
+        error={faults['peer']}
+      >
         {(control) => <TextInput {...control} {...plain} name="peer" maxLength={300} />}
       </Field>
-      <Field label={words.url} hint={words.urlHint} error={faults['url']}>
+      <Field
+        label="Public address"
+        hint="Base URL where clients can reach it, such as https://node4.example.com:8443."
+        error={faults['url']}
+      >
         {(control) => <TextInput {...control} {...plain} name="url" maxLength={500} inputMode="url" />}
       </Field>
     </>
@@ -172,27 +180,36 @@ function Choice({
   readonly disk: boolean;
   readonly onChange: (disk: boolean) => void;
 }): ReactElement {
-  const words = membersText.replacing;
   const option =
     'flex cursor-pointer items-baseline gap-2 rounded-md border px-3 py-2 text-sm has-checked:border-accent/60 has-checked:bg-accent-wash';
   return (
     <>
       <fieldset className="flex flex-col gap-1">
-        <legend className="mb-1 text-sm font-medium">{words.how}</legend>
+        <legend className="mb-1 text-sm font-medium">Replacement</legend>
         {([true, false] as const).map((each) => (
           <label key={String(each)} className={option}>
             <input type="radio" name="how" checked={disk === each} onChange={() => onChange(each)} className="accent-accent" />
             <span>
-              <span className="font-medium">{each ? words.disk : words.node}</span>{' '}
-              <span className="text-ink-soft">{each ? words.diskMeaning : words.nodeMeaning}</span>
+              <span className="font-medium">{each ? 'The same node with an empty disk' : 'Another node'}</span>{' '}
+              <span className="text-ink-soft">{each ? 'Its disk was lost, wiped or damaged.' : 'It moves to another machine.'}</span>
             </span>
           </label>
         ))}
       </fieldset>
       <p className="text-sm text-ink-soft">
-        {disk ? words.diskBody(node) : words.nodeBody(node)}{' '}
-        {disk && alive ? <strong className="font-medium text-warn">{words.diskAlive(node)}</strong> : null}
+        {disk
+          ? `The old ${node} leaves at once, and the cluster waits for a new one with the same name and addresses. Never start the node with its old disk again: it would be rejected.`
+          : `${node} keeps voting until the new node has caught up. Then they switch in one step, and ${node} stops by itself.`}{' '}
+        {disk && alive ? (
+          <strong className="font-medium text-warn">{node} is still running with its current disk. Stop it first.</strong>
+        ) : null}
       </p>
     </>
   );
+}
+
+function majorityText(voters: number, spare: number, spareNow: number): string {
+  return spare > spareNow
+    ? `There will be ${voters} voting nodes. That tolerates ${nodeFailures(spare)}.`
+    : `There will be ${voters} voting nodes. That tolerates no more failures than now: three or five are best.`;
 }

@@ -2,8 +2,6 @@
 
 import type { ReactElement } from 'react';
 import { useRef } from 'react';
-import { clusterText } from '../catalogue/cluster.ts';
-import { text } from '../catalogue.ts';
 import { bytesText } from './format-units.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
@@ -16,22 +14,26 @@ import { useBackup } from './use-backup.ts';
 export function BackupDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
   const { state, start, cancel } = useBackup();
   const leave = useRef<HTMLButtonElement>(null);
-  const words = clusterText.backup;
   const running = state.kind === 'running';
   const close = (): void => {
     cancel();
     onClose();
   };
   return (
-    <Dialog open onOpenChange={(open) => (open ? undefined : close())} title={words.title} initialFocus={leave}>
+    <Dialog open onOpenChange={(open) => (open ? undefined : close())} title="Download a backup?" initialFocus={leave}>
       <DialogBody className="flex flex-col gap-3">
-        <p className="text-ink-soft">{words.body}</p>
-        <p className="text-ink-soft">{words.care}</p>
+        <p className="text-ink-soft">
+          The backup is a single file with the state of the whole cluster: values, history, audit log and API keys (as hashes). It is
+          verified before you get it, and people can keep working in the meantime.
+        </p>
+        <p className="text-ink-soft">
+          The file contains all values in plain text. Store it where only people with full access can read it.
+        </p>
         <State state={state} />
       </DialogBody>
       <DialogFooter>
         <Button ref={leave} look="quiet" onClick={close}>
-          {state.kind === 'done' ? text.close : text.cancel}
+          {state.kind === 'done' ? 'Close' : 'Cancel'}
         </Button>
         {state.kind === 'done' ? null : (
           <Button
@@ -39,7 +41,7 @@ export function BackupDialog({ onClose }: { readonly onClose: () => void }): Rea
             aria-disabled={running}
             onClick={() => (running ? undefined : start(state.kind === 'no-quorum' ? 'eventual' : 'linearizable'))}
           >
-            {running ? words.submitting : state.kind === 'no-quorum' ? words.submitOne : words.submit}
+            {running ? 'Backing up' : state.kind === 'no-quorum' ? 'Back up what one node has' : 'Back up'}
           </Button>
         )}
       </DialogFooter>
@@ -48,7 +50,6 @@ export function BackupDialog({ onClose }: { readonly onClose: () => void }): Rea
 }
 
 function State({ state }: { readonly state: BackingUp['state'] }): ReactElement | null {
-  const words = clusterText.backup;
   switch (state.kind) {
     case 'idle':
       return null;
@@ -56,41 +57,46 @@ function State({ state }: { readonly state: BackingUp['state'] }): ReactElement 
       return (
         <div className="flex flex-col gap-1.5 text-sm">
           <progress
-            aria-label={words.progress}
+            aria-label="Backup progress"
             className="h-1.5 w-full accent-accent"
             {...(state.ofBytes === null ? {} : { value: state.bytes, max: state.ofBytes })}
           />
           <span className="tnum text-ink-soft">
             {state.bytes === 0
-              ? words.copying
-              : words.bytes(bytesText(state.bytes), state.ofBytes === null ? null : bytesText(state.ofBytes))}
+              ? 'Creating and verifying the backup'
+              : progressText(bytesText(state.bytes), state.ofBytes === null ? null : bytesText(state.ofBytes))}
           </span>
         </div>
       );
     case 'failed':
       return (
-        <Notice look="bad" live="assertive" title={words.failedTitle}>
+        <Notice look="bad" live="assertive" title="The backup failed">
           {state.message}
         </Notice>
       );
     case 'no-quorum':
       return (
-        <Notice look="bad" live="assertive" title={words.failedTitle}>
-          {words.noQuorum}
+        <Notice look="bad" live="assertive" title="The backup failed">
+          No majority of the nodes answers, so nobody can say which changes are the newest. You can back up what one node has. It may lack
+          the newest changes.
         </Notice>
       );
     case 'done':
       return (
         <>
-          <Notice look="ok" live="polite" title={words.done(state.version)}>
+          <Notice look="ok" live="polite" title={state.version === null ? 'Downloaded' : `Downloaded, as of ${state.version}`}>
             <span className="font-mono text-xs break-all">{state.name}</span>, {bytesText(state.bytes)}
           </Notice>
           {state.keysAtRisk.length === 0 ? null : (
-            <Notice look="warn" live="assertive" title={words.keysAtRiskTitle}>
+            <Notice look="warn" live="assertive" title="Its encryption key may be lost">
               {keysAtRiskText(state.keysAtRisk)}
             </Notice>
           )}
         </>
       );
   }
+}
+
+function progressText(bytes: string, of: string | null): string {
+  return of === null ? bytes : `${bytes} of ${of}`;
 }

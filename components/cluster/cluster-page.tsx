@@ -5,12 +5,11 @@ import { Download, Plus } from 'lucide-react';
 import { Link } from '../ui/link.tsx';
 import type { ReactElement } from 'react';
 import { Suspense, useEffect, useState, useSyncExternalStore } from 'react';
-import { clusterText } from '../catalogue/cluster.ts';
-import { membersText } from '../catalogue/members.ts';
 import { GroupsOverview } from './groups-overview.tsx';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningNodes } from './joining.ts';
 import { LagCharts } from './lag-charts.tsx';
+import { formatList, joiningTitle, STANDBY_HINT } from './page-strings.ts';
 import { ReplicationDiagram } from './replication-diagram.tsx';
 import { NodeTable, ReplicaTable } from './replica-table.tsx';
 import { firstGroup } from '../shell/live/cluster-summary.ts';
@@ -58,11 +57,11 @@ export function ClusterPage(): ReactElement {
   const ageMs = live.statusAtMs === null ? null : nowMs - live.statusAtMs;
   return (
     <Page
-      title={clusterText.title}
+      title="Cluster"
       beside={
         ageMs === null ? undefined : (
           <span className="tnum text-xs text-ink-faint">
-            {live.connection === 'live' && ageMs < 3000 ? clusterText.live : clusterText.asOf(ageText(ageMs))}
+            {live.connection === 'live' && ageMs < 3000 ? 'live' : `as of ${ageText(ageMs)}`}
           </span>
         )
       }
@@ -70,30 +69,32 @@ export function ClusterPage(): ReactElement {
         mayAct ? (
           <Button onClick={() => setBackingUp(true)}>
             <Download aria-hidden />
-            {clusterText.backup.action}
+            Back up
           </Button>
         ) : null
       }
     >
       <div className="flex flex-col gap-4">
         {live.connection === 'lost' ? (
-          <Notice look="warn" live="polite" title={clusterText.lostTitle}>
-            {clusterText.lostBody(ageText(ageMs ?? 0))}
+          <Notice look="warn" live="polite" title="Live updates have stopped">
+            You see the status from {ageText(ageMs ?? 0)}. The page keeps trying to reconnect.
           </Notice>
         ) : null}
         {status === null ? <Unknown /> : <HealthCard status={status} live={live.connection === 'live'} />}
         {status === null || status.groups.length < 2 || group === undefined ? null : (
           <Panel
-            title={clusterText.groups}
+            title="Raft groups"
             flush
             actions={
               <Link href={paths.shards()} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
-                {clusterText.toShards}
+                Which group holds what
               </Link>
             }
           >
             <GroupsOverview status={status} chosen={group.id} onChoose={setGroupId} />
-            <p className="px-4 py-2.5 text-xs text-ink-faint">{clusterText.groupsHint}</p>
+            <p className="px-4 py-2.5 text-xs text-ink-faint">
+              Each group has its own leader and its own log on the same nodes. Everything below is about the selected group.
+            </p>
           </Panel>
         )}
         {status === null || group === undefined ? null : (
@@ -111,8 +112,8 @@ export function ClusterPage(): ReactElement {
 
 function Unknown(): ReactElement {
   return (
-    <Panel title={clusterText.unknownTitle}>
-      <p className="mb-4 text-sm text-ink-soft">{clusterText.unknownBody}</p>
+    <Panel title="The status is not available yet">
+      <p className="mb-4 text-sm text-ink-soft">It will appear here as soon as the node reports it.</p>
       <SkeletonLines lines={8} />
     </Panel>
   );
@@ -137,13 +138,14 @@ function GroupView({
   const nodes = status.nodes.map(({ id }) => id);
   return (
     <>
-      <Panel title={clusterText.picture.title}>
+      <Panel title="Leader and followers">
         <ReplicationDiagram status={status} group={group} seenIndex={seenIndex} busy={busy} />
       </Panel>
-      <Panel title={clusterText.replicas.title} flush>
+      <Panel title="Replicas" flush>
         <ReplicaTable status={status} group={group} onMakeLeader={mayAct ? setHandTo : null} />
         <p className="px-4 py-2.5 text-xs text-ink-faint">
-          {clusterText.replicas.hint} {mayAct ? null : clusterText.adminOnly}
+          One row per node. An index is a position in the log. If the applied index is lower than the committed one, the node is behind.{' '}
+          {mayAct ? null : 'Changing the leader, managing nodes and making backups require an admin key.'}
         </p>
       </Panel>
       <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} />
@@ -173,24 +175,24 @@ function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly 
   return (
     <>
       {joiningNodes(status).map((joining) => (
-        <Panel key={joining.node} title={membersText.joining.title(joining.node, joining.replaces)}>
+        <Panel key={joining.node} title={joiningTitle(joining.node, joining.replaces)}>
           <JoinProgress
             status={status}
             joining={joining}
             door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
             program={command}
           />
-          {joining.behind === 0 ? <p className="mt-3 text-xs text-ink-faint">{membersText.joining.reserve}</p> : null}
+          {joining.behind === 0 ? <p className="mt-3 text-xs text-ink-faint">{STANDBY_HINT}</p> : null}
         </Panel>
       ))}
       <Panel
-        title={clusterText.nodes.title}
+        title="Nodes"
         flush
         actions={
           mayAct ? (
             <Button size="sm" onClick={() => setWork({ kind: 'add' })}>
               <Plus aria-hidden />
-              {membersText.add}
+              Add a node
             </Button>
           ) : undefined
         }
@@ -267,14 +269,15 @@ function Timeline({ status, group }: { readonly status: ClusterStatus; readonly 
 
   const silent = journals.data?.filter(({ journal }) => journal === null).map(({ node }) => node) ?? [];
   return (
-    <Panel title={clusterText.timeline.title} flush>
+    <Panel title="Events" flush>
       {journals.data === undefined && audit.data === undefined ? (
         <SkeletonLines lines={5} className="p-4" />
       ) : (
         <TimelineList items={timelineOf(journals.data ?? [], audit.data ?? [])} />
       )}
       <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
-        {clusterText.timeline.hint} {silent.length === 0 ? null : clusterText.timeline.silent(silent)}
+        Elections and restarts since each node last started, and membership changes from the audit log.{' '}
+        {silent.length === 0 ? null : `No answer from ${formatList(silent)}.`}
       </p>
     </Panel>
   );

@@ -1,15 +1,13 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus, GroupStatus, NodeRow } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { clusterText } from '../catalogue/cluster.ts';
-import { text } from '../catalogue.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
+import { formatNumber } from '../ui/format.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { isFresh } from '../shell/live/cluster-summary.ts';
-
-const words = clusterText.groupColumns;
+import { NODE_STATE_LABELS, nodeLagText, REPLICA_ROLE_LABELS } from './strings.ts';
 
 export interface GroupsOverviewProps {
   readonly status: ClusterStatus;
@@ -23,12 +21,12 @@ export function GroupsOverview({ status, chosen, onChoose }: GroupsOverviewProps
     (a, b) => Number(b.id === DEFAULT_GROUP) - Number(a.id === DEFAULT_GROUP) || (a.id < b.id ? -1 : 1),
   );
   return (
-    <Table label={clusterText.groups}>
+    <Table label="Raft groups">
       <thead>
         <tr>
-          <Th>{words.group}</Th>
-          <Th>{words.leader}</Th>
-          <Th className="text-right">{words.commit}</Th>
+          <Th>Group</Th>
+          <Th>Leader</Th>
+          <Th className="text-right">Committed</Th>
           {status.nodes.map(({ id }) => (
             <Th key={id} className="font-mono">
               {id}
@@ -44,7 +42,7 @@ export function GroupsOverview({ status, chosen, onChoose }: GroupsOverviewProps
                 size="sm"
                 look="quiet"
                 aria-pressed={group.id === chosen}
-                aria-label={clusterText.chooseGroup(group.id)}
+                aria-label={`Show the group ${group.id}`}
                 onClick={() => onChoose(group.id)}
                 className={cx('-ml-2 font-mono text-[0.8125rem]', group.id === chosen && 'text-accent')}
               >
@@ -52,9 +50,9 @@ export function GroupsOverview({ status, chosen, onChoose }: GroupsOverviewProps
               </Button>
             </Td>
             <Td className="font-mono text-xs whitespace-nowrap">
-              {group.leader === null ? <Badge tone="bad">{clusterText.noLeaderShort}</Badge> : group.leader}
+              {group.leader === null ? <Badge tone="bad">no leader</Badge> : group.leader}
             </Td>
-            <Td className="tnum text-right font-mono text-xs">{text.number(group.commitIndex)}</Td>
+            <Td className="tnum text-right font-mono text-xs">{formatNumber(group.commitIndex)}</Td>
             {status.nodes.map((node) => (
               <Td key={node.id} className="text-xs whitespace-nowrap">
                 <Replica node={node} group={group} />
@@ -72,21 +70,18 @@ function Replica({ node, group }: { readonly node: NodeRow; readonly group: Grou
   if (replica === undefined)
     return (
       <span className="text-ink-faint">
-        <span aria-hidden>{clusterText.noReplica}</span>
-        <span className="sr-only">{clusterText.noReplicaMeaning}</span>
+        <span aria-hidden>–</span>
+        <span className="sr-only">no replica</span>
       </span>
     );
-  if (!isFresh(node, Math.max(node.ageMs, replica.ageMs)))
-    return <span className="text-ink-faint">{text.cluster.nodeStates[node.state]}</span>;
+  if (!isFresh(node, Math.max(node.ageMs, replica.ageMs))) return <span className="text-ink-faint">{NODE_STATE_LABELS[node.state]}</span>;
   const { role, lagEntries } = replica;
-  if (role === 'quarantined') return <Badge tone="bad">{text.cluster.roles.quarantined}</Badge>;
+  if (role === 'quarantined') return <Badge tone="bad">quarantined</Badge>;
   const behind = lagEntries !== null && lagEntries > 0;
   return (
     <span className={behind ? 'font-medium text-warn' : undefined}>
-      {text.cluster.roles[role]}
-      {role === 'leader' && !behind ? null : (
-        <span className={behind ? undefined : 'text-ink-faint'}>, {text.cluster.nodeLag(lagEntries)}</span>
-      )}
+      {REPLICA_ROLE_LABELS[role]}
+      {role === 'leader' && !behind ? null : <span className={behind ? undefined : 'text-ink-faint'}>, {nodeLagText(lagEntries)}</span>}
     </span>
   );
 }

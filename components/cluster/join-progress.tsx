@@ -6,12 +6,10 @@ import { useId, useRef, useState } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { needsKeyFile } from '../../lib/contract/encryption-warnings.ts';
 import { joinCommand } from '../../lib/contract/join-command.ts';
-import { membersText } from '../catalogue/members.ts';
 import { Button } from '../ui/button.tsx';
+import { pluralize } from '../ui/format.ts';
 import { Step } from '../ui/step.tsx';
 import type { Joining } from './joining.ts';
-
-const said = membersText.joining;
 
 /** Number of the current step. All steps before it are done. */
 const reached: Readonly<Record<Joining['step'], number>> = { awaited: 1, silent: 2, copying: 2, votes: 4 };
@@ -29,16 +27,19 @@ export interface JoinProgressProps {
 export function JoinProgress({ joining, door, program, status }: JoinProgressProps): ReactElement {
   const { node, step, behind, peer, url } = joining;
   const at = reached[step];
-  const { steps } = said;
   const lines = [
-    steps.added,
-    at > 1 ? steps.came : steps.awaited,
-    step === 'silent' ? steps.silent : at > 2 ? steps.copied : steps.copying(step === 'copying' ? behind : null),
-    steps.votes,
+    'Added to the cluster',
+    at > 1 ? 'Started and connected' : 'Start the node with an empty data directory and the same cluster secret as the others',
+    step === 'silent'
+      ? 'It was connected, but no longer responds: check its log'
+      : at > 2
+        ? 'Up to date'
+        : copyingText(step === 'copying' ? behind : null),
+    'Voting: it counts towards majorities',
   ];
   return (
     <div className="flex flex-col gap-3">
-      <ol aria-label={said.progress(node)} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
+      <ol aria-label={`Progress of ${node}`} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
         {lines.map((line, place) => (
           <Step key={place} state={place < at ? 'done' : place === at ? (step === 'silent' ? 'stuck' : 'now') : 'later'}>
             {line}
@@ -71,13 +72,13 @@ function Command({ command }: { readonly command: string }): ReactElement {
     <div>
       <div className="flex min-h-7 items-center justify-between gap-2">
         <p id={title} className="text-sm font-medium">
-          {said.command}
+          Command to run on the new machine
         </p>
         <div className="flex items-center gap-2">
-          <output className="text-xs text-ink-faint">{copying === 'failed' ? said.copyFailed : null}</output>
+          <output className="text-xs text-ink-faint">{copying === 'failed' ? 'Select the command and copy it' : null}</output>
           <Button size="sm" onClick={() => void copy()}>
             {copying === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
-            {copying === 'copied' ? said.copied : said.copy}
+            {copying === 'copied' ? 'Copied' : 'Copy'}
           </Button>
         </div>
       </div>
@@ -88,7 +89,13 @@ function Command({ command }: { readonly command: string }): ReactElement {
       >
         {command}
       </code>
-      <p className="mt-1 text-xs text-ink-faint">{said.commandHint}</p>
+      <p className="mt-1 text-xs text-ink-faint">
+        Confman must be installed there. Pass the cluster secret in CONFMAN_CLUSTER_SECRET or with --cluster-secret-file.
+      </p>
     </div>
   );
+}
+
+function copyingText(behind: number | null): string {
+  return behind === null || behind === 0 ? 'Copying data' : `Copying data: ${pluralize(behind, 'entry', 'entries')} to go`;
 }

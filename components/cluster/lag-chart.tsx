@@ -1,5 +1,4 @@
 import type { ReactElement } from 'react';
-import { text } from '../catalogue.ts';
 
 export interface LagSample {
   readonly atMs: number;
@@ -41,7 +40,7 @@ export function LagChart({ samples, nowMs, spanMs }: LagChartProps): ReactElemen
       width={WIDTH}
       height={HEIGHT}
       role="img"
-      aria-label={text.cluster.lagChart(Math.round(spanMs / 1000))}
+      aria-label={`Commit lag of the slowest node over the last ${Math.round(spanMs / 1000)} seconds`}
       className="shrink-0 overflow-visible"
     >
       <path d={`M0 ${HEIGHT - 1.5}H${WIDTH}`} className="stroke-line" strokeWidth="1" fill="none" />

@@ -3,8 +3,7 @@
 import { Pause, Play } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useMemo, useState } from 'react';
-import { clusterText } from '../catalogue/cluster.ts';
-import { text } from '../catalogue.ts';
+import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
@@ -30,7 +29,6 @@ const dashes = [undefined, '7 4', '2 3', '10 3 2 3', '4 2'] as const;
 
 /** Live charts of the lag of every node, in entries and in milliseconds, or the same values as a table. */
 export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsProps): ReactElement {
-  const words = clusterText.charts;
   const [asTable, setAsTable] = useState(false);
   const [held, setHeld] = useState<{ readonly samples: readonly Sample[]; readonly nowMs: number } | null>(null);
   const live = { samples, nowMs };
@@ -45,26 +43,26 @@ export function LagCharts({ samples, group, nodes, nowMs, visible }: LagChartsPr
   const lastMs = current.samples.at(-1)?.atMs ?? null;
   return (
     <Panel
-      title={words.title}
+      title="Lag"
       actions={
         <div className="flex flex-wrap items-center gap-2">
           <span className="tnum text-xs text-ink-faint">
-            {held === null ? (lastMs === null ? words.empty : words.updated(ageText(nowMs - lastMs))) : words.paused}
+            {held === null ? (lastMs === null ? 'No data yet' : `updated ${ageText(nowMs - lastMs)}`) : 'paused'}
           </span>
           <Button size="sm" look="quiet" onClick={() => setHeld(held === null ? live : null)}>
             {held === null ? <Pause aria-hidden /> : <Play aria-hidden />}
-            {held === null ? words.pause : words.resume}
+            {held === null ? 'Pause' : 'Resume'}
           </Button>
           <Button size="sm" look="quiet" onClick={() => setAsTable(!asTable)}>
-            {asTable ? words.chart : words.table}
+            {asTable ? 'Show as chart' : 'Show as table'}
           </Button>
         </div>
       }
     >
-      <p className="mb-3 text-sm text-ink-soft">{words.span(HISTORY_MS / 60_000)}</p>
+      <p className="mb-3 text-sm text-ink-soft">The last {HISTORY_MS / 60_000} minutes, while this page was open</p>
       <div className="grid gap-6 lg:grid-cols-2">
-        <Lines title={words.entries} series={entries} unit="" asTable={asTable} endS={current.nowMs / 1000} />
-        <Lines title={words.ms} series={ms} unit=" ms" asTable={asTable} endS={current.nowMs / 1000} />
+        <Lines title="Entries behind the leader" series={entries} unit="" asTable={asTable} endS={current.nowMs / 1000} />
+        <Lines title="Milliseconds behind the leader" series={ms} unit=" ms" asTable={asTable} endS={current.nowMs / 1000} />
       </div>
       {asTable ? null : <Key nodes={nodes} />}
     </Panel>
@@ -85,8 +83,7 @@ function Lines({
   readonly endS: number;
 }): ReactElement {
   const rows = lagRows(series);
-  const words = clusterText.charts;
-  const value = (n: number | null): string => (n === null ? clusterText.replicas.notKnown : `${text.number(n)}${unit}`);
+  const value = (n: number | null): string => (n === null ? '–' : `${formatNumber(n)}${unit}`);
   const said = rows.map(({ node, now }) => `${node} ${value(now)}`).join(', ');
   return (
     <div className="min-w-0">
@@ -96,10 +93,10 @@ function Lines({
           <Table label={title}>
             <thead>
               <tr>
-                <Th>{words.columns.node}</Th>
-                <Th className="text-right">{words.columns.now}</Th>
-                <Th className="text-right">{words.columns.lastMinute}</Th>
-                <Th className="text-right">{words.columns.all}</Th>
+                <Th>Node</Th>
+                <Th className="text-right">Now</Th>
+                <Th className="text-right">Peak, last minute</Th>
+                <Th className="text-right">Peak, 5 minutes</Th>
               </tr>
             </thead>
             <tbody>
@@ -116,8 +113,8 @@ function Lines({
             </tbody>
           </Table>
         ) : (
-          <Suspense fallback={<p className="skeleton h-[168px] text-transparent">{words.loading}</p>}>
-            <LagPlot label={words.label(title, said)} series={series} unit={unit} endS={endS} spanS={HISTORY_MS / 1000} />
+          <Suspense fallback={<p className="skeleton h-[168px] text-transparent">Loading chart</p>}>
+            <LagPlot label={`${title}: ${said}`} series={series} unit={unit} endS={endS} spanS={HISTORY_MS / 1000} />
           </Suspense>
         )}
       </div>

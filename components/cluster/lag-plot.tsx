@@ -4,8 +4,8 @@ import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent, useRef } from 'react';
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
-import { clusterText } from '../catalogue/cluster.ts';
 import type { Series } from '../shell/live/lag-samples.ts';
+import { formatNumber } from '../ui/format.ts';
 
 export interface LagPlotProps {
   readonly label: string;
@@ -49,9 +49,9 @@ export function LagPlot({ label, series, unit, endS, spanS }: LagPlotProps): Rea
             ...axis,
             size: 28,
             splits: () => minutesOf(spanS),
-            values: (_plot, ticks) => ticks.map((tick) => clusterText.charts.before(-tick / 60)),
+            values: (_plot, ticks) => ticks.map((tick) => minutesAgoLabel(-tick / 60)),
           },
-          { ...axis, size: 52, values: (_plot, ticks) => ticks.map((tick) => clusterText.charts.tick(tick, unit)) },
+          { ...axis, size: 52, values: (_plot, ticks) => ticks.map((tick) => tickLabel(tick, unit)) },
         ],
         series: [
           {},
@@ -106,4 +106,13 @@ function minutesOf(spanS: number): number[] {
 
 function dataOf({ times, values }: Series, endS: number): uPlot.AlignedData {
   return [times.map((time) => time - endS), ...[...values.values()].map((column) => column as (number | null)[])];
+}
+
+function minutesAgoLabel(minutes: number): string {
+  return minutes === 0 ? 'now' : `−${formatNumber(minutes)} min`;
+}
+
+/** Beside an axis, where there is no room for many digits. */
+function tickLabel(n: number, unit: string): string {
+  return n < 1000 ? `${n}${unit}` : `${n / 1000} ${unit === ' ms' ? 's' : 'k'}`;
 }

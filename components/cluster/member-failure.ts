@@ -1,4 +1,3 @@
-import { membersText } from '../catalogue/members.ts';
 import { outcomeOf } from '../entries/editor/use-save.ts';
 
 /** Time limit for a change of members. It is longer than an election and the steps of the change. */
@@ -15,6 +14,14 @@ export interface MemberFailure {
 export function memberFailure(error: Error): MemberFailure {
   const unknown = outcomeOf(error).kind === 'unknown';
   return unknown
-    ? { unknown, title: membersText.unknownTitle, body: membersText.unknown }
-    : { unknown, title: membersText.failed, body: `${error.message.charAt(0).toUpperCase()}${error.message.slice(1).replace(/\.$/, '')}.` };
+    ? {
+        unknown,
+        title: 'This may or may not have happened',
+        body: 'The response did not arrive in time. Check the list of members before you try again.',
+      }
+    : {
+        unknown,
+        title: 'Nothing was changed',
+        body: `${error.message.charAt(0).toUpperCase()}${error.message.slice(1).replace(/\.$/, '')}.`,
+      };
 }

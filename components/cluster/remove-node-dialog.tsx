@@ -3,7 +3,8 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { membersText } from '../catalogue/members.ts';
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
+import { pluralize } from '../ui/format.ts';
 import { removalEffect } from './joining.ts';
 import { paths } from '../shell/paths.ts';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
@@ -23,21 +24,20 @@ export interface RemoveDialogProps {
 export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): ReactElement {
   const { reader } = useConsole();
   const [typed, setTyped] = useState('');
-  const words = membersText.removing;
   // The effect is computed when the dialog opens, because the status no longer contains the node after its removal.
   const [{ votes, leads, left, spare }] = useState(() => removalEffect(status, node));
   const remove = useMutation({
     mutationFn: () => reader.client.cluster.removeMember(node, { timeoutMs: MEMBERS_MS }),
     onSuccess: () => {
-      toast({ title: words.done(node), look: 'ok' });
+      toast({ title: `${node} is removed.`, look: 'ok' });
       onClose();
     },
   });
   return (
     <ConfirmDialog
-      title={words.title(node)}
-      submit={words.submit}
-      submitting={words.submitting}
+      title={`Remove ${node} for good?`}
+      submit="Remove"
+      submitting="Removing"
       danger
       pending={remove.isPending}
       error={remove.error === null ? null : memberFailure(remove.error)}
@@ -45,13 +45,13 @@ export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): Reac
       onSubmit={() => remove.mutate()}
       onClose={onClose}
     >
-      <p>{words.body(node)}</p>
+      <p>{node} leaves the cluster and stops by itself. Its current disk cannot rejoin, but a new, empty node with the same name can.</p>
       <p>
-        {leads ? `${words.leads(node)} ` : null}
-        {votes ? words.left(left, spare) : words.noVote}
+        {leads ? `${node} is the leader, so another node takes over first. Saving pauses for a moment. ` : null}
+        {votes ? remainingVotersText(left, spare) : 'It has no vote, so saving is not affected.'}
       </p>
       {node === status.node ? <OtherDoors status={status} /> : null}
-      <TypedName label={words.confirm(node)} value={typed} onChange={setTyped} />
+      <TypedName label={`Type ${node} to confirm`} value={typed} onChange={setTyped} />
     </ConfirmDialog>
   );
 }
@@ -60,7 +60,7 @@ export function RemoveDialog({ status, node, onClose }: RemoveDialogProps): Reac
 function OtherDoors({ status }: { readonly status: ClusterStatus }): ReactElement {
   return (
     <div>
-      <p>{membersText.removing.here(status.node)}</p>
+      <p>{status.node} serves this page. Continue on another node:</p>
       <ul className="mt-1 flex flex-col gap-0.5">
         {status.nodes
           .filter(({ id, state }) => id !== status.node && state === 'live')
@@ -74,4 +74,12 @@ function OtherDoors({ status }: { readonly status: ClusterStatus }): ReactElemen
       </ul>
     </div>
   );
+}
+
+function remainingVotersText(voters: number, spare: number): string {
+  return voters === 0
+    ? 'It is the only voting node: without it, there is no cluster.'
+    : spare === 0
+      ? `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates no node failures: if one stops, so does saving.`
+      : `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailures(spare)}.`;
 }

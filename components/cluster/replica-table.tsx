@@ -1,14 +1,13 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus, GroupStatus, NodeRow, ReplicaRow } from '../../lib/contract/cluster.ts';
-import { clusterText } from '../catalogue/cluster.ts';
-import { membersText } from '../catalogue/members.ts';
-import { text } from '../catalogue.ts';
+import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { bytesText, durationText } from './format-units.ts';
 import { isFresh } from '../shell/live/cluster-summary.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from './strings.ts';
 
 const number = 'tnum text-right font-mono text-xs whitespace-nowrap';
 
@@ -21,29 +20,19 @@ export interface ReplicaTableProps {
 
 /** Table of all replicas of a group with their figures. A row that is not current says so, and shows its age. */
 export function ReplicaTable({ status, group, onMakeLeader }: ReplicaTableProps): ReactElement {
-  const { columns } = clusterText.replicas;
-  const numbers = [
-    columns.term,
-    columns.last,
-    columns.commit,
-    columns.applied,
-    columns.lag,
-    columns.lagMs,
-    columns.contact,
-    columns.snapshot,
-  ];
+  const numbers = ['Term', 'Last', 'Committed', 'Applied', 'Lag', 'Lag, time', 'Last contact', 'Log from'];
   return (
-    <Table label={clusterText.replicas.title}>
+    <Table label="Replicas">
       <thead>
         <tr>
-          <Th>{columns.node}</Th>
-          <Th>{columns.role}</Th>
+          <Th>Node</Th>
+          <Th>Role</Th>
           {numbers.map((name) => (
             <Th key={name} className="text-right">
               {name}
             </Th>
           ))}
-          {onMakeLeader === null ? null : <Th>{columns.actions}</Th>}
+          {onMakeLeader === null ? null : <Th>Actions</Th>}
         </tr>
       </thead>
       <tbody>
@@ -76,32 +65,27 @@ function Row({
   readonly votes: boolean;
   readonly onMakeLeader: ((node: string) => void) | null;
 }): ReactElement {
-  const words = clusterText.replicas;
   const ageMs = Math.max(node.ageMs, replica?.ageMs ?? 0);
   const fresh = isFresh(node, ageMs);
-  const known = (value: number | null | undefined): string => (value === null || value === undefined ? words.notKnown : text.number(value));
+  const known = (value: number | null | undefined): string => (value === null || value === undefined ? '–' : formatNumber(value));
   const eligible = fresh && leader !== null && replica?.role === 'follower' && (replica.voter || !votes);
   return (
     <tr className={fresh ? undefined : 'bg-sunken text-ink-faint'}>
       <Td className="font-mono font-medium">{node.id}</Td>
       <Td className="whitespace-nowrap">
-        {fresh ? (
-          <Role node={node} replica={replica} votes={votes} />
-        ) : (
-          `${text.cluster.nodeStates[node.state]}, ${words.asOf(ageText(ageMs))}`
-        )}
+        {fresh ? <Role node={node} replica={replica} votes={votes} /> : `${NODE_STATE_LABELS[node.state]}, as of ${ageText(ageMs)}`}
       </Td>
       <Td className={number}>{known(replica?.term)}</Td>
       <Td className={number}>{known(replica?.lastIndex)}</Td>
       <Td className={number}>{known(replica?.commitIndex)}</Td>
       <Td className={number}>{known(replica?.appliedIndex)}</Td>
       <LagCells node={node} replica={fresh ? replica : null} leads={fresh && node.id === leader} />
-      <Td className={number}>{replica === null ? words.notKnown : text.number(replica.snapshotIndex + 1)}</Td>
+      <Td className={number}>{replica === null ? '–' : formatNumber(replica.snapshotIndex + 1)}</Td>
       {onMakeLeader === null ? null : (
         <Td className="py-0.5">
           {eligible ? (
-            <Button size="sm" aria-label={clusterText.transfer.actionFor(node.id)} onClick={() => onMakeLeader(node.id)}>
-              {clusterText.transfer.action}
+            <Button size="sm" aria-label={`Make ${node.id} the leader`} onClick={() => onMakeLeader(node.id)}>
+              Make leader
             </Button>
           ) : null}
         </Td>
@@ -120,14 +104,13 @@ function LagCells({
   readonly replica: ReplicaRow | null;
   readonly leads: boolean;
 }): ReactElement {
-  const { notKnown, itself } = clusterText.replicas;
   const lag = replica?.lagEntries ?? null;
   const lagMs = replica?.lagMs ?? null;
   return (
     <>
-      <Td className={cx(number, lag !== null && lag > 0 && 'font-medium text-warn')}>{lag === null ? notKnown : text.number(lag)}</Td>
-      <Td className={number}>{lagMs === null ? notKnown : `${text.number(lagMs)} ms`}</Td>
-      <Td className={number}>{leads ? itself : contactText(replica === null ? node.lastContactMs : replica.lastContactMs)}</Td>
+      <Td className={cx(number, lag !== null && lag > 0 && 'font-medium text-warn')}>{lag === null ? '–' : formatNumber(lag)}</Td>
+      <Td className={number}>{lagMs === null ? '–' : `${formatNumber(lagMs)} ms`}</Td>
+      <Td className={number}>{leads ? 'leads' : contactText(replica === null ? node.lastContactMs : replica.lastContactMs)}</Td>
     </>
   );
 }
@@ -141,18 +124,18 @@ function Role({
   readonly replica: ReplicaRow | null;
   readonly votes: boolean;
 }): ReactElement {
-  if (replica === null) return <span>{text.cluster.nodeStates[node.state]}</span>;
+  if (replica === null) return <span>{NODE_STATE_LABELS[node.state]}</span>;
   const { role, voter } = replica;
   return (
     <span className={cx(role === 'leader' && 'font-medium text-accent', role === 'quarantined' && 'text-bad')}>
-      {voter || !votes ? text.cluster.roles[role] : `${text.cluster.roles[role]} (${clusterText.replicas.nonVoter})`}
+      {voter || !votes ? REPLICA_ROLE_LABELS[role] : `${REPLICA_ROLE_LABELS[role]} (no vote)`}
     </span>
   );
 }
 
 function contactText(ms: number | null): string {
-  if (ms === null) return clusterText.replicas.notKnown;
-  return ms < 10_000 ? `${text.number(Math.round(ms))} ms` : durationText(ms);
+  if (ms === null) return '–';
+  return ms < 10_000 ? `${formatNumber(Math.round(ms))} ms` : durationText(ms);
 }
 
 /** Actions that an administrator can take on a member. */
@@ -163,20 +146,20 @@ export interface MemberActions {
 
 /** Table of all nodes with their processes and disks, and with actions if the reader may take them. */
 export function NodeTable({ status, actions }: { readonly status: ClusterStatus; readonly actions: MemberActions | null }): ReactElement {
-  const { columns, here } = clusterText.nodes;
-  const words = clusterText.replicas;
   // During an upgrade, nodes of one version may run different builds. At other times builds tell nothing.
   const isMixed = new Set(status.nodes.filter(({ version }) => version !== null).map(({ build }) => build)).size > 1;
   return (
-    <Table label={clusterText.nodes.title}>
+    <Table label="Nodes">
       <thead>
         <tr>
-          {Object.entries(columns).map(([name, label]) => (
-            <Th key={name} className={cx((name === 'uptime' || name === 'data' || name === 'free') && 'text-right')}>
-              {label}
-            </Th>
-          ))}
-          {actions === null ? null : <Th>{words.columns.actions}</Th>}
+          <Th>Node</Th>
+          <Th>State</Th>
+          <Th>Address</Th>
+          <Th>Version</Th>
+          <Th className="text-right">Uptime</Th>
+          <Th className="text-right">Data</Th>
+          <Th className="text-right">Disk free</Th>
+          {actions === null ? null : <Th>Actions</Th>}
         </tr>
       </thead>
       <tbody>
@@ -186,28 +169,28 @@ export function NodeTable({ status, actions }: { readonly status: ClusterStatus;
             <tr key={node.id} className={fresh ? undefined : 'bg-sunken text-ink-faint'}>
               <Td className="font-mono font-medium">
                 {node.id}
-                {node.id === status.node ? <span className="ml-2 font-sans text-xs font-normal text-ink-faint">{here}</span> : null}
+                {node.id === status.node ? <span className="ml-2 font-sans text-xs font-normal text-ink-faint">this page</span> : null}
               </Td>
               <Td className="whitespace-nowrap">
-                {text.cluster.nodeStates[node.state]}
-                {fresh ? '' : `, ${words.asOf(ageText(node.ageMs))}`}
+                {NODE_STATE_LABELS[node.state]}
+                {fresh ? '' : `, as of ${ageText(node.ageMs)}`}
               </Td>
               <Td className="font-mono text-xs whitespace-nowrap">{node.url}</Td>
               <Td className="font-mono text-xs whitespace-nowrap">
-                {node.version ?? words.notKnown}
+                {node.version ?? '–'}
                 {isMixed && node.build !== undefined ? ` (${node.build})` : ''}
               </Td>
-              <Td className={number}>{fresh && node.uptimeMs !== null ? durationText(node.uptimeMs) : words.notKnown}</Td>
-              <Td className={number}>{node.dataBytes === null ? words.notKnown : bytesText(node.dataBytes)}</Td>
-              <Td className={number}>{node.diskFreeBytes === null ? words.notKnown : bytesText(node.diskFreeBytes)}</Td>
+              <Td className={number}>{fresh && node.uptimeMs !== null ? durationText(node.uptimeMs) : '–'}</Td>
+              <Td className={number}>{node.dataBytes === null ? '–' : bytesText(node.dataBytes)}</Td>
+              <Td className={number}>{node.diskFreeBytes === null ? '–' : bytesText(node.diskFreeBytes)}</Td>
               {actions === null ? null : (
                 <Td className="py-0.5">
                   <div className="flex gap-1.5">
-                    <Button size="sm" aria-label={membersText.replaceNode(node.id)} onClick={() => actions.onReplace(node.id)}>
-                      {membersText.replace}
+                    <Button size="sm" aria-label={`Replace ${node.id}`} onClick={() => actions.onReplace(node.id)}>
+                      Replace
                     </Button>
-                    <Button size="sm" look="danger" aria-label={membersText.removeNode(node.id)} onClick={() => actions.onRemove(node.id)}>
-                      {membersText.remove}
+                    <Button size="sm" look="danger" aria-label={`Remove ${node.id}`} onClick={() => actions.onRemove(node.id)}>
+                      Remove
                     </Button>
                   </div>
                 </Td>

@@ -1,13 +1,20 @@
 import type { ReactElement } from 'react';
 import { useId } from 'react';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
-import { clusterText } from '../catalogue/cluster.ts';
-import { logStoreText } from '../catalogue/log-store.ts';
-import { text } from '../catalogue.ts';
+import { formatNumber, pluralize } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
+import { formatList, NO_LEADER } from './page-strings.ts';
 import type { Arrow, Cell, CellState, Geometry, Lane, Picture } from './replication-layout.ts';
 import { layoutReplication, NARROW, WIDE } from './replication-layout.ts';
+import { NODE_STATE_LABELS, nodeLagText, REPLICA_ROLE_LABELS } from './strings.ts';
+
+const CELL_LABELS = {
+  applied: 'applied: reads return it',
+  committed: 'committed, not applied yet',
+  logged: 'in the log, not committed yet',
+  missing: 'not here yet',
+} as const;
 
 export interface ReplicationDiagramProps {
   readonly status: ClusterStatus;
@@ -28,7 +35,9 @@ export function ReplicationDiagram(props: ReplicationDiagramProps): ReactElement
   const narrow = layoutReplication(status, group.id, NARROW, seenIndex);
   return (
     <div>
-      <p className="mb-3 max-w-[52rem] text-sm text-ink-soft">{clusterText.picture.lead}</p>
+      <p className="mb-3 max-w-[52rem] text-sm text-ink-soft">
+        Each square is one change, oldest to newest from left to right. Once the square is filled, reads on that node return the change.
+      </p>
       <Drawing {...props} picture={wide} geometry={WIDE} className="hidden max-w-[66.25rem] lg:block" />
       <Drawing {...props} picture={narrow} geometry={NARROW} className="max-w-md lg:hidden" />
       <Legend />
@@ -52,10 +61,10 @@ function Drawing({ status, group, seenIndex, busy, picture, geometry, className 
     <svg
       viewBox={`0 0 ${width} ${height}`}
       role="img"
-      aria-label={clusterText.picture.summary(
+      aria-label={pictureLabel(
         group.id,
         group.leader,
-        lanes.map((lane) => clusterText.picture.laneSummary(lane.node.id, roleWord(lane), lagWord(lane))),
+        lanes.map((lane) => `${lane.node.id} is ${roleWord(lane)}, ${lagWord(lane)}`),
       )}
       className={cx('h-auto w-full overflow-visible', className)}
     >
@@ -80,7 +89,7 @@ function Drawing({ status, group, seenIndex, busy, picture, geometry, className 
         <g>
           <path d={`M${commitX + 2.5} ${top - 22}V${floor - 4}`} className="stroke-ok-mark" strokeWidth="1.5" strokeDasharray="3 3" />
           <text x={commitX - 1} y={top - 24} textAnchor="end" className="fill-ok text-[11px] font-medium">
-            {clusterText.picture.committed}
+            committed
           </text>
         </g>
       )}
@@ -99,7 +108,7 @@ function Drawing({ status, group, seenIndex, busy, picture, geometry, className 
             textAnchor={seenX > width - 120 ? 'end' : 'middle'}
             className="fill-accent text-[11px] font-medium"
           >
-            {clusterText.picture.youSaw(seenIndex)}
+            you have seen {formatNumber(seenIndex)}
           </text>
           <rect x={seenX - cell / 2 - 2} y={top} width={cell + 4} height={floor - top - 4} rx="5" className="fill-accent/7" />
         </g>
@@ -147,7 +156,7 @@ function LaneView({
       </g>
       {behindLeft > 0 ? (
         <text x={geometry.cellsX} y={cellsY + geometry.cell + 14} className="tnum fill-warn text-[11px] font-medium">
-          ← {clusterText.picture.moreLeft(behindLeft)}
+          ← {formatNumber(behindLeft)} more
         </text>
       ) : null}
     </g>
@@ -178,11 +187,11 @@ function Chip({ lane, here }: { readonly lane: Lane; readonly here: boolean }): 
       </text>
       {here ? (
         <text x={x + 165} y={y + 24} textAnchor="end" className="fill-ink-faint text-[10.5px]">
-          {clusterText.picture.here}
+          serves you
         </text>
       ) : null}
       <text x={x + 40} y={y + 43} className={cx('text-xs', leads ? 'fill-accent' : 'fill-ink-soft')}>
-        {fresh ? roleWord(lane) : text.cluster.nodeStates[node.state]}
+        {fresh ? roleWord(lane) : NODE_STATE_LABELS[node.state]}
       </text>
       <text x={WIDE.cellsX + WIDE.cells * WIDE.pitch + 8} y={y + 24} className={cx('tnum text-[13px] font-medium', lagColour(lane))}>
         {lagWord(lane)}
@@ -203,7 +212,7 @@ function NarrowHead({ lane, geometry, here }: { readonly lane: Lane; readonly ge
       <text x={x + 22} y={y + 16} className={cx('text-[14px] font-semibold', fresh ? 'fill-ink' : 'fill-ink-faint')}>
         {node.id}
         <tspan className={cx('text-xs font-normal', leads ? 'fill-accent' : 'fill-ink-soft')} dx="7">
-          {here ? `${roleWord(lane)} · ${clusterText.picture.here}` : roleWord(lane)}
+          {here ? `${roleWord(lane)} · serves you` : roleWord(lane)}
         </tspan>
       </text>
       <text x={geometry.width - 9} y={y + 16} textAnchor="end" className={cx('tnum text-[12px] font-medium', lagColour(lane))}>
@@ -254,7 +263,7 @@ function Legend(): ReactElement {
   const id = useId();
   const states = ['applied', 'committed', 'logged', 'missing'] as const;
   return (
-    <ul aria-label={clusterText.picture.legend} className="mt-1 flex flex-wrap gap-x-5 gap-y-1 text-xs text-ink-soft">
+    <ul aria-label="Legend" className="mt-1 flex flex-wrap gap-x-5 gap-y-1 text-xs text-ink-soft">
       {states.map((state) => (
         <li key={state} className="flex items-center gap-1.5">
           <svg width="14" height="14" aria-hidden>
@@ -264,7 +273,7 @@ function Legend(): ReactElement {
             </pattern>
             <CellView cell={{ index: 0, x: 1, state }} y={1} size={12} hatch={`url(#${id}-${state})`} />
           </svg>
-          {clusterText.picture.cells[state]}
+          {CELL_LABELS[state]}
         </li>
       ))}
     </ul>
@@ -287,21 +296,31 @@ function Words({
   const voters = group.members.filter(({ voter }) => voter).length;
   const silent = lanes.filter(({ fresh }) => !fresh).map(({ node }) => node.id);
   const behind = lanes.filter(({ fresh, replica }) => fresh && (replica?.lagEntries ?? 0) > 0);
-  const words = clusterText.picture;
   return (
     <div className="mt-3 flex max-w-[52rem] flex-col gap-1 text-sm text-ink-soft">
       {votes ? (
-        <p>{group.leader === null ? words.noLeader : words.leads(group.leader, Math.floor(voters / 2) + 1, voters)}</p>
+        <p>{group.leader === null ? NO_LEADER : leaderText(group.leader, Math.floor(voters / 2) + 1, voters)}</p>
       ) : (
-        <p>{group.leader === null ? logStoreText.nobodyWrites : logStoreText.writes(group.leader)}</p>
+        <p>
+          {group.leader === null
+            ? 'No node is writing right now. One starts as soon as there is something to save and the database answers.'
+            : `${group.leader} writes: it puts every change into the log that the database keeps, and all nodes read it from there. If ${group.leader} stops, another node goes on.`}
+        </p>
       )}
-      {group.leader === null ? null : behind.length === 0 ? <p>{silent.length === 0 ? words.allUpToDate : words.restUpToDate}</p> : null}
+      {group.leader === null ? null : behind.length === 0 ? (
+        <p>
+          {silent.length === 0
+            ? 'All nodes are up to date, so they all return the same values.'
+            : 'All reachable nodes are up to date, so they return the same values.'}
+        </p>
+      ) : null}
       {behind.map(({ node, replica }) => (
         <p key={node.id} className="text-ink">
-          {words.behind(node.id, text.entries(replica?.lagEntries ?? 0), Math.min(seenIndex ?? group.commitIndex, group.commitIndex))}
+          {node.id} is {pluralize(replica?.lagEntries ?? 0, 'entry', 'entries')} behind. Reads there that carry your version token wait for
+          square {formatNumber(Math.min(seenIndex ?? group.commitIndex, group.commitIndex))}. Reads without it return older values.
         </p>
       ))}
-      {silent.length === 0 ? null : <p>{words.silent(silent)}</p>}
+      {silent.length === 0 ? null : <p>{formatList(silent)} cannot be reached. The picture shows the last known state.</p>}
     </div>
   );
 }
@@ -309,19 +328,19 @@ function Words({
 function roleWord({ node, replica, fresh, ageMs }: Lane): string {
   if (!fresh)
     return replica === null && node.lastContactMs === null
-      ? clusterText.picture.notHeard
-      : `${text.cluster.nodeStates[node.state]}, ${clusterText.picture.lastKnown(ageText(Math.max(ageMs, node.lastContactMs ?? 0)))}`;
-  return replica === null ? text.cluster.nodeStates[node.state] : text.cluster.roles[replica.role];
+      ? 'no contact yet'
+      : `${NODE_STATE_LABELS[node.state]}, last contact ${ageText(Math.max(ageMs, node.lastContactMs ?? 0))}`;
+  return replica === null ? NODE_STATE_LABELS[node.state] : REPLICA_ROLE_LABELS[replica.role];
 }
 
 function lagWord({ replica, fresh }: Lane): string {
-  return clusterText.picture.lag(fresh ? (replica?.lagEntries ?? null) : null);
+  return nodeLagText(fresh ? (replica?.lagEntries ?? null) : null);
 }
 
 function sinceWord({ node, replica, fresh, ageMs }: Lane): string {
-  if (!fresh) return node.lastContactMs === null ? '' : clusterText.picture.lastKnown(ageText(Math.max(ageMs, node.lastContactMs)));
+  if (!fresh) return node.lastContactMs === null ? '' : `last contact ${ageText(Math.max(ageMs, node.lastContactMs))}`;
   if (replica === null || replica.lagMs === null || !(replica.lagEntries ?? 0)) return '';
-  return clusterText.picture.since(replica.lagMs);
+  return durationText(replica.lagMs);
 }
 
 function lagColour({ replica, fresh }: Lane): string {
@@ -332,4 +351,18 @@ function lagColour({ replica, fresh }: Lane): string {
 function dotColour({ fresh, replica, node }: Lane): string {
   if (!fresh) return node.state === 'unreachable' ? 'fill-bad-mark' : 'fill-ink-faint';
   return replica?.role === 'quarantined' ? 'fill-bad-mark' : (replica?.lagEntries ?? 0) > 0 ? 'fill-warn-mark' : 'fill-ok-mark';
+}
+
+function pictureLabel(group: string, leader: string | null, nodes: readonly string[]): string {
+  return `Picture of group ${group}: ${leader === null ? 'no node leads' : `${leader} leads`}. ${nodes.join('. ')}.`;
+}
+
+function leaderText(leader: string, quorum: number, voters: number): string {
+  return voters === 1
+    ? `${leader} is the only node. A change is saved once it is on its disk.`
+    : `${leader} leads: every change goes there first and is copied to the others. Once ${quorum} of ${voters} nodes have it on disk, it is committed: it survives the loss of any single machine.`;
+}
+
+function durationText(ms: number): string {
+  return ms < 1000 ? `for ${formatNumber(Math.round(ms))} ms` : `for ${formatNumber(Math.round(ms / 1000))} s`;
 }

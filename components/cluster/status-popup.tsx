@@ -1,9 +1,8 @@
 'use client';
 
 import type { ReactElement } from 'react';
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import { text } from '../catalogue.ts';
-import { menusText } from '../catalogue/menus.ts';
 import { paths } from '../shell/paths.ts';
 import { ageText } from '../ui/time.tsx';
 import { buttonStyle } from '../ui/button.tsx';
@@ -11,6 +10,7 @@ import { Link } from '../ui/link.tsx';
 import type { PopupProps } from '../ui/on-demand.tsx';
 import { Popover } from '../ui/popover.tsx';
 import { summarize } from '../shell/live/cluster-summary.ts';
+import { ALL_UP_TO_DATE, leadershipText, NODE_STATE_LABELS, nodeLagText, REPLICA_ROLE_LABELS, VERDICT_LABELS } from './strings.ts';
 
 /** Popup with every node, and with problems and their solutions. */
 export function Popup({ trigger, status }: PopupProps & { readonly status: ClusterStatus }): ReactElement {
@@ -19,12 +19,12 @@ export function Popup({ trigger, status }: PopupProps & { readonly status: Clust
   const applied =
     served === null || served.term === null || served.appliedIndex === null || groups > 1 ? null : `${served.term}:${served.appliedIndex}`;
   return (
-    <Popover title={text.cluster.verdicts[status.cluster.verdict]} trigger={trigger}>
+    <Popover title={VERDICT_LABELS[status.cluster.verdict]} trigger={trigger}>
       <div className="flex flex-col gap-3">
         {status.cluster.reasons.length === 0 ? (
-          <p className="text-ink-soft">{text.cluster.allWell}</p>
+          <p className="text-ink-soft">{ALL_UP_TO_DATE}</p>
         ) : (
-          <ul aria-label={text.cluster.reasons} className="flex flex-col gap-2">
+          <ul aria-label="Problems and remedies" className="flex flex-col gap-2">
             {status.cluster.reasons.map((reason) => (
               <li key={`${reason.code}/${reason.node ?? ''}/${reason.group ?? ''}`}>
                 <p className="font-medium">{reason.text}</p>
@@ -39,26 +39,24 @@ export function Popup({ trigger, status }: PopupProps & { readonly status: Clust
               <span className="font-mono font-medium">{node.id}</span>
               <span className="text-ink-soft">
                 {node.role === null
-                  ? text.cluster.nodeStates[node.state]
+                  ? NODE_STATE_LABELS[node.state]
                   : summary.groups > 1
-                    ? text.cluster.leads(node.leads, summary.groups)
-                    : text.cluster.roles[node.role]}
+                    ? leadershipText(node.leads, summary.groups)
+                    : REPLICA_ROLE_LABELS[node.role]}
               </span>
               <span className="tnum ml-auto text-right text-ink-soft">
-                {node.fresh
-                  ? text.cluster.nodeLag(node.lag)
-                  : `${text.cluster.nodeStates[node.state]}, ${text.cluster.asOf(ageText(node.ageMs))}`}
+                {node.fresh ? nodeLagText(node.lag) : `${NODE_STATE_LABELS[node.state]}, as of ${ageText(node.ageMs)}`}
               </span>
             </li>
           ))}
         </ul>
         <p className="text-xs text-ink-faint">
-          {text.cluster.canLose(status.cluster.canLose)}
-          {served === null ? null : ` · ${text.cluster.servedBy} ${served.id}`}
-          {applied === null ? null : ` · ${text.cluster.applied(applied)}`}
+          tolerates {nodeFailures(status.cluster.canLose)}
+          {served === null ? null : ` · This page is served by ${served.id}`}
+          {applied === null ? null : ` · applied ${applied}`}
         </p>
         <Link href={paths.cluster} className={buttonStyle({ size: 'sm' })}>
-          {menusText.clusterPage}
+          Open the cluster page
         </Link>
       </div>
     </Popover>

@@ -3,8 +3,10 @@
 import { Activity, ChevronDown, TriangleAlert } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense } from 'react';
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import { text } from '../catalogue.ts';
+import { lagText } from '../shell/reads/strings.ts';
+import { formatNumber } from '../ui/format.ts';
 import { ageText } from '../ui/time.tsx';
 import { buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
@@ -14,6 +16,7 @@ import type { LagSample } from './lag-chart.tsx';
 import type { ClusterSummary, NodeSummary } from '../shell/live/cluster-summary.ts';
 import { summarize } from '../shell/live/cluster-summary.ts';
 import { HealthDot } from './health-dot.tsx';
+import { leadershipText, NODE_STATE_LABELS, nodeLagText, REPLICA_ROLE_LABELS, VERDICT_LABELS } from './strings.ts';
 
 export interface StripProps {
   readonly status: ClusterStatus | null;
@@ -41,34 +44,36 @@ export function ClusterStrip({ status, connection, ageMs, samples, nowMs, spanMs
   const verdict = connection === 'lost' ? null : (summary?.verdict ?? null);
   return (
     <section
-      aria-label={text.cluster.region}
+      aria-label="Cluster status"
       className="flex h-9 shrink-0 items-center gap-x-4 overflow-hidden border-b bg-sunken px-3 text-xs sm:px-4"
     >
       <output className="flex min-w-0 items-center gap-2">
         <HealthDot verdict={verdict} live={live} />
         <span className={cx('font-medium', verdict === 'unavailable' && 'text-bad')}>
-          {verdict === null ? text.cluster.unknown : text.cluster.verdicts[verdict]}
-          {verdict === null || summary === null || summary.leaderless.length === 0 ? null : ` ${text.cluster.inGroups(summary.leaderless)}`}
+          {verdict === null ? 'Unknown' : VERDICT_LABELS[verdict]}
+          {verdict === null || summary === null || summary.leaderless.length === 0
+            ? null
+            : ` in ${new Intl.ListFormat('en').format(summary.leaderless)}`}
         </span>
         {verdict === null || status === null ? null : (
-          <span className="hidden truncate text-ink-faint lg:inline">{text.cluster.canLose(status.cluster.canLose)}</span>
+          <span className="hidden truncate text-ink-faint lg:inline">tolerates {nodeFailures(status.cluster.canLose)}</span>
         )}
       </output>
-      <ul aria-label={text.cluster.nodes} className="hidden items-center gap-1 md:flex">
+      <ul aria-label="Nodes" className="hidden items-center gap-1 md:flex">
         {summary?.nodes.map((node) => (
           <NodeCell key={node.id} node={node} groups={summary.groups} />
         ))}
       </ul>
       <div className="flex items-center gap-2">
-        <span className="hidden text-ink-faint xl:inline">{text.cluster.lag}</span>
+        <span className="hidden text-ink-faint xl:inline">Commit lag</span>
         <span className="hidden sm:block">
           <Suspense>
             <LagChart samples={samples} nowMs={nowMs} spanMs={spanMs} />
           </Suspense>
         </span>
-        <output aria-label={text.cluster.lag} aria-live="off" className={cx('tnum whitespace-nowrap sm:min-w-16', lagColour(summary))}>
-          <span className="text-ink-faint sm:hidden">{text.cluster.lag}: </span>
-          {text.cluster.lagValue(summary?.lag ?? null)}
+        <output aria-label="Commit lag" aria-live="off" className={cx('tnum whitespace-nowrap sm:min-w-16', lagColour(summary))}>
+          <span className="text-ink-faint sm:hidden">Commit lag: </span>
+          {lagText(summary?.lag ?? null)}
         </output>
       </div>
       <div className="ml-auto flex min-w-0 items-center gap-3">
@@ -82,7 +87,7 @@ export function ClusterStrip({ status, connection, ageMs, samples, nowMs, spanMs
             trigger={
               <button
                 type="button"
-                aria-label={text.cluster.details}
+                aria-label="Status of all nodes"
                 className={cx(buttonStyle({ look: 'quiet', size: 'icon-xs' }), '-mr-1.5')}
               >
                 <ChevronDown aria-hidden />
@@ -102,9 +107,7 @@ function lagColour(summary: ClusterSummary | null): string {
 
 function NodeCell({ node, groups }: { readonly node: NodeSummary; readonly groups: number }): ReactElement {
   const role = roleOf(node, groups);
-  const lag = node.fresh
-    ? text.cluster.nodeLag(node.lag)
-    : `${text.cluster.nodeStates[node.state]}, ${text.cluster.asOf(ageText(node.ageMs))}`;
+  const lag = node.fresh ? nodeLagText(node.lag) : `${NODE_STATE_LABELS[node.state]}, as of ${ageText(node.ageMs)}`;
   const behind = node.fresh && node.lag !== null && node.lag > 0;
   // In a cluster with one group, a leader is never behind. With several groups, it may be behind in one that it does not lead.
   const leads = node.leads > 0 && node.fresh && !behind;
@@ -119,16 +122,10 @@ function NodeCell({ node, groups }: { readonly node: NodeSummary; readonly group
       )}
     >
       <span className={cx('font-mono font-medium', !node.fresh && 'text-ink-faint')}>{node.id}</span>
-      {leads ? <span className="text-ink-soft">{groups > 1 ? role : text.cluster.leader}</span> : null}
+      {leads ? <span className="text-ink-soft">{groups > 1 ? role : 'leader'}</span> : null}
       {leads ? null : (
         <span className={behind ? 'font-medium text-warn' : 'text-ink-faint'}>
-          {node.fresh
-            ? node.lag === null
-              ? '?'
-              : node.lag === 0
-                ? '0'
-                : `−${text.number(node.lag)}`
-            : text.cluster.nodeStates[node.state]}
+          {node.fresh ? (node.lag === null ? '?' : node.lag === 0 ? '0' : `−${formatNumber(node.lag)}`) : NODE_STATE_LABELS[node.state]}
         </span>
       )}
     </li>
@@ -137,18 +134,20 @@ function NodeCell({ node, groups }: { readonly node: NodeSummary; readonly group
 
 /** Returns a node's role, or the number of groups that it leads if there are several. */
 function roleOf({ role, state, leads }: NodeSummary, groups: number): string {
-  if (groups > 1 && role !== null) return text.cluster.leads(leads, groups);
-  return role === null ? text.cluster.nodeStates[state] : text.cluster.roles[role];
+  if (groups > 1 && role !== null) return leadershipText(leads, groups);
+  return role === null ? NODE_STATE_LABELS[state] : REPLICA_ROLE_LABELS[role];
 }
 
 function Served({ node, groups }: { readonly node: NodeSummary; readonly groups: number }): ReactElement {
   return (
-    <span className="hidden min-w-0 items-center gap-2 truncate text-ink-soft sm:flex" title={text.cluster.servedBy}>
-      <span className="sr-only">{text.cluster.servedBy} </span>
-      <span className="truncate">{text.cluster.served(node.id, node.role === null ? text.cluster.unknown : roleOf(node, groups))}</span>
+    <span className="hidden min-w-0 items-center gap-2 truncate text-ink-soft sm:flex" title="This page is served by">
+      <span className="sr-only">This page is served by </span>
+      <span className="truncate">
+        {node.id} · {node.role === null ? 'Unknown' : roleOf(node, groups)}
+      </span>
       {node.term === null || node.appliedIndex === null || groups > 1 ? null : (
         <span className="tnum hidden font-mono whitespace-nowrap text-ink lg:inline">
-          {text.cluster.applied(`${node.term}:${node.appliedIndex}`)}
+          applied {node.term}:{node.appliedIndex}
         </span>
       )}
     </span>
@@ -161,20 +160,16 @@ function Age({ connection, ageMs }: { readonly connection: StripProps['connectio
     return (
       <span className="flex items-center gap-1 whitespace-nowrap text-ink-faint">
         <Activity className="size-3.5" aria-hidden />
-        {fresh ? text.cluster.live : text.cluster.asOf(ageText(ageMs))}
+        {fresh ? 'live' : `as of ${ageText(ageMs)}`}
       </span>
     );
   }
   if (connection === 'connecting')
-    return (
-      <span className="whitespace-nowrap text-ink-faint">
-        {ageMs === null ? text.cluster.connecting : text.cluster.asOf(ageText(ageMs))}
-      </span>
-    );
+    return <span className="whitespace-nowrap text-ink-faint">{ageMs === null ? 'connecting' : `as of ${ageText(ageMs)}`}</span>;
   return (
     <output className="flex items-center gap-1 font-medium whitespace-nowrap text-warn">
       <TriangleAlert className="size-3.5" aria-hidden />
-      {ageMs === null ? text.cluster.lostNever : text.cluster.lost(ageText(ageMs))}
+      {ageMs === null ? 'stream lost' : `stream lost, as of ${ageText(ageMs)}`}
     </output>
   );
 }

@@ -3,10 +3,11 @@
 import type { LucideIcon } from 'lucide-react';
 import { CircleAlert, CircleHelp, Copy, Crown, Play, Users, Vote } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { auditText } from '../catalogue/audit.ts';
-import { clusterText } from '../catalogue/cluster.ts';
+import { actionText } from '../audit/describe.ts';
+import { formatNumber } from '../ui/format.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
+import { formatList } from './page-strings.ts';
 import type { TimelineItem } from './timeline.ts';
 
 const icons: Readonly<Record<TimelineItem['kind'], LucideIcon>> = {
@@ -22,10 +23,10 @@ const icons: Readonly<Record<TimelineItem['kind'], LucideIcon>> = {
 
 /** List of elections, restarts and changes of members, the newest first. */
 export function TimelineList({ items }: { readonly items: readonly TimelineItem[] }): ReactElement {
-  if (items.length === 0) return <p className="px-4 py-3 text-sm text-ink-soft">{clusterText.timeline.empty}</p>;
+  if (items.length === 0) return <p className="px-4 py-3 text-sm text-ink-soft">No events yet.</p>;
   return (
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too
-    <ol aria-label={clusterText.timeline.title} tabIndex={0} className="scroll-thin max-h-96 overflow-auto px-4 py-3">
+    <ol aria-label="Events" tabIndex={0} className="scroll-thin max-h-96 overflow-auto px-4 py-3">
       {items.map((item, at) => {
         const Icon = icons[item.kind];
         const time = new Date(item.atMs).toISOString();
@@ -56,21 +57,26 @@ export function TimelineList({ items }: { readonly items: readonly TimelineItem[
 }
 
 function wordsOf(item: TimelineItem): string {
-  const words = clusterText.timeline;
   switch (item.kind) {
     case 'leader':
-      return words.leader(item.node ?? '', item.term);
+      return `${item.node ?? ''} became leader in term ${formatNumber(item.term)}`;
     case 'candidate':
-      return words.candidate(item.node ?? '', item.term);
+      return `${item.node ?? ''} stood for election in term ${formatNumber(item.term)}`;
     case 'snapshot':
-      return words.snapshot(item.node ?? '', item.index);
+      return `${item.node ?? ''} was too far behind and received a snapshot up to ${formatNumber(item.index)}`;
     case 'configuration':
-      return words.configuration(item.voters, item.learners);
+      return membershipText(item.voters, item.learners);
     case 'audit':
-      return words.audit(auditText.actions[item.action] ?? item.action, item.actor, item.message);
+      return `${actionText(item.action)} by ${item.actor}${item.message === '' ? '' : `: ${item.message}`}`;
     case 'started':
+      return `${item.node ?? ''} started`;
     case 'leaderless':
+      return `${item.node ?? ''} lost contact with the leader`;
     case 'quarantined':
-      return words[item.kind](item.node ?? '');
+      return `${item.node ?? ''} found damaged data and was taken out of service`;
   }
+}
+
+function membershipText(voters: readonly string[], learners: readonly string[]): string {
+  return `Voting members are now ${formatList(voters)}${learners.length === 0 ? '' : `; learning: ${formatList(learners)}`}`;
 }

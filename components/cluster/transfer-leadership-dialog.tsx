@@ -2,10 +2,10 @@
 
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { clusterText } from '../catalogue/cluster.ts';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { NO_LEADER } from './page-strings.ts';
 
 /** Time limit for a transfer of leadership. It is longer than any transfer may take. */
 const TRANSFER_MS = 15_000;
@@ -20,26 +20,29 @@ export interface TransferDialogProps {
 /** Dialog that explains a transfer of leadership, and starts it. */
 export function TransferDialog({ group, from, to, onClose }: TransferDialogProps): ReactElement {
   const { reader } = useConsole();
-  const words = clusterText.transfer;
   const transfer = useMutation({
     mutationFn: () => reader.client.cluster.transferLeader(group, to, { timeoutMs: TRANSFER_MS }),
     onSuccess: () => {
-      toast({ title: words.done(to), look: 'ok' });
+      toast({ title: `${to} is now the leader.`, look: 'ok' });
       onClose();
     },
   });
   return (
     <ConfirmDialog
-      title={words.title(to)}
-      submit={words.submit}
-      submitting={words.submitting}
+      title={`Make ${to} the leader?`}
+      submit="Make leader"
+      submitting="Transferring"
       pending={transfer.isPending}
-      error={transfer.error === null ? null : { title: words.failedTitle, body: transfer.error.message }}
+      error={transfer.error === null ? null : { title: 'The leader was not changed', body: transfer.error.message }}
       disabled={from === null}
       onSubmit={() => transfer.mutate()}
       onClose={onClose}
     >
-      <p>{from === null ? clusterText.picture.noLeader : words.body(group, from, to)}</p>
+      <p>
+        {from === null
+          ? NO_LEADER
+          : `${to} takes over group ${group} from ${from} as soon as it is up to date. Saving pauses for a moment, usually well under a second. Nothing is lost, and reads are not affected.`}
+      </p>
     </ConfirmDialog>
   );
 }

@@ -1,13 +1,35 @@
 import type { ReactElement, ReactNode } from 'react';
 import { encryptionWarnings, missingText } from '../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
-import { encryptionText as words } from '../catalogue/encryption.ts';
 import { Badge } from '../ui/badge.tsx';
+import { pluralize } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 
-const { columns } = words;
+const SETUP_STEPS = [
+  ['Create a key with', 'confman encryption keygen FILE'],
+  ['Restart each node with', '--encryption-key-file FILE'],
+  ['Activate the key with', 'confman encryption activate ID'],
+] as const;
+
+const PHASE_TEXTS = {
+  idle: 'No rewrite, purge or scrub is in progress.',
+  rewriting: 'Stored values are being encrypted with the active key.',
+  purging: 'A purge has yet to reach some group.',
+  scrubbing: 'One node at a time removes old data from its files.',
+} as const;
+
+const KEY_STATE_LABELS = { active: 'active', 'in-use': 'still in use', unused: 'unused' } as const;
+
+const SCRUB_STATE_LABELS = {
+  done: 'done',
+  queued: 'queued',
+  copying: 'copying the state',
+  'cleaning-log': 'cleaning the log',
+  blocked: 'blocked',
+} as const;
+
 const KEY_TONES = { active: 'ok', 'in-use': 'warn', unused: 'neutral' } as const;
 const SCRUB_TONES = { done: 'ok', queued: 'neutral', copying: 'accent', 'cleaning-log': 'accent', blocked: 'bad' } as const;
 
@@ -19,24 +41,24 @@ export interface EncryptionPanelProps {
 
 /** Keys, and the progress of rewrites, purges and scrubs. An unencrypted cluster has the last two as well. */
 export function EncryptionPanel({ status, fallback }: EncryptionPanelProps): ReactElement {
-  if (status === undefined) return <Panel title={words.title}>{fallback}</Panel>;
+  if (status === undefined) return <Panel title="Encryption at rest">{fallback}</Panel>;
   const { activeKeyId, phase, rowsLeft, keys, nodes, waitingFor } = status;
   const isOn = activeKeyId !== null;
   const hasAsideFiles = nodes.some(({ asideFiles }) => asideFiles.length > 0);
   const showsWork = isOn || phase !== 'idle' || hasAsideFiles;
   return (
-    <Panel title={words.title} flush actions={<Badge tone={isOn ? 'ok' : 'neutral'}>{isOn ? words.on : words.off}</Badge>}>
+    <Panel title="Encryption at rest" flush actions={<Badge tone={isOn ? 'ok' : 'neutral'}>{isOn ? 'On' : 'Off'}</Badge>}>
       <div className="flex flex-col gap-2 px-4 py-3 text-sm text-ink-soft">
         {encryptionWarnings(status).map((warning) => (
-          <Notice key={warning} look="warn" title={words.warning}>
+          <Notice key={warning} look="warn" title="Warning">
             {warning}
           </Notice>
         ))}
         {isOn ? null : (
           <>
-            <p>{words.isOff}</p>
+            <p>Values are stored unencrypted. To enable encryption, follow docs/guides/encryption.md:</p>
             <ol className="list-inside list-decimal">
-              {words.steps.map(([step, code]) => (
+              {SETUP_STEPS.map(([step, code]) => (
                 <li key={code}>
                   {step} <code className="font-mono text-xs text-ink">{code}</code>
                 </li>
@@ -46,19 +68,19 @@ export function EncryptionPanel({ status, fallback }: EncryptionPanelProps): Rea
         )}
         {showsWork ? (
           <p className="tnum">
-            <span className="font-medium text-ink">{words.phase(phase)}</span> {words.phases[phase]}{' '}
-            {rowsLeft > 0 ? words.rowsLeft(rowsLeft) : null}
+            <span className="font-medium text-ink">Phase: {phase}.</span> {PHASE_TEXTS[phase]}{' '}
+            {rowsLeft > 0 ? `At most ${pluralize(rowsLeft, 'row', 'rows')} left.` : null}
           </p>
         ) : null}
         {waitingFor.length === 0 ? null : (
-          <Notice look="wait" title={words.waiting}>
+          <Notice look="wait" title="Waiting">
             {[...new Set(waitingFor)].map((reason) => (
               <p key={reason}>{reason}</p>
             ))}
           </Notice>
         )}
-        {keys.some(({ state }) => state === 'unused') && isOn ? <p>{words.unusedHint}</p> : null}
-        {hasAsideFiles ? <p>{words.asideHint}</p> : null}
+        {keys.some(({ state }) => state === 'unused') && isOn ? <p>Older backups may still need an unused key.</p> : null}
+        {hasAsideFiles ? <p>No scrub touches files that a recovery has set aside. Delete them when you no longer need them.</p> : null}
       </div>
       {keys.length === 0 ? null : <Keys keys={keys} />}
       {showsWork ? <Scrubs nodes={nodes} /> : null}
@@ -69,12 +91,12 @@ export function EncryptionPanel({ status, fallback }: EncryptionPanelProps): Rea
 function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
   const rows = keys.map((key) => ({ ...key, missing: missingText(key) }));
   return (
-    <Table label={words.keys} className="min-w-md table-fixed">
+    <Table label="Encryption keys" className="min-w-md table-fixed">
       <thead>
         <tr>
-          <Th>{columns.key}</Th>
-          <Th>{columns.state}</Th>
-          <Th>{columns.missing}</Th>
+          <Th>Key</Th>
+          <Th>State</Th>
+          <Th>Missing on</Th>
         </tr>
       </thead>
       <tbody>
@@ -82,7 +104,7 @@ function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
           <tr key={id}>
             <Td className="font-mono text-xs">{id}</Td>
             <Td>
-              <Badge tone={KEY_TONES[state]}>{words.keyStates[state]}</Badge>
+              <Badge tone={KEY_TONES[state]}>{KEY_STATE_LABELS[state]}</Badge>
             </Td>
             <Td className={missing !== '' && state !== 'unused' ? 'font-medium text-bad' : 'text-ink-soft'}>{missing || '–'}</Td>
           </tr>
@@ -94,22 +116,22 @@ function Keys({ keys }: Pick<EncryptionStatus, 'keys'>): ReactElement {
 
 function Scrubs({ nodes }: Pick<EncryptionStatus, 'nodes'>): ReactElement {
   return (
-    <Table label={words.scrubs} className="min-w-md table-fixed">
+    <Table label="Scrubs" className="min-w-md table-fixed">
       <thead>
         <tr>
-          <Th>{columns.node}</Th>
-          <Th>{columns.scrub}</Th>
-          <Th>{columns.aside}</Th>
+          <Th>Node</Th>
+          <Th>Scrub</Th>
+          <Th>Files set aside</Th>
         </tr>
       </thead>
       <tbody>
         {nodes.map(({ id, reachable, scrub, asideFiles }) => (
           <tr key={id}>
             <Td>
-              {id} {reachable ? null : <Badge tone="bad">{words.unreachable}</Badge>}
+              {id} {reachable ? null : <Badge tone="bad">unreachable</Badge>}
             </Td>
             <Td>
-              <Badge tone={SCRUB_TONES[scrub]}>{words.scrubStates[scrub]}</Badge>
+              <Badge tone={SCRUB_TONES[scrub]}>{SCRUB_STATE_LABELS[scrub]}</Badge>
             </Td>
             <Td className="break-all whitespace-pre-line text-ink-soft">{asideFiles.join('\n') || '–'}</Td>
           </tr>

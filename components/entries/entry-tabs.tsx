@@ -1,5 +1,4 @@
 import type { ReactElement } from 'react';
-import { text } from '../catalogue.ts';
 import { paths } from '../shell/paths.ts';
 import { LinkTabs } from '../ui/link-tabs.tsx';
 
@@ -13,11 +12,11 @@ export interface EntryTabsProps {
 export function EntryTabs({ namespace, entryKey, current }: EntryTabsProps): ReactElement {
   return (
     <LinkTabs
-      label={text.entryTabs.label}
+      label="Entry"
       className="-mb-3 border-b-0"
       tabs={[
-        { href: paths.entry(namespace, entryKey), label: text.entryTabs.value, current: current === 'value' },
-        { href: paths.history(namespace, entryKey), label: text.entryTabs.history, current: current === 'history' },
+        { href: paths.entry(namespace, entryKey), label: 'Value', current: current === 'value' },
+        { href: paths.history(namespace, entryKey), label: 'History', current: current === 'history' },
       ]}
     />
   );

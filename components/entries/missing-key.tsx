@@ -3,7 +3,6 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
-import { entryText } from '../catalogue/entry.ts';
 import { Ago } from '../ui/time.tsx';
 import { historyQuery } from './queries/history.ts';
 
@@ -11,10 +10,15 @@ import { historyQuery } from './queries/history.ts';
 export function MissingKey({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement {
   const { reader } = useConsole();
   const last = useInfiniteQuery(historyQuery(reader, namespace, entryKey)).data?.pages[0]?.data.items[0];
-  if (last?.deleted !== true) return <>{entryText.entry.notFoundBody(entryKey, namespace)}</>;
+  if (last?.deleted !== true)
+    return (
+      <>
+        {namespace} has no key {entryKey}.
+      </>
+    );
   return (
     <>
-      {entryText.entry.deletedBy(last.author)} <Ago time={last.time} />
+      Deleted by {last.author} <Ago time={last.time} />
       {last.message === '' ? null : `: “${last.message}”`}
     </>
   );

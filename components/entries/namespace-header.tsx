@@ -6,7 +6,6 @@ import type { ReactElement } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useMay } from '../shell/permissions.ts';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
-import { text } from '../catalogue.ts';
 import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
 import { NamespaceMenu } from './namespace-menu.tsx';
 import { leafOf, partnersOf, serviceOf } from '../../lib/changes/stages.ts';
@@ -16,6 +15,8 @@ import { LinkTabs } from '../ui/link-tabs.tsx';
 import { Link } from '../ui/link.tsx';
 import { namespaceQuery } from '../shell/queries/namespaces.ts';
 import { useActionDialog } from './actions/use-action-dialog.tsx';
+
+const TAB_LABELS = { entries: 'Entries', text: 'Edit as text', history: 'History', clients: 'Clients', deleted: 'Deleted keys' } as const;
 
 const TABS = {
   entries: paths.namespace,
@@ -35,7 +36,7 @@ export function NamespaceHeader({ namespace, current }: { readonly namespace: st
   const [open, dialog] = useActionDialog(namespace);
   const partners = partnersOf(namespace, useNamespaceNames() ?? []);
   const service = serviceOf(namespace);
-  const summary = [about?.description, about?.owner && text.table.owner(about.owner)].filter(Boolean).join(' · ');
+  const summary = [about?.description, about?.owner && `Owner: ${about.owner}`].filter(Boolean).join(' · ');
   const tabs = (Object.keys(TABS) as Tab[]).filter((tab) => writes || tab !== 'text');
   return (
     <>
@@ -48,7 +49,7 @@ export function NamespaceHeader({ namespace, current }: { readonly namespace: st
                 <>
                   <Link
                     href={paths.service(service)}
-                    title={text.table.allEnvironments}
+                    title="All environments"
                     className="font-normal text-ink-soft hover:text-accent hover:underline"
                   >
                     {service}
@@ -65,11 +66,11 @@ export function NamespaceHeader({ namespace, current }: { readonly namespace: st
           </div>
           <Button onClick={() => open({ kind: 'connect', environments: [namespace] })}>
             <Plug aria-hidden />
-            <span className="max-lg:sr-only">{text.table.connect}</span>
+            <span className="max-lg:sr-only">Connect</span>
           </Button>
           <Link href={paths.compare(partners?.from ?? namespace, partners?.to)} className={buttonStyle()}>
             <GitCompareArrows aria-hidden />
-            <span className="max-lg:sr-only">{text.table.compare}</span>
+            <span className="max-lg:sr-only">Compare</span>
           </Link>
           <NamespaceMenu
             writes={writes}
@@ -84,9 +85,9 @@ export function NamespaceHeader({ namespace, current }: { readonly namespace: st
           />
         </div>
         <LinkTabs
-          label={text.namespaceTabs.label}
+          label="Namespace"
           className="border-b-0 max-sm:gap-2"
-          tabs={tabs.map((tab) => ({ href: TABS[tab](namespace), label: text.namespaceTabs[tab], current: tab === current }))}
+          tabs={tabs.map((tab) => ({ href: TABS[tab](namespace), label: TAB_LABELS[tab], current: tab === current }))}
         />
       </div>
       {dialog}

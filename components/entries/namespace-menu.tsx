@@ -2,7 +2,6 @@
 
 import { Ellipsis } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { text } from '../catalogue.ts';
 import { Button } from '../ui/button.tsx';
 import { OnDemand } from '../ui/on-demand.tsx';
 
@@ -29,7 +28,7 @@ export function NamespaceMenu(props: NamespaceMenuProps): ReactElement {
       load={load}
       popup={props}
       trigger={
-        <Button size="icon" aria-label={text.select.more} title={text.select.more}>
+        <Button size="icon" aria-label="Import, export and more" title="Import, export and more">
           <Ellipsis aria-hidden />
         </Button>
       }

@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
 import type { EntryType } from '../../lib/contract/model.ts';
-import { text } from '../catalogue.ts';
 import { oneLine } from './one-line.ts';
 
 const SHOWN_CHARS = 200;
@@ -13,5 +12,5 @@ export function PlainValue({ value, type }: { readonly value: string; readonly t
 
 /** Stands for a value that cannot be seen, because it is empty or has only white space. */
 export function BlankValue({ value }: { readonly value: string }): ReactElement {
-  return <span className="font-sans text-xs text-ink-faint italic">{value === '' ? text.table.emptyValue : text.table.blankValue}</span>;
+  return <span className="font-sans text-xs text-ink-faint italic">{value === '' ? 'empty' : 'only white space'}</span>;
 }

@@ -1,7 +1,7 @@
 import { Braces, Hash, ListTree, ToggleLeft, Type } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { EntryType } from '../../lib/contract/model.ts';
-import { text } from '../catalogue.ts';
+import { TYPE_LABELS } from './strings.ts';
 
 const icons = { text: Type, json: Braces, yaml: ListTree, number: Hash, boolean: ToggleLeft } as const;
 
@@ -11,7 +11,7 @@ export function TypeTag({ type }: { readonly type: EntryType }): ReactElement {
   return (
     <span className="inline-flex items-center gap-1.5 align-middle text-xs text-ink-soft">
       <Icon className="size-3.5 text-ink-faint" aria-hidden />
-      {text.types[type]}
+      {TYPE_LABELS[type]}
     </span>
   );
 }

@@ -5,7 +5,6 @@ import { Plus } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { RulesTable } from './rules-table.tsx';
-import { accessText } from '../catalogue/access.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Page, Panel } from '../ui/page.tsx';
@@ -21,7 +20,6 @@ import { useChangeRule } from './use-change-rule.ts';
 const RuleDialog = lazyPart(async () => (await import('./rule-dialog.tsx')).RuleDialog);
 const TestAccessDialog = lazyPart(async () => (await import('./test-access-dialog.tsx')).TestAccessDialog);
 const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
-const words = accessText.rules.removing;
 
 /** Revision of a rule that somebody else has deleted while it was being changed. */
 const GONE = 0;
@@ -48,15 +46,15 @@ export function AccessRulesPage(): ReactElement {
   const rules = list.data?.data.items;
   return (
     <Page
-      title={accessText.title}
-      lead={accessText.rules.lead}
+      title="Access"
+      lead="Roles for users and workload identities."
       below={<AccessTabs current="rules" />}
       actions={
         <>
-          <Button onClick={() => (attempt.reset(), setTrying(true))}>{accessText.rules.tryIt}</Button>
+          <Button onClick={() => (attempt.reset(), setTrying(true))}>Test rules</Button>
           <Button look="primary" disabled={rules === undefined} onClick={() => (change.reset(), setChanging('new'))}>
             <Plus aria-hidden />
-            {accessText.rules.create}
+            New access rule
           </Button>
         </>
       }
@@ -69,7 +67,7 @@ export function AccessRulesPage(): ReactElement {
           </Panel>
         ) : null
       ) : rules.length === 0 ? (
-        <p className="text-ink-soft">{accessText.rules.none}</p>
+        <p className="text-ink-soft">No access rules yet: everybody uses an API key.</p>
       ) : (
         <Panel flush>
           <RulesTable rules={rules} onChange={(rule) => (change.reset(), setChanging(rule))} />
@@ -96,16 +94,16 @@ export function AccessRulesPage(): ReactElement {
         )}
         {removing === null ? null : (
           <ConfirmDialog
-            title={words.title(removing.name)}
-            submit={change.toConfirm ? words.anyway : words.submit}
-            submitting={words.submitting}
+            title={`Delete the access rule ${removing.name}?`}
+            submit={change.toConfirm ? 'Delete anyway' : 'Delete rule'}
+            submitting="Deleting"
             danger
             pending={change.pending}
-            error={change.error === null ? null : { title: words.failed, body: change.error }}
+            error={change.error === null ? null : { title: 'The rule was not deleted', body: change.error }}
             onSubmit={() => change.submit({ name: removing.name, rule: null, revision: removing.revision, confirm: change.toConfirm })}
             onClose={() => setRemoving(null)}
           >
-            <p>{words.body}</p>
+            <p>Whoever has access only through this rule loses it immediately.</p>
           </ConfirmDialog>
         )}
         {trying ? (

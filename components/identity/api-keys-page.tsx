@@ -4,9 +4,10 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { KeyRound, Plus } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useEffect, useState } from 'react';
+import { grantLines } from '../shell/grant-lines.ts';
+import { pluralize } from '../ui/format.ts';
 import { isInForce, isLastAdmin, sortKeys } from './key-state.ts';
 import { KeysTable } from './keys-table.tsx';
-import { accessText } from '../catalogue/access.ts';
 import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { paths } from '../shell/paths.ts';
 import { useNow } from '../ui/time.tsx';
@@ -23,6 +24,8 @@ import { readState } from '../shell/reads/read-state.ts';
 import { AccessTabs } from './access-tabs.tsx';
 import { useCreateKey, useRevokeKey } from './use-keys.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
+
+const LEAD = 'API keys for services and scripts. Each key has a role and can be limited to certain namespaces.';
 
 const NewKeyDialog = lazyPart(async () => (await import('./new-key-dialog.tsx')).NewKeyDialog);
 const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
@@ -57,14 +60,14 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
   const over = all.length - active.length;
   return (
     <Page
-      title={accessText.title}
-      lead={accessText.lead}
+      title="Access"
+      lead={LEAD}
       below={<AccessTabs current="keys" />}
       beside={list.data?.pages[0] === undefined ? null : <FreshnessBadge read={list.data.pages[0].meta} />}
       actions={
         <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
           <Plus aria-hidden />
-          {accessText.create}
+          New API key
         </Button>
       }
     >
@@ -78,11 +81,11 @@ export function ApiKeysPage({ failure }: { readonly failure: FirstFailure | null
       ) : (
         <Panel
           flush
-          title={accessText.shown(active.length)}
+          title={pluralize(active.length, 'active key', 'active keys')}
           actions={
             over === 0 ? null : (
               <Button size="sm" look="quiet" aria-pressed={ended} onClick={() => setEnded(!ended)}>
-                {ended ? accessText.hideEnded : accessText.showEnded(over)}
+                {ended ? 'Hide revoked and expired keys' : `Show ${pluralize(over, 'revoked or expired key', 'revoked or expired keys')}`}
               </Button>
             )
           }
@@ -124,17 +127,17 @@ export function NoAccess(): ReactElement {
   const { session } = useConsole();
   const { grants, key } = session;
   return (
-    <Page title={accessText.title} lead={accessText.lead} below={<AccessTabs current="keys" />}>
+    <Page title="Access" lead={LEAD} below={<AccessTabs current="keys" />}>
       <div className="flex max-w-3xl flex-col gap-4">
-        <Notice look="info" title={accessText.noRight.title}>
-          {accessText.noRight.body}
+        <Notice look="info" title="Only administrators can manage access">
+          This needs the admin role for the whole cluster. Ask an administrator if you need more permissions.
         </Notice>
-        <Panel title={accessText.noRight.own}>
+        <Panel title="Your permissions">
           <div className="flex items-start gap-3 text-sm">
             <KeyRound className="mt-0.5 size-4 shrink-0 text-ink-faint" aria-hidden />
             <div>
               <p className="font-medium">{key.name}</p>
-              {accessText.grants(grants).map((line) => (
+              {grantLines(grants).map((line) => (
                 <p key={line} className="text-ink-soft">
                   {line}
                 </p>

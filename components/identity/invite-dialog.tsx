@@ -6,16 +6,14 @@ import { ROLES, type Role } from '../../lib/contract/model.ts';
 import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import { usernameFault } from '../../lib/contract/users.ts';
-import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
+import { ROLE_LABELS } from '../shell/strings.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { scopeOf } from './key-state.ts';
-
-const { inviting: said, creating } = accessText;
+import { GROUPS_HINT, SCOPE_HINT } from './strings.ts';
 
 export interface InviteDialogProps {
   readonly pending: boolean;
@@ -52,46 +50,48 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
         if (!open) onClose();
       }}
       initialFocus={first}
-      title={said.title}
-      description={said.lead}
+      title="Invite user"
+      description="You get a link at which the user sets a password."
     >
       <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : (
-            <Notice look="bad" live="assertive" title={accessText.people.failed}>
+            <Notice look="bad" live="assertive" title="The request failed">
               {error}
             </Notice>
           )}
-          <Field label={said.username} error={faults.username}>
+          <Field label="Username" error={faults.username}>
             {(control) => (
               <TextInput {...control} ref={first} name="username" autoComplete="off" autoCapitalize="none" spellCheck={false} />
             )}
           </Field>
-          <Field label={said.name}>{(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}</Field>
-          <Field label={creating.role}>
+          <Field label="Display name (optional)">
+            {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
+          </Field>
+          <Field label="Role">
             {(control) => (
               <NativeSelect {...control} value={role} onChange={(event) => setRole(event.target.value as Role | '')}>
                 {ROLES.map((each) => (
                   <option key={each} value={each}>
-                    {text.account.roles[each]}
+                    {ROLE_LABELS[each]}
                   </option>
                 ))}
-                <option value="">{said.noRole}</option>
+                <option value="">Only what access rules grant</option>
               </NativeSelect>
             )}
           </Field>
-          <Field label={creating.scope} hint={creating.scopeHint} error={faults.scope}>
+          <Field label="Only in these namespaces (optional)" hint={SCOPE_HINT} error={faults.scope}>
             {(control) => <TextArea {...control} name="scope" rows={2} disabled={role === ''} className="font-mono" spellCheck={false} />}
           </Field>
           {role === '' ? null : <RevealField />}
-          <Field label={said.groups} hint={said.groupsHint}>
+          <Field label="Groups (optional)" hint={GROUPS_HINT}>
             {(control) => <TextInput {...control} name="groups" spellCheck={false} />}
           </Field>
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {pending ? creating.submitting : said.submit}
+            {pending ? 'Creating' : 'Create invitation'}
           </Button>
         </DialogFooter>
       </form>

@@ -1,8 +1,8 @@
 import { Ban } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
-import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
+import { grantLines } from '../shell/grant-lines.ts';
+import { ROLE_LABELS } from '../shell/strings.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
@@ -10,9 +10,8 @@ import { cx } from '../ui/cx.ts';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import type { KeyState } from './key-state.ts';
 import { isInForce, keyState } from './key-state.ts';
-import { restrictedText } from '../catalogue/restricted.ts';
 
-const { columns } = accessText;
+const KEY_STATE_LABELS = { active: 'active', expired: 'expired', revoked: 'revoked', soon: 'expires soon' } as const;
 
 export interface KeysTableProps {
   readonly keys: readonly ApiKey[];
@@ -25,19 +24,19 @@ export interface KeysTableProps {
 /** Table of API keys, with their roles, namespaces and expiry. */
 export function KeysTable({ keys, own, nowMs, onRevoke }: KeysTableProps): ReactElement {
   return (
-    <Table label={accessText.label} className="table-fixed [&_tbody>tr:last-child>td]:border-b-0">
+    <Table label="API keys" className="table-fixed [&_tbody>tr:last-child>td]:border-b-0">
       <thead>
         <tr>
-          <Th>{columns.name}</Th>
-          <Th className="w-20">{columns.role}</Th>
-          <Th className="max-md:hidden">{columns.scope}</Th>
-          <Th className="w-28 max-md:hidden" title={accessText.lastUsedHint}>
-            {columns.lastUsed}
+          <Th>Name</Th>
+          <Th className="w-20">Role</Th>
+          <Th className="max-md:hidden">Namespaces</Th>
+          <Th className="w-28 max-md:hidden" title="May be a few minutes out of date">
+            Last used
           </Th>
-          <Th className="w-44 max-lg:hidden">{columns.expires}</Th>
-          <Th className="w-44 max-lg:hidden">{columns.created}</Th>
+          <Th className="w-44 max-lg:hidden">Expires</Th>
+          <Th className="w-44 max-lg:hidden">Created</Th>
           <Th className="w-24">
-            <span className="sr-only">{columns.actions}</span>
+            <span className="sr-only">Actions</span>
           </Th>
         </tr>
       </thead>
@@ -67,7 +66,7 @@ interface RowProps {
 
 function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement {
   const { name, role, scope, lastUsedAt, expiresAt, createdAt, createdBy, revokedAt, owner, grants, backupOnly } = apiKey;
-  const effective = grants === undefined || grants.length === 1 ? null : accessText.grants(grants).join('; ');
+  const effective = grants === undefined || grants.length === 1 ? null : grantLines(grants).join('; ');
   return (
     <tr className={cx(tableStyle.row, !inForce && 'text-ink-faint')}>
       <Td>
@@ -76,8 +75,8 @@ function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement 
             {name}
           </span>
           {own ? (
-            <span title={accessText.ownMeaning}>
-              <Badge tone="accent">{accessText.own}</Badge>
+            <span title="You are signed in with this key">
+              <Badge tone="accent">you</Badge>
             </span>
           ) : null}
           {scope === null ? null : (
@@ -85,42 +84,38 @@ function Row({ apiKey, own, state, inForce, onRevoke }: RowProps): ReactElement 
               {effective ?? scope.join(', ')}
             </span>
           )}
-          {state === 'active' ? null : <Badge tone={state === 'soon' ? 'warn' : 'neutral'}>{accessText.states[state]}</Badge>}
+          {state === 'active' ? null : <Badge tone={state === 'soon' ? 'warn' : 'neutral'}>{KEY_STATE_LABELS[state]}</Badge>}
         </div>
-        {owner === undefined ? null : <p className="truncate text-xs text-ink-faint">{accessText.tokenOf(owner.name)}</p>}
+        {owner === undefined ? null : <p className="truncate text-xs text-ink-faint">Personal access token of {owner.name}</p>}
       </Td>
       <Td>
-        {backupOnly === true ? accessText.backupOnly : effective === null ? text.account.roles[role] : '–'}
-        {apiKey.reveal === true ? `, ${restrictedText.mayReveal}` : null}
+        {backupOnly === true ? 'Backup' : effective === null ? ROLE_LABELS[role] : '–'}
+        {apiKey.reveal === true ? ', may reveal' : null}
       </Td>
       <Td className="truncate text-ink-soft max-md:hidden" title={effective ?? scope?.join('\n')}>
         {effective ??
-          (scope === null || backupOnly === true ? (
-            accessText.everywhere
-          ) : (
-            <span className="font-mono text-[0.8125rem]">{scope.join(', ')}</span>
-          ))}
+          (scope === null || backupOnly === true ? 'all' : <span className="font-mono text-[0.8125rem]">{scope.join(', ')}</span>)}
       </Td>
-      <Td className="tnum text-ink-soft max-md:hidden">{lastUsedAt === null ? accessText.never : <Ago time={lastUsedAt} />}</Td>
+      <Td className="tnum text-ink-soft max-md:hidden">{lastUsedAt === null ? 'never' : <Ago time={lastUsedAt} />}</Td>
       <Td className="tnum truncate text-ink-soft max-lg:hidden">
         {revokedAt !== null ? (
           <>
-            {accessText.revokedAt} <Ago time={revokedAt} />
+            revoked <Ago time={revokedAt} />
           </>
         ) : expiresAt === null ? (
-          accessText.never
+          'never'
         ) : (
           <Moment time={expiresAt} />
         )}
       </Td>
       <Td className="truncate text-ink-soft max-lg:hidden">
-        <Ago time={createdAt} />, {accessText.createdBy(createdBy)}
+        <Ago time={createdAt} />, by {createdBy}
       </Td>
       <Td className="text-right">
         {inForce ? (
-          <Button size="sm" look="quiet" onClick={() => onRevoke(apiKey)} aria-label={accessText.revokeNamed(name)}>
+          <Button size="sm" look="quiet" onClick={() => onRevoke(apiKey)} aria-label={`Revoke ${name}`}>
             <Ban aria-hidden />
-            {accessText.revoke}
+            Revoke
           </Button>
         ) : null}
       </Td>

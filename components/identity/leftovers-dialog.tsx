@@ -4,14 +4,10 @@ import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { REVOCATIONS } from '../../lib/client/revoke-leftover.ts';
 import type { Leftover, Leftovers } from '../../lib/contract/schemas/users.ts';
-import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
-
-const said = accessText.leftovers;
 
 export interface LeftoversDialogProps {
   /** Name of the removed user. */
@@ -31,7 +27,7 @@ export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: Leftover
     for (const item of items) {
       const outcome = await onRevoke(item).then(
         () => 'done' as const,
-        (error: unknown) => (error instanceof Error ? error : new Error(text.failure.otherTitle)),
+        (error: unknown) => (error instanceof Error ? error : new Error('Something went wrong')),
       );
       setOutcomes((before) => new Map([...before, [item, outcome]]));
     }
@@ -41,11 +37,13 @@ export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: Leftover
       open
       onOpenChange={(open) => (open ? undefined : onClose())}
       initialFocus={close}
-      title={said.title(name)}
-      description={said.lead}
+      title={`${name} is removed, but left these behind`}
+      description="They stay in effect until you revoke them. Services that use a revoked key lose access at once."
     >
       <DialogBody className="flex flex-col gap-3">
-        {leftovers.complete ? null : <Notice look="warn" title={said.incomplete} />}
+        {leftovers.complete ? null : (
+          <Notice look="warn" title="This list may be incomplete. Run confman users leftovers to check again." />
+        )}
         <ul className="flex flex-col gap-3 text-sm" aria-live="polite">
           {leftovers.items.map((item) => {
             const outcome = outcomes.get(item);
@@ -70,10 +68,10 @@ export function LeftoversDialog({ name, leftovers, onRevoke, onClose }: Leftover
       </DialogBody>
       <DialogFooter>
         <Button ref={close} onClick={onClose}>
-          {accessText.secret.done}
+          Done
         </Button>
         <Button look="danger" disabled={!leftovers.items.some(isOpen)} onClick={() => void revoke(leftovers.items.filter(isOpen))}>
-          {said.all}
+          Revoke all
         </Button>
       </DialogFooter>
     </Dialog>

@@ -6,9 +6,7 @@ import type { Role } from '../../lib/contract/model.ts';
 import { ROLES } from '../../lib/contract/model.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
-import { accessText } from '../catalogue/access.ts';
-import { menusText } from '../catalogue/menus.ts';
-import { text } from '../catalogue.ts';
+import { ROLE_LABELS } from '../shell/strings.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
@@ -16,6 +14,18 @@ import { Notice } from '../ui/notice.tsx';
 import type { Lifetime } from './key-state.ts';
 import { expiryOf, scopeOf } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
+import { SCOPE_HINT } from './strings.ts';
+
+const LIFETIME_LABELS = {
+  never: 'never',
+  week: 'in 7 days',
+  month: 'in 30 days',
+  quarter: 'in 90 days',
+  year: 'in a year',
+  date: 'on a date',
+} as const;
+
+const ROLE_HINTS = { viewer: 'can read', editor: 'can read and change entries', admin: 'can do everything' } as const;
 
 type Choice = Role | 'backup';
 
@@ -30,7 +40,6 @@ export interface NewKeyDialogProps {
 
 /** Dialog for a new API key: its name, role, namespaces and expiry. */
 export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: NewKeyDialogProps): ReactElement {
-  const said = { ...accessText.creating, ...(ownerRole === undefined ? {} : accessText.ownKeys.creating) };
   const choices: readonly Choice[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
   const first = useRef<HTMLInputElement>(null);
   const [role, setRole] = useState<Choice>(ownerRole ?? 'viewer');
@@ -46,9 +55,9 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
     const wrong = scope.map((namespace) => ({ namespace, fault: scopeFault(namespace) })).find(({ fault }) => fault !== null);
     const expiresAt = expiryOf(lifetime, fieldText(form, 'day'), Date.now());
     const found = {
-      ...(name === '' ? { name: said.nameEmpty } : {}),
-      ...(wrong === undefined ? {} : { scope: said.scopeFault(wrong.namespace, wrong.fault ?? '') }),
-      ...(expiresAt === undefined ? { day: said.dateFault } : {}),
+      ...(name === '' ? { name: 'Enter a name.' } : {}),
+      ...(wrong === undefined ? {} : { scope: `${wrong.namespace}: ${wrong.fault ?? ''}` }),
+      ...(expiresAt === undefined ? { day: 'Choose a day in the future.' } : {}),
     };
     setFaults(found);
     if (Object.keys(found).length > 0 || pending || expiresAt === undefined) return;
@@ -68,21 +77,31 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
         if (!open) onClose();
       }}
       initialFocus={first}
-      title={said.title}
-      description={said.lead}
+      title={ownerRole === undefined ? 'New API key' : 'New personal access token'}
+      description="The secret is shown only once, in the next step."
     >
       <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : (
-            <Notice look="bad" live="assertive" title={accessText.failed}>
+            <Notice look="bad" live="assertive" title="The key was not created">
               {error}
             </Notice>
           )}
-          <Field label={said.name} hint={said.nameHint} error={faults.name}>
+          <Field
+            label="Name"
+            hint={ownerRole === undefined ? 'Who or what uses it, for example billing-service' : 'What it is for, for example laptop'}
+            error={faults.name}
+          >
             {(control) => <TextInput {...control} ref={first} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
           </Field>
           <RoleChoice choices={choices} role={role} onChange={setRole} />
-          <Field label={said.scope} hint={role === 'admin' && scoped ? said.scopeAdmin : said.scopeHint} error={faults.scope}>
+          <Field
+            label="Only in these namespaces (optional)"
+            hint={
+              role === 'admin' && scoped ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : SCOPE_HINT
+            }
+            error={faults.scope}
+          >
             {(control) => (
               <TextArea
                 {...control}
@@ -97,28 +116,28 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
           </Field>
           {role === 'backup' ? null : <RevealField />}
           <div className="flex flex-wrap gap-4">
-            <Field label={said.expires} className="min-w-36 flex-1">
+            <Field label="Expires" className="min-w-36 flex-1">
               {(control) => (
                 <NativeSelect {...control} value={lifetime} onChange={(event) => setLifetime(event.target.value as Lifetime)}>
-                  {(Object.keys(said.lifetimes) as Lifetime[]).map((each) => (
+                  {(Object.keys(LIFETIME_LABELS) as Lifetime[]).map((each) => (
                     <option key={each} value={each}>
-                      {said.lifetimes[each]}
+                      {LIFETIME_LABELS[each]}
                     </option>
                   ))}
                 </NativeSelect>
               )}
             </Field>
             {lifetime === 'date' ? (
-              <Field label={said.date} error={faults.day} className="min-w-36 flex-1">
+              <Field label="Last day" error={faults.day} className="min-w-36 flex-1">
                 {(control) => <TextInput {...control} name="day" type="date" />}
               </Field>
             ) : null}
           </div>
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {pending ? said.submitting : said.submit}
+            {pending ? 'Creating' : ownerRole === undefined ? 'Create key' : 'Create token'}
           </Button>
         </DialogFooter>
       </form>
@@ -137,7 +156,7 @@ function RoleChoice({
 }): ReactElement {
   return (
     <fieldset>
-      <legend className="mb-1 text-sm font-medium">{accessText.creating.role}</legend>
+      <legend className="mb-1 text-sm font-medium">Role</legend>
       <div className="flex flex-col gap-1">
         {choices.map((each) => (
           <label
@@ -152,10 +171,8 @@ function RoleChoice({
               onChange={() => onChange(each)}
               className="accent-accent"
             />
-            <span className="font-medium">{each === 'backup' ? accessText.backupOnly : text.account.roles[each]}</span>
-            <span className="text-ink-soft">
-              {each === 'backup' ? accessText.creating.backupMeaning : menusText.account.roleMeaning[each]}
-            </span>
+            <span className="font-medium">{each === 'backup' ? 'Backup' : ROLE_LABELS[each]}</span>
+            <span className="text-ink-soft">{each === 'backup' ? 'can only download backups' : ROLE_HINTS[each]}</span>
           </label>
         ))}
       </div>

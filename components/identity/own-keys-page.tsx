@@ -5,7 +5,6 @@ import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { isInForce } from './key-state.ts';
 import { KeysTable } from './keys-table.tsx';
-import { accessText } from '../catalogue/access.ts';
 import { useNow } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
@@ -19,10 +18,12 @@ import { readState } from '../shell/reads/read-state.ts';
 import { AccessTabs } from './access-tabs.tsx';
 import type { CreateOwnKeyRequest } from '../../lib/contract/schemas/access.ts';
 
+const LEAD =
+  'For the command line and scripts. A token acts as you, never exceeds your permissions, and is suspended after 30 days without a sign-in.';
+
 const NewKeyDialog = lazyPart(async () => (await import('./new-key-dialog.tsx')).NewKeyDialog);
 const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
 const RevokeDialog = lazyPart(async () => (await import('./revoke-dialog.tsx')).RevokeDialog);
-const said = accessText.ownKeys;
 const NOW_MS = 60_000;
 
 /** Page with the personal access tokens of the signed-in user. */
@@ -58,26 +59,26 @@ export function OwnKeysPage(): ReactElement {
   const active = list.data?.data.items.filter((key) => isInForce(key, nowMs)) ?? [];
   if (!isPerson) {
     return (
-      <Page title={accessText.tabs.own} lead={said.lead} below={<AccessTabs current="own" />}>
-        <Notice look="info" title={said.noPerson} />
+      <Page title="Personal access tokens" lead={LEAD} below={<AccessTabs current="own" />}>
+        <Notice look="info" title="Sign in with SSO or a password to manage personal access tokens" />
       </Page>
     );
   }
   return (
     <Page
-      title={accessText.tabs.own}
-      lead={said.lead}
+      title="Personal access tokens"
+      lead={LEAD}
       below={<AccessTabs current="own" />}
       actions={
         <Button look="primary" onClick={() => (create.reset(), setCreating(true))}>
-          {said.create}
+          New token
         </Button>
       }
     >
       <div className="flex flex-col gap-4">
         <ReadNotices state={readState(list, null)} queryKey={keys.ownKeys()} data={list.data} />
         {active.length === 0 ? (
-          <p className="text-ink-soft">{said.none}</p>
+          <p className="text-ink-soft">You have no personal access tokens.</p>
         ) : (
           <Panel flush>
             <KeysTable keys={active} own="" nowMs={nowMs} onRevoke={(key) => (revoke.reset(), setRevoking(key))} />

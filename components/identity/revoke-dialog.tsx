@@ -3,14 +3,10 @@
 import type { ReactElement } from 'react';
 import { useRef } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
-import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
 import { Ago } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
-
-const said = accessText.revoking;
 
 export interface RevokeDialogProps {
   readonly apiKey: ApiKey;
@@ -34,39 +30,42 @@ export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke,
         if (!open) onClose();
       }}
       initialFocus={keep}
-      title={said.title(name)}
-      description={lastAdmin ? undefined : said.body}
+      title={`Revoke ${name}?`}
+      description={lastAdmin ? undefined : 'Everything that uses this key loses access immediately. This cannot be undone.'}
     >
       <DialogBody className="flex flex-col gap-3">
         {error === null ? null : (
-          <Notice look="bad" live="assertive" title={said.failed}>
+          <Notice look="bad" live="assertive" title="The key was not revoked">
             {error}
           </Notice>
         )}
         {lastAdmin ? (
-          <Notice look="warn" title={accessText.lastAdmin} />
+          <Notice
+            look="warn"
+            title="This is the last active admin key. Create another one first, or nobody will be able to manage this cluster."
+          />
         ) : (
           <>
             <p className="text-sm">
               {lastUsedAt === null ? (
-                said.neverUsed
+                'It has never been used.'
               ) : (
                 <>
-                  {said.lastUsed} <Ago time={lastUsedAt} />.
+                  It was last used <Ago time={lastUsedAt} />.
                 </>
               )}
             </p>
-            {own ? <Notice look="warn" title={said.own} /> : null}
+            {own ? <Notice look="warn" title="You are signed in with this key, so you will be signed out." /> : null}
           </>
         )}
       </DialogBody>
       <DialogFooter>
         <Button ref={keep} onClick={onClose}>
-          {lastAdmin ? text.close : said.keep}
+          {lastAdmin ? 'Close' : 'Cancel'}
         </Button>
         {lastAdmin ? null : (
           <Button look="danger" disabled={pending} onClick={onRevoke}>
-            {pending ? said.submitting : said.submit(name)}
+            {pending ? 'Revoking' : `Revoke ${name}`}
           </Button>
         )}
       </DialogFooter>

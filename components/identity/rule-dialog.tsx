@@ -7,8 +7,7 @@ import { ROLES } from '../../lib/contract/model.ts';
 import { widenings } from '../../lib/contract/rule-changes.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
-import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
+import { ROLE_LABELS } from '../shell/strings.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
@@ -17,8 +16,7 @@ import { conditionText, readConditions } from '../../lib/contract/conditions.ts'
 import { scopeOf } from './key-state.ts';
 import { LOCAL_ISSUER, ruleNameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
-
-const said = accessText.rules;
+import { SCOPE_HINT } from './strings.ts';
 
 export interface RuleDialogProps {
   /** Saved version of the rule; null for a new rule. */
@@ -66,10 +64,10 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
     const read = readConditions(fieldText(form, 'when'));
     const scope = scopeOf(fieldText(form, 'scope'));
     const wrong = scope.map((namespace) => scopeFault(namespace)).find((fault) => fault !== null);
-    const nameFault = name === '' ? said.nameEmpty : ruleNameFault(name);
+    const nameFault = name === '' ? 'Enter a name.' : ruleNameFault(name);
     const found = {
       ...(nameFault === null ? {} : { name: nameFault }),
-      ...('fault' in read ? { when: said.whenFault(read.fault) } : {}),
+      ...('fault' in read ? { when: `This line is not a condition: ${read.fault}` } : {}),
       ...(wrong === undefined || wrong === null ? {} : { scope: wrong }),
     };
     setFaults(found);
@@ -83,7 +81,7 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
         if (!open) onClose();
       }}
       initialFocus={first}
-      title={kept === null ? said.newTitle : said.editTitle(kept.name)}
+      title={kept === null ? 'New access rule' : `Access rule ${kept.name}`}
     >
       <form
         onSubmit={submit}
@@ -93,14 +91,14 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
       >
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : (
-            <Notice look={toConfirm ? 'warn' : 'bad'} live="assertive" title={said.failed}>
+            <Notice look={toConfirm ? 'warn' : 'bad'} live="assertive" title="The rule was not saved">
               {error}
             </Notice>
           )}
           <RuleFields first={first} kept={kept} issuers={issuers} faults={faults} />
         </DialogBody>
         {widens.length === 0 ? null : (
-          <Notice look="warn" live="polite" title={said.widens} className="mx-4 mb-3">
+          <Notice look="warn" live="polite" title="This change widens access" className="mx-4 mb-3">
             <ul>
               {widens.map((one) => (
                 <li key={one} className="break-words first-letter:uppercase">
@@ -113,12 +111,12 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
         <DialogFooter>
           {kept === null ? null : (
             <Button look="danger" disabled={pending} onClick={onRemove}>
-              {said.remove}
+              Delete rule
             </Button>
           )}
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {pending ? said.submitting : toConfirm ? said.confirm : widens.length > 0 ? said.submitWider : said.submit}
+            {pending ? 'Saving' : toConfirm ? 'Save anyway' : widens.length > 0 ? 'Save rule and widen access' : 'Save rule'}
           </Button>
         </DialogFooter>
       </form>
@@ -138,7 +136,7 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
   return (
     <>
       {kept === null ? (
-        <Field label={said.name} error={faults.name}>
+        <Field label="Name" error={faults.name}>
           {(control) => <TextInput {...control} ref={first} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />}
         </Field>
       ) : null}
@@ -147,7 +145,14 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
           <option key={one}>{one}</option>
         ))}
       </datalist>
-      <Field label={said.issuer} hint={issuer === '' || issuers.includes(issuer.trim()) ? said.issuerHint : said.issuerUnknown}>
+      <Field
+        label="Issuer"
+        hint={
+          issuer === '' || issuers.includes(issuer.trim())
+            ? 'Pick a configured issuer, or enter the iss claim of its tokens'
+            : 'This node is not configured for this issuer. The rule matches nobody until it is.'
+        }
+      >
         {(control) => (
           <TextInput
             {...control}
@@ -161,7 +166,11 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
           />
         )}
       </Field>
-      <Field label={said.when} hint={said.whenHint} error={faults.when}>
+      <Field
+        label="Conditions"
+        hint="One per line, and all must match: groups = platform-team, or sub starts with repo:acme/"
+        error={faults.when}
+      >
         {(control) => (
           <TextArea
             {...control}
@@ -173,18 +182,18 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
           />
         )}
       </Field>
-      <Field label={accessText.creating.role}>
+      <Field label="Role">
         {(control) => (
           <NativeSelect {...control} name="role" defaultValue={rule?.role ?? 'viewer'}>
             {ROLES.map((role) => (
               <option key={role} value={role}>
-                {text.account.roles[role]}
+                {ROLE_LABELS[role]}
               </option>
             ))}
           </NativeSelect>
         )}
       </Field>
-      <Field label={said.scope} hint={accessText.creating.scopeHint} error={faults.scope}>
+      <Field label="Only in these namespaces (optional)" hint={SCOPE_HINT} error={faults.scope}>
         {(control) => (
           <TextArea
             {...control}
@@ -200,7 +209,7 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
       {issuer === LOCAL_ISSUER ? null : (
         <label className="flex min-h-6 cursor-pointer items-center gap-2 text-sm">
           <input type="checkbox" name="manageRules" className="accent-accent" defaultChecked={rule?.manageRules} />
-          {said.manageRules}
+          Workloads may create and widen access rules, although their tokens expire
         </label>
       )}
     </>

@@ -1,15 +1,12 @@
 import type { ReactElement } from 'react';
 import type { AccessRuleDocument } from '../../lib/contract/schemas/people.ts';
-import { accessText } from '../catalogue/access.ts';
+import { grantLines } from '../shell/grant-lines.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import { conditionText } from '../../lib/contract/conditions.ts';
 import { CARDS_ON_PHONES } from './phone-table-style.ts';
-import { restrictedText } from '../catalogue/restricted.ts';
-
-const { columns, change, edit, managesRules, removedUser } = accessText.rules;
 
 export interface RulesTableProps {
   readonly rules: readonly AccessRuleDocument[];
@@ -19,15 +16,15 @@ export interface RulesTableProps {
 /** Table of access rules: which claims give which role in which namespaces. */
 export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
   return (
-    <Table label={accessText.tabs.rules} className={CARDS_ON_PHONES}>
+    <Table label="Access rules" className={CARDS_ON_PHONES}>
       <thead>
         <tr>
-          <Th>{columns.name}</Th>
-          <Th>{columns.when}</Th>
-          <Th>{columns.grants}</Th>
-          <Th className="max-lg:hidden">{columns.changed}</Th>
+          <Th>Name</Th>
+          <Th>Who</Th>
+          <Th>Permissions</Th>
+          <Th className="max-lg:hidden">Changed</Th>
           <Th>
-            <span className="sr-only">{columns.actions}</span>
+            <span className="sr-only">Actions</span>
           </Th>
         </tr>
       </thead>
@@ -44,19 +41,19 @@ export function RulesTable({ rules, onChange }: RulesTableProps): ReactElement {
                 ))}
               </ul>
               <p className="text-xs break-words text-ink-faint">{kept.rule.issuer}</p>
-              {kept.removedUser === undefined ? null : <Badge tone="warn">{removedUser}</Badge>}
+              {kept.removedUser === undefined ? null : <Badge tone="warn">names a removed user: grants nothing</Badge>}
             </Td>
             <Td>
-              {accessText.grants([{ role: kept.rule.role, scope: kept.rule.namespaces ?? null }])}
-              {kept.rule.reveal === true ? `, ${restrictedText.mayReveal}` : null}
-              {kept.rule.manageRules === true ? `, ${managesRules}` : null}
+              {grantLines([{ role: kept.rule.role, scope: kept.rule.namespaces ?? null }])}
+              {kept.rule.reveal === true ? ', may reveal' : null}
+              {kept.rule.manageRules === true ? ', may grant access' : null}
             </Td>
             <Td className="text-ink-soft max-lg:hidden">
-              <Ago time={kept.updatedAt} />, {accessText.createdBy(kept.updatedBy)}
+              <Ago time={kept.updatedAt} />, by {kept.updatedBy}
             </Td>
             <Td className="text-right">
-              <Button size="sm" onClick={() => onChange(kept)} aria-label={change(kept.name)}>
-                {edit}
+              <Button size="sm" onClick={() => onChange(kept)} aria-label={`Edit ${kept.name}`}>
+                Edit
               </Button>
             </Td>
           </tr>

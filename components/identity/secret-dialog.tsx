@@ -3,7 +3,6 @@
 import { Check, Copy } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
-import { accessText } from '../catalogue/access.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
@@ -22,7 +21,6 @@ export interface SecretDialogProps {
 
 /** Shows the secret of a new key once. The dialog closes only when the reader confirms that the secret is stored. */
 export function SecretDialog({ name, secret, isInvitation = false, title, onDone }: SecretDialogProps): ReactElement {
-  const said = { ...accessText.secret, ...(isInvitation ? accessText.inviting.link : {}) };
   const field = useRef<HTMLInputElement>(null);
   const done = useRef<HTMLButtonElement>(null);
   const [kept, setKept] = useState(secret === null);
@@ -46,16 +44,29 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
         if (!open && kept) onDone();
       }}
       initialFocus={secret === null ? done : field}
-      title={title ?? said.title(name)}
-      description={secret === null ? undefined : said.lead}
+      title={title ?? (isInvitation ? `Invitation for ${name}` : `The key ${name} is ready`)}
+      description={
+        secret === null
+          ? undefined
+          : isInvitation
+            ? 'Send this link to the user. It works once, for 24 hours, and is not shown again.'
+            : 'Copy the secret now. It will never be shown again, and nobody can look it up.'
+      }
     >
       <DialogBody className="flex flex-col gap-4">
         {secret === null ? (
-          <Notice look="warn" title={said.replayed} />
+          <Notice
+            look="warn"
+            title={
+              isInvitation
+                ? 'The response with the link was lost. Use Reset password to get a new one.'
+                : 'An earlier attempt created this key, but its response was lost, and the secret with it. Revoke this key and create another one.'
+            }
+          />
         ) : (
           <>
             <div className="flex items-end gap-2">
-              <Field label={said.label} className="min-w-0 flex-1">
+              <Field label={isInvitation ? 'Invitation link' : 'Secret'} className="min-w-0 flex-1">
                 {(control) => (
                   <TextInput
                     {...control}
@@ -69,22 +80,26 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
               </Field>
               <Button onClick={() => void copy()} look="primary">
                 {copying === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
-                {said.copy}
+                {isInvitation ? 'Copy link' : 'Copy secret'}
               </Button>
             </div>
             <output className={copying === 'no' ? 'sr-only' : 'text-sm text-ink-soft'}>
-              {copying === 'copied' ? said.copied : copying === 'failed' ? said.copyFailed : null}
+              {copying === 'copied'
+                ? 'Copied to the clipboard'
+                : copying === 'failed'
+                  ? 'Your browser did not allow copying. Select the secret and copy it.'
+                  : null}
             </output>
             <label className="flex items-center gap-2 text-sm">
               <input type="checkbox" checked={kept} onChange={(event) => setKept(event.target.checked)} className="size-4 accent-accent" />
-              {said.understood}
+              {isInvitation ? 'I have copied the link' : 'I have stored the secret in a safe place'}
             </label>
           </>
         )}
       </DialogBody>
       <DialogFooter>
         <Button ref={done} look={kept ? 'primary' : 'plain'} disabled={!kept} onClick={onDone}>
-          {said.done}
+          Done
         </Button>
       </DialogFooter>
     </Dialog>

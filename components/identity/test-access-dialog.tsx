@@ -3,14 +3,11 @@
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
 import type { TryAccessAnswer, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
-import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
+import { grantLines } from '../shell/grant-lines.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, TextArea } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
-
-const said = accessText.trying;
 
 export interface TestAccessDialogProps {
   readonly pending: boolean;
@@ -27,7 +24,7 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const shown = readShown(fieldText(new FormData(event.currentTarget), 'shown'));
-    setFault(shown === null ? said.fault : null);
+    setFault(shown === null ? 'This is not the text that the sign-in page shows.' : null);
     if (shown !== null && !pending) onSubmit(shown);
   };
   return (
@@ -37,21 +34,21 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
         if (!open) onClose();
       }}
       initialFocus={field}
-      title={said.title}
-      description={said.lead}
+      title="Test access rules"
+      description="Paste the claims that the sign-in page showed to a rejected user. Nothing is changed."
     >
       <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
         <DialogBody className="flex flex-col gap-4">
-          <Field label={said.text} error={fault ?? error}>
+          <Field label="Issuer and claims (JSON)" error={fault ?? error}>
             {(control) => <TextArea {...control} ref={field} name="shown" rows={9} className="font-mono text-xs" spellCheck={false} />}
           </Field>
           {result === null ? null : (
             <Notice
               look={result.rules.length === 0 ? 'warn' : 'ok'}
               live="polite"
-              title={result.rules.length === 0 ? said.nothing : said.fits(result.rules)}
+              title={result.rules.length === 0 ? 'No rule matches: they have no access.' : `Matches: ${result.rules.join(', ')}`}
             >
-              {result.grants.length === 0 ? null : accessText.grants(result.grants).join('; ')}
+              {result.grants.length === 0 ? null : grantLines(result.grants).join('; ')}
               {result.misses?.map(({ rule, reason }) => (
                 <p key={rule} className="mt-1 wrap-anywhere">
                   <span className="font-medium">{rule}</span>: {reason}
@@ -61,9 +58,9 @@ export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: 
           )}
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.close}</Button>
+          <Button onClick={onClose}>Close</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {said.submit}
+            Test
           </Button>
         </DialogFooter>
       </form>

@@ -2,7 +2,6 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { accessText } from '../catalogue/access.ts';
 import { toast } from '../ui/toast.ts';
 import { isConfmanError } from '../../lib/client/errors.ts';
 import { ruleEffect } from '../../lib/contract/rule-changes.ts';
@@ -48,9 +47,9 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
       });
     },
     onSuccess: async (answer, { name, rule }) => {
-      const { saved, pendingIn } = accessText.rules;
       const groups = answer?.data.pending ?? [];
-      if (rule !== null) toast({ title: `${saved(name, ruleEffect(rule))}${groups.length === 0 ? '' : pendingIn(groups)}` });
+      if (rule !== null)
+        toast({ title: `${name} grants ${ruleEffect(rule)}${groups.length === 0 ? '' : `. Not in force yet in ${groups.join(', ')}`}` });
       onDone();
       await queries.invalidateQueries({ queryKey: keys.accessRules() });
     },
@@ -63,8 +62,11 @@ export function useChangeRule(onDone: () => void, onOvertaken: (now: AccessRuleD
       onOvertaken(now);
     },
   });
-  const { exists, overtaken, gone } = accessText.rules;
-  const conflict = isGone ? gone : variables?.revision === null ? exists : overtaken;
+  const conflict = isGone
+    ? 'Somebody else has just deleted it. Cancel to leave it so, or try again to create it anew.'
+    : variables?.revision === null
+      ? 'A rule with this name already exists.'
+      : 'Somebody else has just changed it. Cancel to see their version, or try again to replace it.';
   return {
     pending: isPending,
     error: isConfmanError(error, 'version-conflict') ? conflict : (error?.message ?? null),

@@ -3,14 +3,11 @@
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef } from 'react';
 import type { LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
-import { accessText } from '../catalogue/access.ts';
-import { text } from '../catalogue.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
-
-const { inviting, people: said } = accessText;
+import { GROUPS_HINT } from './strings.ts';
 
 export interface UserDialogProps {
   readonly user: LocalUser;
@@ -33,25 +30,25 @@ export function UserDialog({ user, pending, error, onSubmit, onClose }: UserDial
     if (!pending) onSubmit({ name: fieldText(form, 'name') || user.username, groups });
   };
   return (
-    <Dialog open onOpenChange={(open) => (open ? undefined : onClose())} initialFocus={first} title={said.of(said.edit, user.username)}>
+    <Dialog open onOpenChange={(open) => (open ? undefined : onClose())} initialFocus={first} title={`Edit groups of ${user.username}`}>
       <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : (
-            <Notice look="bad" live="assertive" title={said.failed}>
+            <Notice look="bad" live="assertive" title="The request failed">
               {error}
             </Notice>
           )}
-          <Field label={inviting.name}>
+          <Field label="Display name (optional)">
             {(control) => <TextInput {...control} ref={first} name="name" defaultValue={user.name} autoComplete="off" maxLength={100} />}
           </Field>
-          <Field label={inviting.groups} hint={inviting.groupsHint}>
+          <Field label="Groups (optional)" hint={GROUPS_HINT}>
             {(control) => <TextInput {...control} name="groups" defaultValue={shownGroups} spellCheck={false} />}
           </Field>
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {pending ? said.working : said.save}
+            {pending ? 'Saving' : 'Save user'}
           </Button>
         </DialogFooter>
       </form>

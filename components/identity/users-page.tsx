@@ -3,7 +3,8 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
-import { accessText } from '../catalogue/access.ts';
+import { grantLines } from '../shell/grant-lines.ts';
+import { USER_ACTION_LABELS } from './strings.ts';
 import { type UserAction, type UserRow, UsersTable, userRows } from './users-table.tsx';
 import { Button } from '../ui/button.tsx';
 import { Page, Panel } from '../ui/page.tsx';
@@ -23,7 +24,6 @@ const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).
 const UserDialog = lazyPart(async () => (await import('./user-dialog.tsx')).UserDialog);
 const LeftoversDialog = lazyPart(async () => (await import('./leftovers-dialog.tsx')).LeftoversDialog);
 const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
-const said = accessText.people;
 
 /** The page's dialogs, and the changes that they submit. */
 function useUserChanges(refetch: () => void) {
@@ -33,7 +33,7 @@ function useUserChanges(refetch: () => void) {
   const [removed, setRemoved] = useState<{ readonly name: string; readonly leftovers: Leftovers } | null>(null);
   const end = useMutation({
     mutationFn: async ({ id }: UserRow) => client.people.endSessions(id),
-    onSuccess: (_, { name }) => toast({ title: said.ended(name) }),
+    onSuccess: (_, { name }) => toast({ title: `All sessions of ${name} have ended` }),
     onError: (error) => toast({ title: error.message, look: 'bad' }),
   });
   const change = useMutation({
@@ -45,11 +45,12 @@ function useUserChanges(refetch: () => void) {
   const update = (username: string, body: ResetUserRequest): void =>
     change.mutate(async () => {
       const { name, grants } = (await client.users.update(username, body)).data;
-      toast({ title: said.saved(name, accessText.grants(grants)) });
+      toast({ title: `${name}: ${grantLines(grants).join('; ')}` });
     });
   const remove = async ({ id, name }: UserRow): Promise<void> => {
     const { leftovers = { items: [], complete: false } } = (await client.people.remove(id)).data;
-    if (leftovers.complete && leftovers.items.length === 0) toast({ title: said.removed(name) });
+    if (leftovers.complete && leftovers.items.length === 0)
+      toast({ title: `${name} is removed, with their sessions and personal access tokens` });
     else setRemoved({ name, leftovers });
   };
   const revoke = async (item: Leftover): Promise<void> => {
@@ -84,13 +85,13 @@ export function UsersPage(): ReactElement {
   const people = list.data?.users;
   return (
     <Page
-      title={accessText.title}
-      lead={said.lead}
+      title="Access"
+      lead="Local users, and everybody who has signed in with SSO."
       below={<AccessTabs current="people" />}
       actions={
         list.data?.canInvite === true ? (
           <Button look="primary" onClick={() => show('invite')}>
-            {accessText.inviting.title}
+            Invite user
           </Button>
         ) : null
       }
@@ -103,7 +104,7 @@ export function UsersPage(): ReactElement {
           </Panel>
         ) : null
       ) : people.length === 0 ? (
-        <p className="text-ink-soft">{said.none}</p>
+        <p className="text-ink-soft">No users yet.</p>
       ) : (
         <Panel flush>
           <UsersTable
@@ -126,16 +127,22 @@ export function UsersPage(): ReactElement {
           />
         ) : (
           <ConfirmDialog
-            title={`${said.of(said[open.action], open.user.name)}?`}
-            submit={said[open.action]}
-            submitting={said.working}
+            title={`${USER_ACTION_LABELS[open.action]} of ${open.user.name}?`}
+            submit={USER_ACTION_LABELS[open.action]}
+            submitting="Saving"
             danger
             pending={change.isPending}
-            error={change.error === null ? null : { title: said.failed, body: change.error.message }}
+            error={change.error === null ? null : { title: 'The request failed', body: change.error.message }}
             onSubmit={() => confirmed(open.action, open.user)}
             onClose={() => setOpen(null)}
           >
-            <p>{open.action === 'reset' ? said.resetBody : 'username' in open.user ? said.removeLocal : said.removeSso}</p>
+            <p>
+              {open.action === 'reset'
+                ? 'The password stops working, sessions end, and personal access tokens are revoked. You get a new invitation link to send.'
+                : 'username' in open.user
+                  ? 'This deletes the account, ends its sessions, revokes its personal access tokens and voids its approvals. API keys and invitations that the user created stay valid, and are listed next.'
+                  : 'This ends their sessions, revokes their personal access tokens and voids their approvals. API keys and invitations that they created stay valid, and are listed next. They can sign in again while an access rule matches, so remove them at the identity provider too.'}
+            </p>
           </ConfirmDialog>
         )}
         {invitation === null || open !== null ? null : (

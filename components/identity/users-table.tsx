@@ -2,14 +2,15 @@ import type { ReactElement } from 'react';
 import type { Person } from '../../lib/contract/schemas/people.ts';
 import type { LocalUser } from '../../lib/contract/schemas/users.ts';
 import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
-import { accessText } from '../catalogue/access.ts';
+import { grantLines } from '../shell/grant-lines.ts';
 import { Ago } from '../ui/time.tsx';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
 import { CARDS_ON_PHONES } from './phone-table-style.ts';
+import { USER_ACTION_LABELS } from './strings.ts';
 
-const said = accessText.people;
+const USER_STATE_LABELS = { invited: 'invited', 'invitation-expired': 'invitation expired' } as const;
 
 export type UserRow = (Person | LocalUser) & { readonly signedInAt: string | null };
 export type UserAction = 'end' | 'edit' | 'reset' | 'remove';
@@ -32,19 +33,19 @@ export interface UsersTableProps {
 
 export function UsersTable({ users, own, onAction }: UsersTableProps): ReactElement {
   const button = (action: UserAction, user: UserRow): ReactElement => (
-    <Button size="sm" onClick={() => onAction(action, user)} aria-label={said.of(said[action], user.name)}>
-      {said[action]}
+    <Button size="sm" onClick={() => onAction(action, user)} aria-label={`${USER_ACTION_LABELS[action]} of ${user.name}`}>
+      {USER_ACTION_LABELS[action]}
     </Button>
   );
   return (
-    <Table label={accessText.tabs.people} className={CARDS_ON_PHONES}>
+    <Table label="Users" className={CARDS_ON_PHONES}>
       <thead>
         <tr>
-          <Th>{said.columns.name}</Th>
-          <Th>{said.columns.grants}</Th>
-          <Th>{said.columns.signedIn}</Th>
+          <Th>Name</Th>
+          <Th>Permissions</Th>
+          <Th>Last sign-in</Th>
           <Th>
-            <span className="sr-only">{said.columns.actions}</span>
+            <span className="sr-only">Actions</span>
           </Th>
         </tr>
       </thead>
@@ -53,12 +54,12 @@ export function UsersTable({ users, own, onAction }: UsersTableProps): ReactElem
           <tr key={user.id} className={tableStyle.row}>
             <Td>
               <p className="font-medium">{user.name}</p>
-              <p className="text-xs text-ink-faint">{'username' in user ? said.local(user.username, user.groups) : user.email}</p>
+              <p className="text-xs text-ink-faint">{'username' in user ? localUserText(user.username, user.groups) : user.email}</p>
             </Td>
-            <Td>{accessText.grants(user.grants).join('; ')}</Td>
+            <Td>{grantLines(user.grants).join('; ')}</Td>
             <Td className="text-ink-soft">
               {'state' in user && user.state !== 'active' ? (
-                <Badge tone={user.state === 'invited' ? 'accent' : 'warn'}>{said.states[user.state]}</Badge>
+                <Badge tone={user.state === 'invited' ? 'accent' : 'warn'}>{USER_STATE_LABELS[user.state]}</Badge>
               ) : user.signedInAt === null ? null : (
                 <Ago time={user.signedInAt} />
               )}
@@ -76,4 +77,8 @@ export function UsersTable({ users, own, onAction }: UsersTableProps): ReactElem
       </tbody>
     </Table>
   );
+}
+
+function localUserText(username: string, groups: readonly string[]): string {
+  return `${username} · local user${groups.length === 0 ? '' : ` · ${groups.join(', ')}`}`;
 }

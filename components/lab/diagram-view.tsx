@@ -1,10 +1,10 @@
 import type { ReactElement } from 'react';
 import { useId } from 'react';
-import { labText } from '../catalogue/lab.ts';
 import { cx } from '../ui/cx.ts';
 import type { DiagramLayout, Row, Tone } from './diagram.ts';
 import { diagramOf, layoutDiagram, YOU } from './diagram.ts';
 import type { Run } from './run.ts';
+import { formatDuration, formatTime } from './strings.ts';
 
 /** Sequence diagram of a run, with a column for each participant. Time runs downwards. */
 export function DiagramView({ run }: { readonly run: Run }): ReactElement {
@@ -44,7 +44,7 @@ function Drawing({
     <svg
       viewBox={`0 0 ${width} ${height}`}
       role="img"
-      aria-label={labText.result.diagram(plan.writer, plan.reader, plan.mode)}
+      aria-label={`Sequence diagram: a write on ${plan.writer}, then a ${plan.mode} read on ${plan.reader}. The steps are also listed below.`}
       className={cx('h-auto w-full', className)}
     >
       <defs>
@@ -126,7 +126,7 @@ function Head({
         textAnchor="middle"
         className={cx('text-[13px] font-semibold', name === YOU ? 'fill-surface' : 'fill-ink')}
       >
-        {name === YOU ? labText.result.you : name}
+        {name === YOU ? 'you' : name}
       </text>
       {words === '' ? null : (
         <text x={x} y="30" textAnchor="middle" className={cx('text-[10px]', leads ? 'fill-accent' : 'fill-ink-soft')}>
@@ -140,9 +140,9 @@ function Head({
 function rolesOf(column: string, { plan, leader }: Run): string {
   if (column === YOU) return '';
   const roles = [
-    ...(column === leader ? [labText.result.leads] : []),
-    ...(column === plan.writer ? [labText.result.writes] : []),
-    ...(column === plan.reader ? [labText.result.reads] : []),
+    ...(column === leader ? ['leads'] : []),
+    ...(column === plan.writer ? ['write'] : []),
+    ...(column === plan.reader ? ['read'] : []),
   ];
   return roles.join(' · ');
 }
@@ -156,7 +156,7 @@ function Time({ row: { item, y }, narrow }: { readonly row: Row; readonly narrow
       textAnchor="end"
       className={cx('tnum fill-ink-faint font-mono', narrow ? 'text-[10px]' : 'text-[11px]')}
     >
-      {narrow ? labText.ms(item.atMs) : labText.time(item.atMs)}
+      {narrow ? formatDuration(item.atMs) : formatTime(item.atMs)}
     </text>
   );
 }

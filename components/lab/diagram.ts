@@ -2,9 +2,9 @@
  * Creates the sequence diagram of a run: the messages between the participants, in the order in which they were sent, and their positions.
  * Pure functions.
  */
-import { labText } from '../catalogue/lab.ts';
 import type { Run } from './run.ts';
 import { placeRun } from './run.ts';
+import { formatDuration } from './strings.ts';
 
 /** Name of the browser's column. */
 export const YOU = 'you';
@@ -49,8 +49,8 @@ export function diagramOf(run: Run, columnsMax = 7): Diagram {
     items.push({ kind: item.from === item.to ? 'mark' : 'message', plusMinusMs: 0, tone: 'plain', ...item });
   };
 
-  add({ from: YOU, to: plan.writer, atMs: write.sentMs, label: labText.steps.write });
-  if (plan.writer !== lead) add({ from: plan.writer, to: lead, atMs: null, label: labText.steps.handOn });
+  add({ from: YOU, to: plan.writer, atMs: write.sentMs, label: 'write' });
+  if (plan.writer !== lead) add({ from: plan.writer, to: lead, atMs: null, label: 'forwards it' });
   const sorted: Item[] = [];
   const later = (item: Omit<Item, 'kind' | 'tone' | 'atMs'> & { readonly atMs: number | null; readonly tone?: Tone }): void => {
     if (item.atMs !== null) sorted.push({ kind: item.from === item.to ? 'mark' : 'message', tone: 'plain', ...item });
@@ -58,18 +58,18 @@ export function diagramOf(run: Run, columnsMax = 7): Diagram {
   const led = placed.get(lead);
   if (led !== undefined) {
     const { plusMinusMs } = led;
-    later({ from: lead, to: lead, atMs: led.received, plusMinusMs, label: labText.steps.logged });
-    later({ from: lead, to: lead, atMs: led.committed, plusMinusMs, label: labText.steps.committed, tone: 'good' });
+    later({ from: lead, to: lead, atMs: led.received, plusMinusMs, label: 'appends to log' });
+    later({ from: lead, to: lead, atMs: led.committed, plusMinusMs, label: 'committed', tone: 'good' });
   }
   for (const node of columns.slice(1)) {
     const steps = placed.get(node);
     if (steps === undefined) continue;
     const { plusMinusMs } = steps;
-    if (node !== lead) later({ from: lead, to: node, atMs: steps.received, plusMinusMs, label: labText.steps.copy });
-    later({ from: node, to: node, atMs: steps.durable, plusMinusMs, label: labText.steps.durable });
-    later({ from: node, to: node, atMs: steps.applied, plusMinusMs, label: labText.steps.applied, tone: 'good' });
+    if (node !== lead) later({ from: lead, to: node, atMs: steps.received, plusMinusMs, label: 'replicates' });
+    later({ from: node, to: node, atMs: steps.durable, plusMinusMs, label: 'on disk' });
+    later({ from: node, to: node, atMs: steps.applied, plusMinusMs, label: 'applied', tone: 'good' });
   }
-  later({ from: plan.writer, to: YOU, atMs: write.answeredMs, plusMinusMs: 0, label: labText.steps.saved(run.version), tone: 'good' });
+  later({ from: plan.writer, to: YOU, atMs: write.answeredMs, plusMinusMs: 0, label: `saved at ${run.version}`, tone: 'good' });
   later({ from: YOU, to: plan.reader, atMs: read.sentMs, plusMinusMs: 0, label: readLabel(run) });
   later({ from: plan.reader, to: YOU, atMs: read.answeredMs, plusMinusMs: 0, ...answerOf(run) });
   for (const item of sorted.toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0))) items.push(item);
@@ -85,7 +85,7 @@ export function diagramOf(run: Run, columnsMax = 7): Diagram {
       to: lead,
       atMs: null,
       plusMinusMs: 0,
-      label: labText.steps.readIndex,
+      label: 'what is committed?',
       tone: 'plain',
     });
   }
@@ -97,27 +97,27 @@ export function diagramOf(run: Run, columnsMax = 7): Diagram {
       to: plan.reader,
       atMs: null,
       plusMinusMs: 0,
-      label: labText.steps.notApplied,
+      label: 'not applied yet',
       tone: 'bad',
     });
   return { columns, items, wait: waitOf(run, held?.applied ?? null) };
 }
 
 function readLabel({ plan, version }: Run): string {
-  if (plan.mode === 'read-your-writes') return labText.steps.readWith(version);
-  return plan.mode === 'linearizable' ? labText.steps.readLinearizable : labText.steps.readPlain;
+  if (plan.mode === 'read-your-writes') return `read, at least ${version}`;
+  return plan.mode === 'linearizable' ? 'read the newest' : 'read';
 }
 
 function answerOf({ read: { outcome } }: Run): { readonly label: string; readonly tone: Tone } {
   switch (outcome.kind) {
     case 'new':
-      return { label: labText.steps.answerNew(outcome.version), tone: 'good' };
+      return { label: `new value, ${outcome.version}`, tone: 'good' };
     case 'old':
-      return { label: labText.steps.answerOld(outcome.version), tone: 'bad' };
+      return { label: `OLD value, ${outcome.version}`, tone: 'bad' };
     case 'missing':
-      return { label: labText.steps.answerMissing, tone: 'bad' };
+      return { label: 'no such entry', tone: 'bad' };
     case 'refused':
-      return { label: labText.steps.answerRefused(outcome.code), tone: 'wait' };
+      return { label: outcome.code, tone: 'wait' };
   }
 }
 
@@ -126,13 +126,13 @@ function waitOf({ plan, read }: Run, appliedMs: number | null): Wait | null {
   const { outcome, sentMs, answeredMs } = read;
   if (outcome.kind === 'refused') {
     return outcome.code === 'version-not-reached' || outcome.code === 'read-index-timeout'
-      ? { node: plan.reader, fromMs: sentMs, toMs: answeredMs, label: labText.steps.waitedInVain }
+      ? { node: plan.reader, fromMs: sentMs, toMs: answeredMs, label: 'timed out' }
       : null;
   }
   const waited = outcome.waitedMs ?? 0;
   if (waited < 1) return null;
   const end = appliedMs !== null && appliedMs > sentMs && appliedMs <= answeredMs ? appliedMs : answeredMs;
-  return { node: plan.reader, fromMs: Math.max(sentMs, end - waited), toMs: end, label: labText.steps.waited(waited) };
+  return { node: plan.reader, fromMs: Math.max(sentMs, end - waited), toMs: end, label: `waited ${formatDuration(waited)}` };
 }
 
 // ----------------------------------------------------------------------------------------------------------- places

@@ -1,10 +1,18 @@
 import type { ReactElement } from 'react';
 import type { LabState } from '../../lib/contract/schemas/cluster.ts';
-import { labText } from '../catalogue/lab.ts';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect } from '../ui/field.tsx';
+import { formatNumber } from '../ui/format.ts';
 import { Switch } from '../ui/switch.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
+
+const CLOCK_LABELS = {
+  '0': 'right',
+  '60000': '1 min ahead',
+  '-60000': '1 min behind',
+  '3600000': '1 h ahead',
+  '-3600000': '1 h behind',
+} as const;
 
 export interface FaultNode {
   readonly id: string;
@@ -28,20 +36,19 @@ export interface FaultTableProps {
 
 /** Table of the faults that this page causes on the nodes: delayed entries, broken connections and wrong clocks. */
 export function FaultTable({ nodes, asked, busy, onHold, onCut, onClock, onReset }: FaultTableProps): ReactElement {
-  const words = labText.faults;
   const anything = nodes.some(
     ({ lab, cut }) => cut || (lab !== null && (lab.holdApply || lab.clockOffsetMs !== 0 || lab.dropPeers.length > 0)),
   );
   const heldLeader = nodes.find(({ leads, lab }) => leads && lab?.holdApply === true);
   return (
     <>
-      <Table label={words.title}>
+      <Table label="Inject faults">
         <thead>
           <tr>
-            <Th>{words.columns.node}</Th>
-            <Th>{words.columns.hold}</Th>
-            <Th>{words.columns.cut}</Th>
-            <Th>{words.columns.clock}</Th>
+            <Th>Node</Th>
+            <Th>Applying</Th>
+            <Th>Network</Th>
+            <Th>Clock</Th>
           </tr>
         </thead>
         <tbody>
@@ -49,32 +56,30 @@ export function FaultTable({ nodes, asked, busy, onHold, onCut, onClock, onReset
             <tr key={node.id}>
               <Td className="font-mono font-medium whitespace-nowrap">
                 {node.id}
-                {node.leads ? (
-                  <span className="ml-2 font-sans text-xs font-normal text-accent max-sm:ml-0 max-sm:block">{labText.result.leads}</span>
-                ) : null}
+                {node.leads ? <span className="ml-2 font-sans text-xs font-normal text-accent max-sm:ml-0 max-sm:block">leads</span> : null}
               </Td>
               <Td>
                 {node.lab === null ? (
-                  <span className="text-xs text-ink-faint">{asked ? words.unreachable : words.asking}</span>
+                  <span className="text-xs text-ink-faint">{asked ? 'unreachable' : 'loading …'}</span>
                 ) : (
                   <Switch
-                    label={words.hold(node.id)}
+                    label={`Applying on ${node.id}`}
                     checked={!node.lab.holdApply}
                     disabled={busy}
                     onChange={(runs) => onHold(node.id, !runs)}
                     warns={node.lab.holdApply}
-                    words={node.lab.holdApply ? words.held : words.applying}
+                    words={node.lab.holdApply ? 'paused' : 'running'}
                   />
                 )}
               </Td>
               <Td>
                 <Switch
-                  label={words.cut(node.id)}
+                  label={`Network of ${node.id}`}
                   checked={!node.cut}
                   disabled={busy || !asked}
                   onChange={(connected) => onCut(node.id, !connected)}
                   warns={node.cut}
-                  words={asked ? (node.cut ? words.cutNow : words.connected) : words.asking}
+                  words={asked ? (node.cut ? 'cut off' : 'connected') : 'loading …'}
                 />
               </Td>
               <Td>{node.lab === null ? null : <ClockChoice node={node.id} offsetMs={node.lab.clockOffsetMs} onClock={onClock} />}</Td>
@@ -83,9 +88,11 @@ export function FaultTable({ nodes, asked, busy, onHold, onCut, onClock, onReset
         </tbody>
       </Table>
       <div className="flex flex-wrap items-center justify-between gap-3 px-4 py-3">
-        <p className="text-sm text-warn">{heldLeader === undefined ? null : words.leaderHint(heldLeader.id)}</p>
+        <p className="text-sm text-warn">
+          {heldLeader === undefined ? null : `${heldLeader.id} is the leader: while applying is paused there, no write is confirmed.`}
+        </p>
         <Button size="sm" onClick={onReset} disabled={busy || !asked || !anything}>
-          {words.reset}
+          Remove all faults
         </Button>
       </div>
     </>
@@ -101,21 +108,20 @@ function ClockChoice({
   readonly offsetMs: number;
   readonly onClock: (node: string, offsetMs: number) => void;
 }): ReactElement {
-  const { clocks, clock, otherClock } = labText.faults;
-  const known = Object.hasOwn(clocks, String(offsetMs));
+  const known = Object.hasOwn(CLOCK_LABELS, String(offsetMs));
   return (
     <NativeSelect
-      aria-label={clock(node)}
+      aria-label={`Clock of ${node}`}
       value={String(offsetMs)}
       onChange={({ target }) => onClock(node, Number(target.value))}
       className="min-w-32 max-sm:min-w-0"
     >
       {(['0', '60000', '-60000', '3600000', '-3600000'] as const).map((offset) => (
         <option key={offset} value={offset}>
-          {clocks[offset]}
+          {CLOCK_LABELS[offset]}
         </option>
       ))}
-      {known ? null : <option value={String(offsetMs)}>{otherClock(offsetMs)}</option>}
+      {known ? null : <option value={String(offsetMs)}>{formatNumber(Math.round(offsetMs / 1000))} s off</option>}
     </NativeSelect>
   );
 }

@@ -3,8 +3,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
-import { labText } from '../catalogue/lab.ts';
-import { text } from '../catalogue.ts';
+import { NODE_STATE_LABELS, REPLICA_ROLE_LABELS } from '../cluster/strings.ts';
 import { firstGroup, isFresh } from '../shell/live/cluster-summary.ts';
 import { FaultTable } from './fault-table.tsx';
 import { PlanForm, whyNot } from './plan-form.tsx';
@@ -66,27 +65,30 @@ export function LabPage({ lab, via }: { readonly lab: boolean; readonly via: str
   });
 
   return (
-    <Page title={labText.title} lead={labText.lead}>
+    <Page
+      title="Consistency lab"
+      lead="Write on one node, read on another right away, and see what happens: on this cluster, with measured times."
+    >
       <div className="flex flex-col gap-4">
         {refused === null ? null : (
-          <Notice look="info" title={labText.plan.readOnlyTitle}>
+          <Notice look="info" title="You can look, but not run experiments">
             {refused}
           </Notice>
         )}
-        <Panel title={labText.plan.title}>
+        <Panel title="The experiment">
           <PlanForm
             plan={plan}
             nodes={nodes}
             running={running}
             disabled={refused !== null}
             via={via}
-            warning={refused === null && far !== undefined ? labText.plan.unreachableNode(far) : null}
+            warning={refused === null && far !== undefined ? `${far} cannot be reached right now, so the request would fail.` : null}
             onChange={setChosen}
             onRun={() => experiment.run(plan)}
           />
         </Panel>
         <LabFaults lab={lab} mayBreak={mayBreak} faults={faults} />
-        <Panel title={labText.result.title}>
+        <Panel title="Result">
           <Outcome experiment={experiment} group={group} faults={mayBreak ? faults : null} />
         </Panel>
         <Cleaning />
@@ -109,7 +111,7 @@ function planNodes(status: ClusterStatus | null, group: GroupStatus | undefined)
   return (status?.nodes ?? []).map((node) => {
     const replica = members.find((member) => member.node === node.id);
     const reachable = isFresh(node, node.ageMs);
-    const role = reachable && replica !== undefined ? text.cluster.roles[replica.role] : text.cluster.nodeStates[node.state];
+    const role = reachable && replica !== undefined ? REPLICA_ROLE_LABELS[replica.role] : NODE_STATE_LABELS[node.state];
     return { id: node.id, role, reachable };
   });
 }
@@ -124,27 +126,32 @@ function LabFaults({
   readonly faults: Faults;
 }): ReactElement {
   const { command } = useConsole();
-  const words = labText.faults;
   if (!lab)
     return (
-      <Panel title={words.offTitle}>
-        <p className="max-w-[52rem] text-sm text-ink-soft">{words.off}</p>
+      <Panel title="Faults can only be injected in lab mode">
+        <p className="max-w-[52rem] text-sm text-ink-soft">
+          When a cluster is started with CONFMAN_LAB=1, this page can pause a follower, cut network links and change clocks, so that you can
+          see how each mode behaves. The experiment itself works here, too. Never use lab mode with real data.
+        </p>
         <pre className="mt-3 w-fit max-w-full overflow-x-auto rounded-md border bg-sunken px-3 py-2 font-mono text-xs">
-          {words.command(command)}
+          CONFMAN_LAB=1 {command} up
         </pre>
       </Panel>
     );
   if (!mayBreak)
     return (
-      <Panel title={words.title}>
-        <p className="text-sm text-ink-soft">{words.adminOnly}</p>
+      <Panel title="Inject faults">
+        <p className="text-sm text-ink-soft">This cluster runs in lab mode. Injecting faults requires an admin key.</p>
       </Panel>
     );
   return (
-    <Panel title={words.title} flush>
-      <p className="px-4 py-3 text-sm text-ink-soft">{words.lead}</p>
+    <Panel title="Inject faults" flush>
+      <p className="px-4 py-3 text-sm text-ink-soft">
+        Pause applying on a follower, then run the experiment in each mode: eventual returns the old value, read-your-writes and
+        linearizable wait for the new one.
+      </p>
       {faults.error === null ? null : (
-        <Notice look="bad" live="assertive" title={words.failed} className="mx-4 mb-3">
+        <Notice look="bad" live="assertive" title="Something went wrong" className="mx-4 mb-3">
           {faults.error}
         </Notice>
       )}
@@ -174,30 +181,30 @@ function Outcome({
 }): ReactElement {
   switch (state.kind) {
     case 'idle':
-      return <p className="py-6 text-center text-sm text-ink-soft">{labText.result.empty}</p>;
+      return <p className="py-6 text-center text-sm text-ink-soft">Run the experiment to see who sent what to whom, and when.</p>;
     case 'failed':
       return (
-        <Notice look="bad" live="assertive" title={labText.progress.failedTitle}>
-          {state.message} {labText.progress.failedWrite}
+        <Notice look="bad" live="assertive" title="The experiment failed">
+          {state.message} The write was not confirmed, so there was nothing to read.
         </Notice>
       );
     case 'done':
       return <ResultView run={state.run} />;
     case 'writing':
     case 'looking':
-      return <ProgressView words={state.kind === 'writing' ? labText.progress.writing(state.plan.writer) : labText.progress.looking} />;
+      return <ProgressView words={state.kind === 'writing' ? `Writing on ${state.plan.writer}` : 'Asking the nodes for their timings'} />;
     case 'reading': {
       const { plan, version, sinceMs } = state;
       const replica = group?.members.find(({ node }) => node === plan.reader);
       const held = faults?.nodes.find(({ id }) => id === plan.reader)?.lab?.holdApply === true;
       return (
         <ProgressView
-          words={labText.progress.reading(plan.reader)}
+          words={`Reading on ${plan.reader}`}
           wait={plan.mode === 'eventual' ? null : { node: plan.reader, version, sinceMs, appliedIndex: replica?.appliedIndex ?? null }}
           action={
             held ? (
               <Button size="sm" onClick={() => faults.hold(plan.reader, false)}>
-                {labText.progress.release(plan.reader)}
+                Resume applying on {plan.reader}
               </Button>
             ) : undefined
           }
@@ -212,10 +219,10 @@ function Cleaning(): ReactElement {
   const [asking, setAsking] = useState(false);
   return (
     <div className="flex flex-wrap items-center justify-between gap-3 text-sm text-ink-soft">
-      <p>{labText.plan.namespace(LAB_NAMESPACE)}</p>
+      <p>The experiment writes only to the namespace {LAB_NAMESPACE}, which you can delete at any time.</p>
       {session.role === 'admin' ? (
         <Button size="sm" onClick={() => setAsking(true)}>
-          {labText.plan.remove}
+          Delete that namespace
         </Button>
       ) : null}
       <Suspense>{asking ? <RemoveDialog onClose={() => setAsking(false)} /> : null}</Suspense>

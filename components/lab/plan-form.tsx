@@ -1,14 +1,22 @@
 import { Play } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { labText } from '../catalogue/lab.ts';
 import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
+import { formatNumber } from '../ui/format.ts';
 import { Kbd } from '../ui/kbd.tsx';
 import { Field, NativeSelect } from '../ui/field.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import type { LabMode, Plan } from './run.ts';
 import { LAB_MODES } from './run.ts';
 import { covers } from '../../lib/contract/scope.ts';
+
+const MODE_LABELS = { eventual: 'eventual', 'read-your-writes': 'read-your-writes', linearizable: 'linearizable' } as const;
+
+const MODE_HINTS = {
+  eventual: 'The node answers at once with what it has. Fast, but possibly out of date.',
+  'read-your-writes': 'The read carries the token of your write. The node answers once it has applied that write.',
+  linearizable: 'The node first asks the leader what is committed. Always current, even without a token, at the cost of one more request.',
+} as const;
 
 export interface PlanNode {
   readonly id: string;
@@ -36,12 +44,11 @@ export interface PlanFormProps {
 
 /** Form for an experiment: where to write, where to read, and how. */
 export function PlanForm({ plan, nodes, running, disabled, via, warning, onChange, onRun }: PlanFormProps): ReactElement {
-  const words = labText.plan;
   // Before hydration, the browser would submit the form itself. It would load the page again and run nothing.
   const hydrated = useHydrated();
   const options = nodes.map(({ id, role }) => (
     <option key={id} value={id}>
-      {words.nodeLabel(id, role)}
+      {id} ({role})
     </option>
   ));
   return (
@@ -53,14 +60,14 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
       }}
     >
       <div className="grid gap-4 sm:grid-cols-2">
-        <Field label={words.writer}>
+        <Field label="Write on">
           {(control) => (
             <NativeSelect {...control} value={plan.writer} onChange={({ target }) => onChange({ ...plan, writer: target.value })}>
               {options}
             </NativeSelect>
           )}
         </Field>
-        <Field label={words.reader}>
+        <Field label="Then read on">
           {(control) => (
             <NativeSelect {...control} value={plan.reader} onChange={({ target }) => onChange({ ...plan, reader: target.value })}>
               {options}
@@ -69,7 +76,7 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
         </Field>
       </div>
       <fieldset>
-        <legend className="mb-1.5 text-sm font-medium">{words.mode}</legend>
+        <legend className="mb-1.5 text-sm font-medium">Read mode</legend>
         <div className="grid gap-2 md:grid-cols-3">
           {LAB_MODES.map((mode) => (
             <ModeChoice key={mode} mode={mode} chosen={plan.mode === mode} onChoose={() => onChange({ ...plan, mode })} />
@@ -78,8 +85,12 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
       </fieldset>
       {plan.mode === 'eventual' ? null : (
         <Field
-          label={words.onTimeout(plan.waitMs / 1000)}
-          hint={plan.reader === via ? undefined : words.noForward(plan.reader)}
+          label={`If the node has not caught up after ${formatNumber(plan.waitMs / 1000)} s`}
+          hint={
+            plan.reader === via
+              ? undefined
+              : `A request is forwarded only once. To let the leader answer, open this page on ${plan.reader}.`
+          }
           className="max-w-md"
         >
           {(control) => (
@@ -88,9 +99,9 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
               value={plan.onTimeout}
               onChange={({ target }) => onChange({ ...plan, onTimeout: target.value === 'forward' ? 'forward' : 'fail' })}
             >
-              <option value="fail">{words.timeouts.fail}</option>
+              <option value="fail">return an error</option>
               <option value="forward" disabled={plan.reader !== via}>
-                {words.timeouts.forward}
+                let the leader answer
               </option>
             </NativeSelect>
           )}
@@ -99,9 +110,9 @@ export function PlanForm({ plan, nodes, running, disabled, via, warning, onChang
       <div className="flex flex-wrap items-center gap-3">
         <Button type="submit" look="primary" size="lg" disabled={!hydrated} aria-disabled={running || disabled}>
           <Play aria-hidden />
-          {running ? words.running : words.run}
+          {running ? 'Running' : 'Write, then read'}
         </Button>
-        {disabled ? null : <Kbd>{words.keys}</Kbd>}
+        {disabled ? null : <Kbd>Ctrl ⏎</Kbd>}
         {warning === null ? null : <p className="text-sm text-warn">{warning}</p>}
       </div>
     </form>
@@ -117,7 +128,6 @@ function ModeChoice({
   readonly chosen: boolean;
   readonly onChoose: () => void;
 }): ReactElement {
-  const words = labText.plan;
   return (
     <label
       className={cx(
@@ -133,15 +143,17 @@ function ModeChoice({
         onChange={onChoose}
         className="mt-[3px] self-start accent-accent outline-none"
       />
-      <span className={cx('text-sm font-medium', chosen && 'text-accent')}>{words.modes[mode]}</span>
-      <span className={cx('col-start-2 text-xs', chosen ? 'text-ink' : 'text-ink-soft')}>{words.hints[mode]}</span>
+      <span className={cx('text-sm font-medium', chosen && 'text-accent')}>{MODE_LABELS[mode]}</span>
+      <span className={cx('col-start-2 text-xs', chosen ? 'text-ink' : 'text-ink-soft')}>{MODE_HINTS[mode]}</span>
     </label>
   );
 }
 
 /** Explains why the reader may not run the experiment; null if they may. */
 export function whyNot(role: string, scope: readonly string[] | null, namespace: string): string | null {
-  if (role === 'viewer') return labText.plan.readOnly;
+  if (role === 'viewer') return 'Experiments write an entry, which viewers may not do. Sign in with an editor or admin key to run one.';
   const covered = scope === null || covers(scope, namespace);
-  return covered ? null : labText.plan.outOfScope(namespace, scope.join(', '));
+  return covered
+    ? null
+    : `Experiments write to ${namespace}, but your key is limited to ${scope.join(', ')}. Sign in with a key that covers ${namespace} to run one.`;
 }

@@ -2,7 +2,7 @@
 
 import { Hourglass } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
-import { labText } from '../catalogue/lab.ts';
+import { formatNumber } from '../ui/format.ts';
 import { useNow } from '../ui/time.tsx';
 import { indexOf } from './run.ts';
 
@@ -31,16 +31,22 @@ export function ProgressView({ words, wait = null, action }: ProgressViewProps):
     <div className="flex flex-col items-center gap-3 py-6 text-center">
       <output className="flex items-center gap-2 text-sm font-medium">
         <Hourglass className={waits ? 'size-4 text-warn motion-safe:animate-pulse' : 'size-4 text-ink-faint'} aria-hidden />
-        {waits ? labText.progress.waiting(wait.node, applied, required) : words}
+        {waits ? waitingText(wait.node, applied, required) : words}
       </output>
       {waits ? (
         <>
           <p aria-live="off" className="tnum font-mono text-lg text-warn">
-            {labText.progress.since(sinceMs)}
+            {(sinceMs / 1000).toFixed(1)} s
           </p>
           {action}
         </>
       ) : null}
     </div>
   );
+}
+
+function waitingText(node: string, applied: number | null, required: number): string {
+  return applied === null
+    ? `${node} has not applied ${formatNumber(required)} yet, so the read waits`
+    : `${node} has applied ${formatNumber(applied)}, so the read waits for ${formatNumber(required)}`;
 }

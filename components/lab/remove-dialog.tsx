@@ -2,7 +2,6 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { labText } from '../catalogue/lab.ts';
 import { LAB_NAMESPACE } from './run.ts';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
 import { toast } from '../ui/toast.ts';
@@ -25,22 +24,22 @@ export function RemoveDialog({ onClose }: { readonly onClose: () => void }): Rea
     },
     onSuccess: () => {
       void queries.invalidateQueries({ queryKey: keys.namespaces() });
-      toast({ title: labText.plan.removed, look: 'ok' });
+      toast({ title: 'The lab namespace has been deleted.', look: 'ok' });
       onClose();
     },
   });
   return (
     <ConfirmDialog
-      title={labText.plan.removeTitle(LAB_NAMESPACE)}
-      submit={labText.plan.remove}
-      submitting={labText.plan.removing}
+      title={`Delete ${LAB_NAMESPACE}?`}
+      submit="Delete that namespace"
+      submitting="Deleting"
       danger
       pending={removal.isPending}
-      error={removal.error === null ? null : { title: labText.plan.removeFailed, body: removal.error.message }}
+      error={removal.error === null ? null : { title: 'The namespace was not deleted', body: removal.error.message }}
       onSubmit={() => removal.mutate()}
       onClose={onClose}
     >
-      <p>{labText.plan.removeBody}</p>
+      <p>It contains only what these experiments wrote. The next experiment creates it again.</p>
     </ConfirmDialog>
   );
 }

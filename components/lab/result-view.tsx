@@ -1,11 +1,19 @@
 import type { ReactElement } from 'react';
-import { labText } from '../catalogue/lab.ts';
 import { Badge } from '../ui/badge.tsx';
+import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import type { Item } from './diagram.ts';
 import { diagramOf, YOU } from './diagram.ts';
 import { DiagramView } from './diagram-view.tsx';
 import type { Run } from './run.ts';
+import { formatDuration, formatTime } from './strings.ts';
+
+const VERDICT_TITLES = {
+  new: 'The read returned the new value',
+  old: 'The read returned the old value',
+  missing: 'The read found nothing',
+  refused: 'The node refused to return an old value',
+} as const;
 
 const looks = { new: 'ok', old: 'bad', missing: 'bad', refused: 'wait' } as const;
 
@@ -17,30 +25,35 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
   const silent = [...run.observations].filter(([, seen]) => seen.length === 0).map(([node]) => node);
   return (
     <div className="flex flex-col gap-4">
-      <Notice look={looks[outcome.kind]} live="polite" title={labText.result.verdicts[outcome.kind]}>
+      <Notice look={looks[outcome.kind]} live="polite" title={VERDICT_TITLES[outcome.kind]}>
         {explain(run)}
       </Notice>
       <dl className="grid grid-cols-2 gap-x-6 gap-y-3 text-sm sm:grid-cols-4">
-        <Fact term={labText.result.wrote} value={value} mono />
+        <Fact term="Value written" value={value} mono />
         <div>
-          <dt className="text-xs text-ink-faint">{labText.result.value}</dt>
+          <dt className="text-xs text-ink-faint">Value read</dt>
           <dd className="flex flex-wrap items-center gap-1.5 font-mono text-xs wrap-anywhere">
             {outcome.kind === 'new' || outcome.kind === 'old' ? outcome.value : '–'}
-            {outcome.kind === 'old' ? <Badge tone="bad">{labText.result.oldMark}</Badge> : null}
-            {(outcome.kind === 'new' || outcome.kind === 'old') && outcome.stale ? <Badge tone="bad">{labText.result.stale}</Badge> : null}
+            {outcome.kind === 'old' ? <Badge tone="bad">old</Badge> : null}
+            {(outcome.kind === 'new' || outcome.kind === 'old') && outcome.stale ? (
+              <Badge tone="bad">stale: the node has lost contact</Badge>
+            ) : null}
           </dd>
         </div>
-        <Fact term={labText.result.waited} value={waited === null ? '–' : waited < 0.5 ? labText.result.notAtAll : labText.ms(waited)} />
-        <Fact term={labText.result.total} value={labText.ms(read.answeredMs - write.sentMs)} />
+        <Fact term="Wait reported by the node" value={waited === null ? '–' : waited < 0.5 ? 'not at all' : formatDuration(waited)} />
+        <Fact term="From write to answer" value={formatDuration(read.answeredMs - write.sentMs)} />
       </dl>
       <div className="rounded-md border bg-surface p-2 sm:p-4" data-testid="diagram">
-        <p className="mb-4 max-w-[52rem] text-sm text-ink-soft">{labText.result.terms}</p>
+        <p className="mb-4 max-w-[52rem] text-sm text-ink-soft">
+          Time runs from top to bottom. On disk: the node keeps the write even if it restarts. Committed: a majority has it on disk, so it
+          is saved. Applied: reads on that node now return it.
+        </p>
         <DiagramView key={`${run.version} ${plan.mode}`} run={run} />
-        <p className="mt-2 text-xs text-ink-faint">{labText.result.scale}</p>
+        <p className="mt-2 text-xs text-ink-faint">Distances are not to scale.</p>
       </div>
       <details className="text-sm">
-        <summary className="w-fit rounded-sm text-ink-soft hover:text-ink">{labText.result.steps}</summary>
-        <ol aria-label={labText.result.steps} className="mt-2 flex flex-col divide-y border-y">
+        <summary className="w-fit rounded-sm text-ink-soft hover:text-ink">Step by step</summary>
+        <ol aria-label="Step by step" className="mt-2 flex flex-col divide-y border-y">
           {diagramOf(run).items.map((item) => (
             <li key={`${item.from}/${item.to}/${item.label}`} className="flex flex-wrap gap-x-4 py-1">
               <span className="tnum w-32 shrink-0 font-mono text-xs text-ink-faint">{momentOf(item)}</span>
@@ -50,7 +63,12 @@ export function ResultView({ run }: { readonly run: Run }): ReactElement {
         </ol>
       </details>
       <p className="max-w-[52rem] text-xs text-ink-faint">
-        {labText.result.sources(run.via)} {silent.length === 0 ? null : labText.result.unknownNodes(silent.join(', '))}
+        Your requests are timed by this browser (all go through {run.via}), and the steps of each node by that node. Nodes report durations,
+        so their clocks are never compared. ± is the uncertainty of a node's times on your clock. “between” marks steps whose order is
+        known, but not their time.{' '}
+        {silent.length === 0
+          ? null
+          : `No timings from ${silent.join(', ')}: the node could not be reached, or no longer remembers the entry.`}
       </p>
     </div>
   );
@@ -66,33 +84,39 @@ function Fact({ term, value, mono = false }: { readonly term: string; readonly v
 }
 
 function explain({ plan, version, read: { outcome } }: Run): string {
-  const words = labText.result;
   const seconds = Math.round(plan.waitMs / 1000);
   switch (outcome.kind) {
     case 'refused':
       return outcome.code === 'version-not-reached' || outcome.code === 'read-index-timeout'
-        ? words.refused(plan.reader, seconds)
-        : words.refusedOther(outcome.message);
+        ? `${plan.reader} could not provide the version you asked for within ${formatNumber(seconds)} s, and returned an error instead of an old value.`
+        : outcome.message;
     case 'missing':
-      return words.missing(plan.reader);
+      return `${plan.reader} answered at once with what it had, and it did not have the entry yet.`;
     case 'old':
-      return words.old(outcome.node, outcome.version, version);
+      return `${outcome.node} answered at once with what it had, ${outcome.version}. It did not know about your write ${version}. With your token, it would have waited.`;
     case 'new':
-      if (outcome.node !== plan.reader) return words.newForwarded(plan.reader, outcome.node, seconds);
-      if (plan.mode === 'eventual') return words.newEventual(outcome.node);
-      if (plan.mode === 'linearizable') return words.newLinearizable(outcome.node);
+      if (outcome.node !== plan.reader)
+        return `${plan.reader} did not catch up within ${formatNumber(seconds)} s, so the leader, ${outcome.node}, answered instead.`;
+      if (plan.mode === 'eventual')
+        return `${outcome.node} had already applied the write, so even an eventual read returned it. That was luck: pause applying on ${outcome.node}, and it will not.`;
+      if (plan.mode === 'linearizable')
+        return `${outcome.node} asked the leader for the latest committed position, caught up with it, and answered.`;
       return (outcome.waitedMs ?? 0) < 0.5
-        ? words.newAtOnce(outcome.node, version)
-        : words.newWaited(outcome.node, version, outcome.waitedMs ?? 0);
+        ? `${outcome.node} had already applied ${version} when the read arrived, so there was no need to wait.`
+        : `${outcome.node} was behind. Your token ${version} made it wait ${formatDuration(outcome.waitedMs ?? 0)} until it had applied your write.`;
   }
 }
 
 function momentOf({ atMs, plusMinusMs }: Item): string {
-  if (atMs === null) return labText.result.unmeasured;
-  return plusMinusMs < 0.05 ? labText.time(atMs) : `${labText.time(atMs)} ${labText.plusMinus(plusMinusMs)}`;
+  if (atMs === null) return 'between';
+  return plusMinusMs < 0.05 ? formatTime(atMs) : `${formatTime(atMs)} ${formatUncertainty(plusMinusMs)}`;
 }
 
 function wordsOf({ kind, from, to, label }: Item): string {
-  const name = (id: string): string => (id === YOU ? labText.result.you : id);
-  return kind === 'mark' ? labText.result.stepMark(name(from), label) : labText.result.stepMessage(name(from), name(to), label);
+  const name = (id: string): string => (id === YOU ? 'you' : id);
+  return kind === 'mark' ? `${name(from)}: ${label}` : `${name(from)} → ${name(to)}: ${label}`;
+}
+
+function formatUncertainty(value: number): string {
+  return `±${value < 10 ? value.toFixed(1) : Math.round(value)} ms`;
 }

@@ -4,11 +4,18 @@ import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { isWithin } from '../../lib/contract/names.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
-import { settingsText } from '../catalogue/settings.ts';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 
-const words = settingsText;
+const LIST_FIELDS = {
+  approvers: { label: 'Approvers', hint: 'Access rules, separated by commas. By default, all editors and administrators.' },
+  trusted: { label: 'Trusted proposers', hint: 'API keys and workload rules whose requests need no extra approval.' },
+  unreviewed: { label: 'Paths without approval', hint: 'For example dev, staging. Schemas and all other rules still apply there.' },
+  except: {
+    label: 'Exempt paths',
+    hint: 'Paths without approval, schemas, required keys, required rollouts and deletion protection. Restricted keys stay restricted.',
+  },
+} as const;
 
 /** The part of a policy that these fields describe. */
 export function approvalOf(form: FormData, before: Policy, path: string): Policy {
@@ -43,8 +50,8 @@ interface ApprovalFieldsProps {
 
 export function ApprovalFields({ policy: { review, emergency, except }, requiredBy }: ApprovalFieldsProps): ReactElement {
   const [required, setRequired] = useState(review !== undefined);
-  const listField = (name: 'approvers' | 'trusted' | 'unreviewed' | 'except', values: readonly string[] = []): ReactElement => (
-    <Field label={words[name]} hint={words[`${name}Hint`]}>
+  const listField = (name: keyof typeof LIST_FIELDS, values: readonly string[] = []): ReactElement => (
+    <Field {...LIST_FIELDS[name]}>
       {(control) => <TextInput {...control} name={name} defaultValue={values.join(', ')} className="font-mono" />}
     </Field>
   );
@@ -52,13 +59,17 @@ export function ApprovalFields({ policy: { review, emergency, except }, required
     <div className="flex flex-col gap-3">
       <div>
         <CheckField checked={required} onChange={setRequired}>
-          <span className="font-medium">{words.review}</span>
+          <span className="font-medium">Require approval</span>
         </CheckField>
-        <p className="text-xs text-ink-faint">{requiredBy.length === 0 ? words.reviewHint : words.requiredBy(requiredBy)}</p>
+        <p className="text-xs text-ink-faint">
+          {requiredBy.length === 0
+            ? 'Entries then change only through change requests.'
+            : `Already required by ${requiredBy.map((path) => path || 'the cluster').join(' and ')}. A rule here adds to that.`}
+        </p>
       </div>
       {required ? (
         <>
-          <Field label={words.approvals}>
+          <Field label="Approvals">
             {(control) => (
               <TextInput
                 {...control}
@@ -77,7 +88,7 @@ export function ApprovalFields({ policy: { review, emergency, except }, required
           {listField('unreviewed', review?.except)}
           <label className="flex cursor-pointer items-center gap-2 text-sm">
             <input type="checkbox" name="emergency" className="accent-accent" defaultChecked={emergency !== false} />
-            {words.emergency}
+            Administrators may publish in an emergency
           </label>
         </>
       ) : null}

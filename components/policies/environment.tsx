@@ -6,7 +6,6 @@ import { createContext, useCallback, useContext, useMemo } from 'react';
 import type { PolicyContent, PolicyInForce, SchemaRule } from '../../lib/contract/policy.ts';
 import { policiesOfKeys, policyInForce, reviewInForce, schemasOfKey } from '../../lib/contract/policy.ts';
 import { rolloutInForce } from '../../lib/contract/rollouts.ts';
-import { text } from '../catalogue.ts';
 import { cx } from '../ui/cx.ts';
 
 /** Policies, by their paths. */
@@ -86,7 +85,7 @@ export function EnvironmentBadge({
   return (
     <span
       data-colour={colour?.value ?? 'grey'}
-      title={protectedBy.length > 0 ? text.environment.protected : undefined}
+      title={protectedBy.length > 0 ? 'Protected: deletions have to be confirmed by name' : undefined}
       className={cx(
         'inline-flex h-5 shrink-0 items-center gap-1 rounded-full border border-(--env)/40 bg-(--env-wash) px-2 text-2xs font-medium whitespace-nowrap text-(--env)',
         className,

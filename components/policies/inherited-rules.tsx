@@ -3,14 +3,11 @@ import { Fragment } from 'react';
 import { policyPaths } from '../../lib/contract/coverage.ts';
 import { type InForce, type PolicyContent, type PolicyOf, bindingPolicies, reviewInForce } from '../../lib/contract/policy.ts';
 import { completePlan } from '../../lib/contract/rollouts.ts';
-import { workText } from '../catalogue/config-work.ts';
-import { restrictedText } from '../catalogue/restricted.ts';
-import { rolloutsText } from '../catalogue/rollouts.ts';
-import { settingsText } from '../catalogue/settings.ts';
 import { paths } from '../shell/paths.ts';
+import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
+import { planText } from './strings.ts';
 
-const words = settingsText.inherited;
 const SCHEMA_CHARS_MAX = 200;
 
 /** Returns the policies above a path, the nearest first, each without the rules from which it exempts the path. */
@@ -31,18 +28,20 @@ function rowsOf(policy: PolicyContent): readonly (readonly [term: string, lines:
   const { stages, bake } = completePlan(rollout ?? {});
   const shortened = (json: string): string => (json.length > SCHEMA_CHARS_MAX ? `${json.slice(0, SCHEMA_CHARS_MAX)}…` : json);
   const rows: readonly (readonly [string, readonly string[]])[] = [
-    [words.review, review === undefined ? [] : [words.approvals(review.approvals, review.approvers)]],
-    [words.emergency, policy.emergency === false ? [words.forbidden] : []],
     [
-      words.rollout,
-      rollout === undefined ? [] : [rollout.required === true ? words.required : words.byDefault, rolloutsText.plan(stages, bake)],
+      'Approval',
+      review === undefined
+        ? []
+        : [`${pluralize(review.approvals, 'approval', 'approvals')} from ${review.approvers?.join(' or ') ?? 'editors or administrators'}`],
     ],
-    [words.protected, policy.protected === true ? [words.confirmed] : []],
-    [settingsText.schemas, schemas.map(({ keys, schema }) => `${keys}: ${shortened(JSON.stringify(schema))}`)],
-    [words.requiredKeys, policy.required ?? []],
-    [restrictedText.patterns, restricted],
-    [workText.policy.secret, secret],
-    [workText.policy.own, own],
+    ['Emergencies', policy.emergency === false ? ['Nobody may publish without review'] : []],
+    ['Rollout', rollout === undefined ? [] : [rollout.required === true ? 'Required' : 'Default plan', planText(stages, bake)]],
+    ['Deletions', policy.protected === true ? ['Have to be confirmed'] : []],
+    ['Schemas', schemas.map(({ keys, schema }) => `${keys}: ${shortened(JSON.stringify(schema))}`)],
+    ['Required keys', policy.required ?? []],
+    ['Restricted keys', restricted],
+    ['Secret keys', secret],
+    ['Environment-specific keys', own],
   ];
   return rows.filter(([, lines]) => lines.length > 0);
 }
@@ -53,14 +52,14 @@ export function InheritedRules({ rules }: { readonly rules: readonly InForce<Pol
     const rows = rowsOf(value);
     if (rows.length === 0) return [];
     return (
-      <section key={from} aria-label={words.from(from)} className="rounded-md border bg-sunken px-3 py-2 text-sm sm:col-span-2">
+      <section key={from} aria-label={inheritedFromText(from)} className="rounded-md border bg-sunken px-3 py-2 text-sm sm:col-span-2">
         <div className="flex flex-wrap justify-between gap-x-4">
-          <h3 className="min-w-0 font-medium break-words">{words.from(from)}</h3>
+          <h3 className="min-w-0 font-medium break-words">{inheritedFromText(from)}</h3>
           {from === '' ? (
-            <span className="text-ink-soft">{words.cluster}</span>
+            <span className="text-ink-soft">Change with confman policy set /</span>
           ) : (
             <Link href={paths.settings(from)} className="min-w-0 break-words text-accent underline">
-              {words.open(from)}
+              Settings of {from}
             </Link>
           )}
         </div>
@@ -75,4 +74,8 @@ export function InheritedRules({ rules }: { readonly rules: readonly InForce<Pol
       </section>
     );
   });
+}
+
+function inheritedFromText(path: string): string {
+  return `Inherited from ${path || 'the cluster'}`;
 }

@@ -4,7 +4,6 @@ import type { ReactElement } from 'react';
 import { useEffect, useMemo, useState } from 'react';
 import { secrecyOf } from '../../lib/contract/secrets.ts';
 import type { maskFields, Version } from '../../lib/values/mask-fields.ts';
-import { changeText } from '../catalogue/change.ts';
 import { DiffView } from '../ui/editor/diff-view.tsx';
 import { useMasks } from './secret-masking.tsx';
 
@@ -29,13 +28,5 @@ export function MaskedDiff({ namespace, entryKey, before, after }: MaskedDiffPro
     [hasFields, parser, old, young, oldType, youngType],
   );
   if (masked === null || masked === undefined) return null;
-  return (
-    <DiffView
-      before={masked.before ?? ''}
-      after={masked.after ?? ''}
-      beforeLabel={changeText.sides.before}
-      afterLabel={changeText.sides.after}
-      type="text"
-    />
-  );
+  return <DiffView before={masked.before ?? ''} after={masked.after ?? ''} beforeLabel="Before" afterLabel="After" type="text" />;
 }

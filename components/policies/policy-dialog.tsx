@@ -4,9 +4,6 @@ import type { ReactElement, RefObject, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
 import { type InForce, POLICY_COLOURS, type PatternField, type PolicyContent } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
-import { text } from '../catalogue.ts';
-import { workText } from '../catalogue/config-work.ts';
-import { settingsText } from '../catalogue/settings.ts';
 import type { RuleForm } from '../schemas/rule-form.ts';
 import { deriveSchema, formOf, schemaOf } from '../schemas/rule-form.ts';
 import { SchemaFields } from '../schemas/schema-fields.tsx';
@@ -18,9 +15,17 @@ import { Notice } from '../ui/notice.tsx';
 import { ChangesIn } from './environment.tsx';
 import { ApprovalFields, approvalOf } from './approval-fields.tsx';
 import { InheritedRules } from './inherited-rules.tsx';
-import { restrictedText } from '../catalogue/restricted.ts';
 
-const words = workText.policy;
+const COLOUR_LABELS = {
+  red: 'Red',
+  orange: 'Orange',
+  yellow: 'Yellow',
+  green: 'Green',
+  teal: 'Teal',
+  blue: 'Blue',
+  purple: 'Purple',
+  grey: 'Grey',
+} as const;
 
 export interface PolicyDialogProps extends PolicyWork {
   readonly path: string;
@@ -75,7 +80,7 @@ export function PolicyDialog({
         schemas: schemas.length === 0 ? undefined : schemas,
       });
     } catch (cause) {
-      setFault(settingsText.notJson((cause as Error).message));
+      setFault(`A schema is not valid JSON: ${(cause as Error).message}`);
     }
   };
   const derive = async (rule: RuleForm): Promise<void> => {
@@ -94,8 +99,8 @@ export function PolicyDialog({
       where={<ChangesIn namespace={path} />}
       initialFocus={first}
       size="medium"
-      title={words.title}
-      description={words.lead}
+      title="Settings"
+      description="Applies to this namespace and everything below it."
     >
       <form onSubmit={submit} onChange={edited} className="flex min-h-0 flex-col">
         <DialogBody className="grid grid-cols-1 gap-x-8 gap-y-4 sm:grid-cols-2">
@@ -117,7 +122,7 @@ export function PolicyDialog({
         </DialogBody>
         {(fault ?? error) === null ? null : <Notice look="bad" live="assertive" className="m-3" title={fault ?? error} />}
         {findings.length === 0 ? null : (
-          <Notice look="warn" live="assertive" className="m-3" title={settingsText.findings}>
+          <Notice look="warn" live="assertive" className="m-3" title="Check this before saving">
             {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too */}
             <ul tabIndex={0} className="scroll-thin max-h-32 list-inside list-disc overflow-auto">
               {findings.map((finding, at) => (
@@ -127,9 +132,9 @@ export function PolicyDialog({
           </Notice>
         )}
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" aria-disabled={pending}>
-            {findings.length === 0 ? workText.editNamespace.submit : settingsText.confirm}
+            {findings.length === 0 ? 'Save' : 'Confirm and save'}
           </Button>
         </DialogFooter>
       </form>
@@ -163,11 +168,11 @@ function generalOf(form: FormData, before: Policy): Policy {
 function GeneralFields({ policy, first }: { readonly policy: Policy; readonly first: RefObject<HTMLInputElement | null> }): ReactElement {
   return (
     <div className="flex flex-col gap-3">
-      <Field label={words.label} hint={words.labelHint}>
+      <Field label="Label" hint="For example production. Shown wherever something is read or changed here.">
         {(control) => <TextInput {...control} ref={first} name="label" maxLength={40} defaultValue={policy.label ?? ''} />}
       </Field>
       <fieldset className="flex flex-col gap-1.5">
-        <legend className="mb-1 text-sm font-medium">{words.colour}</legend>
+        <legend className="mb-1 text-sm font-medium">Colour</legend>
         <div className="flex flex-wrap gap-2">
           {[null, ...POLICY_COLOURS].map((each) => (
             <label
@@ -185,7 +190,7 @@ function GeneralFields({ policy, first }: { readonly policy: Policy; readonly fi
                 value={each ?? ''}
                 defaultChecked={(policy.colour ?? null) === each}
               />
-              {each === null ? words.inherit : words.colours[each]}
+              {each === null ? 'Inherit' : COLOUR_LABELS[each]}
             </label>
           ))}
         </div>
@@ -193,9 +198,9 @@ function GeneralFields({ policy, first }: { readonly policy: Policy; readonly fi
       <div className="text-sm">
         <label className="flex cursor-pointer items-center gap-2 font-medium">
           <input type="checkbox" name="protected" className="accent-accent" defaultChecked={policy.protected === true} />
-          {words.protected}
+          Protect against deletions
         </label>
-        <p className="text-xs text-ink-faint">{words.protectedHint}</p>
+        <p className="text-xs text-ink-faint">To delete anything, people have to type the name of the namespace.</p>
       </div>
     </div>
   );
@@ -204,12 +209,15 @@ function GeneralFields({ policy, first }: { readonly policy: Policy; readonly fi
 function PatternFields({ policy }: { readonly policy: Policy }): ReactElement {
   return (
     <div className="grid gap-4 border-t pt-3 sm:col-span-2 sm:grid-cols-2">
-      <Field label={words.own} hint={words.ownHint}>
+      <Field
+        label="Environment-specific keys"
+        hint="Separated by lines or commas. * stands for any text without a slash, ** for any text. Their values may differ between environments."
+      >
         {(control) => (
           <TextArea {...control} name="own" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.own?.join('\n')} />
         )}
       </Field>
-      <Field label={settingsText.required} hint={settingsText.requiredHint}>
+      <Field label="Required keys" hint="One per line, without wildcards. They cannot be deleted, and are marked where they are missing.">
         {(control) => (
           <TextArea
             {...control}
@@ -221,12 +229,18 @@ function PatternFields({ policy }: { readonly policy: Policy }): ReactElement {
           />
         )}
       </Field>
-      <Field label={words.secret} hint={words.secretHint}>
+      <Field
+        label="Secret keys"
+        hint="Masked in addition to detected passwords, tokens and API keys. Start a pattern with ! to unmask keys."
+      >
         {(control) => (
           <TextArea {...control} name="secret" rows={2} spellCheck={false} className="font-mono" defaultValue={policy.secret?.join('\n')} />
         )}
       </Field>
-      <Field label={restrictedText.patterns} hint={restrictedText.patternsHint}>
+      <Field
+        label="Restricted keys"
+        hint="Only users and API keys with the reveal permission can read their values. Grant it to your services first."
+      >
         {(control) => (
           <TextArea
             {...control}

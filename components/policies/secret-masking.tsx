@@ -4,7 +4,6 @@ import { Eye, EyeOff } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useContext, useMemo, useState } from 'react';
 import { isSecretKey, type Masks, masksAmong } from '../../lib/contract/secrets.ts';
-import { text } from '../catalogue.ts';
 import { Button, buttonStyle } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
 import { useEnvironment, usePolicyOf } from './environment.tsx';
@@ -117,7 +116,7 @@ export function Secret({ namespace, entryKey, values, takesFocus = false, onReve
             }}
           >
             <Eye aria-hidden />
-            {text.table.reveal(entryKey)}
+            Show the value of {entryKey}
           </Button>
         </div>
         {preview}
@@ -153,7 +152,7 @@ export function SecretLine({ entryKey, tabIndex, children }: SecretLineProps): R
       <button
         type="button"
         tabIndex={tabIndex}
-        aria-label={shown ? text.table.hide(entryKey) : text.table.reveal(entryKey)}
+        aria-label={shown ? `Hide the value of ${entryKey}` : `Show the value of ${entryKey}`}
         onClick={() => setShown(!shown)}
         className={cx(buttonStyle({ look: 'quiet', size: 'icon-xs' }), 'relative z-1')}
       >

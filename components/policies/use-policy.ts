@@ -2,7 +2,7 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRef } from 'react';
-import { settingsText } from '../catalogue/settings.ts';
+import { pluralize } from '../ui/format.ts';
 import type { PolicyWork } from './policy-dialog.tsx';
 import { byStage } from '../../lib/changes/stages.ts';
 import { isWithin } from '../../lib/contract/names.ts';
@@ -14,12 +14,13 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
 
 function findingsOf({ weaker, warnings = [], approvers, matches, mismatches }: PolicyChange, reviewChanged: boolean): readonly string[] {
-  const findings = [...weaker.map(settingsText.weaker), ...warnings, ...matchLines(matches)];
-  if (reviewChanged && approvers !== undefined) findings.push(settingsText.couldApprove(approvers));
+  const findings = [...weaker.map((what) => `Weaker: ${what}`), ...warnings, ...matchLines(matches)];
+  if (reviewChanged && approvers !== undefined)
+    findings.push(`${pluralize(approvers, 'user', 'users')} could approve. The author of a request does not count`);
   if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
   return [
     ...findings,
-    settingsText.mismatches(mismatches.count, mismatches.complete),
+    mismatchesText(mismatches.count, mismatches.complete),
     ...mismatches.items.map(
       ({ namespace, key, errors }) =>
         `${namespace} ${key}: ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
@@ -61,7 +62,7 @@ export function usePolicy(path: string, stored: PolicyRevision | null, onDone: (
       .slice(-12)
       .map((namespace) => ({ namespace, key }));
     const entry = (await currentEntries(reader, candidates)).filter((each) => each !== null).findLast((each) => each.restricted !== true);
-    if (entry === undefined) throw new Error(settingsText.noEntry(key));
+    if (entry === undefined) throw new Error(`There is no entry ${key} here to derive a schema from`);
     const { type, value = '' } = entry;
     if (type === 'text') return value;
     return (type === 'yaml' ? (await import('yaml')).parse(value, { merge: true }) : JSON.parse(value)) as unknown;
@@ -77,4 +78,8 @@ export function usePolicy(path: string, stored: PolicyRevision | null, onDone: (
     },
     onSubmit: (policy) => (mutation.isPending ? undefined : mutation.mutate(policy)),
   };
+}
+
+function mismatchesText(n: number, complete: boolean): string {
+  return `${complete ? '' : 'At least '}${pluralize(n, 'stored entry does', 'stored entries do')} not match. Such entries stay readable, but their next write must match`;
 }

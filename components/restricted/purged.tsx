@@ -1,6 +1,6 @@
 import { Eraser } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { purgeText } from '../catalogue/purge.ts';
+import { formatNumber } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 
 /** Stands in for a purged value on one line. */
@@ -8,7 +8,7 @@ export function PurgedTag(): ReactElement {
   return (
     <span className="inline-flex items-center gap-1 font-sans text-xs text-ink-soft">
       <Eraser className="size-3" aria-hidden />
-      {purgeText.tag}
+      Purged
     </span>
   );
 }
@@ -16,8 +16,8 @@ export function PurgedTag(): ReactElement {
 /** Stands in for a diff with a purged revision. */
 export function PurgedNotice({ revision }: { readonly revision: number }): ReactElement {
   return (
-    <Notice look="info" title={purgeText.purged(revision)}>
-      {purgeText.purgedHint}
+    <Notice look="info" title={`The value of revision ${formatNumber(revision)} was purged`}>
+      It cannot be shown, compared or restored.
     </Notice>
   );
 }

@@ -4,7 +4,6 @@ import { Eye, EyeOff } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
-import { restrictedText as words } from '../catalogue/restricted.ts';
 import { RestrictedTag } from './restricted-tag.tsx';
 import { Button } from '../ui/button.tsx';
 import { copyText } from '../ui/copy-text.ts';
@@ -36,20 +35,24 @@ export function RestrictedValue({ of: { namespace, key, revision }, children }: 
     }
   };
   return (
-    <section aria-label={words.revision(revision)} className="flex shrink-0 flex-col gap-3 rounded-lg border bg-surface p-4">
+    <section aria-label={`Value of revision ${revision}`} className="flex shrink-0 flex-col gap-3 rounded-lg border bg-surface p-4">
       <div className="flex flex-wrap items-center gap-2">
         <div className="min-w-56 flex-1">
           <p className="flex items-center gap-3 text-sm font-medium">
-            {words.revision(revision)}
+            Value of revision {revision}
             <RestrictedTag />
           </p>
-          <p className="text-sm text-ink-soft">{isPermitted ? words.audited : words.forbidden}</p>
+          <p className="text-sm text-ink-soft">
+            {isPermitted
+              ? 'This value is restricted. Revealing it is recorded in the audit log.'
+              : 'This value is restricted, and you do not have the reveal permission.'}
+          </p>
         </div>
-        {value === null ? null : <Button onClick={() => void copyText(value)}>{words.copy}</Button>}
+        {value === null ? null : <Button onClick={() => void copyText(value)}>Copy</Button>}
         {isPermitted ? (
           <Button disabled={!hydrated} onClick={() => void toggle()}>
             {value === null ? <Eye aria-hidden /> : <EyeOff aria-hidden />}
-            {value === null ? words.reveal : words.hide}
+            {value === null ? 'Reveal' : 'Hide'}
           </Button>
         ) : null}
         {children}

@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
 import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
-import { rolloutsText } from '../catalogue/rollouts.ts';
 import { paths } from '../shell/paths.ts';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -24,11 +23,11 @@ export function RolloutNotices({ previews, entries }: RolloutNoticesProps): read
         look="warn"
         title={
           <Link href={paths.request({ namespace, number: latest.number })} className="underline underline-offset-2">
-            {rolloutsText.inProgress(latest.number)}
+            A new value is being rolled out in request #{latest.number}
           </Link>
         }
       >
-        {rolloutsText.savingEnds}
+        Saving rolls that rollout back.
       </Notice>
     ),
   );

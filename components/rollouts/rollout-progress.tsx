@@ -1,11 +1,22 @@
 import type { ReactElement } from 'react';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
-import { rolloutsText } from '../catalogue/rollouts.ts';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
+import { countOf } from './strings.ts';
 
-const words = rolloutsText;
+const STATUS_LABELS = {
+  selected: 'Selected',
+  silent: 'Silent',
+  applying: 'Applying',
+  accepted: 'Accepted',
+  rejected: 'Rejected',
+  unaffected: 'Unaffected',
+  left: 'Shut down',
+} as const;
+
+const REASON_LABELS = { invalid: 'invalid value', exited: 'exited', 'command-failed': 'command failed', unhealthy: 'unhealthy' } as const;
+
 const TONES = {
   selected: 'neutral',
   silent: 'bad',
@@ -23,11 +34,13 @@ export function RolloutStages({ rollout: { stages, stage, state } }: { readonly 
     <ol className="grid grid-cols-[repeat(auto-fit,minmax(7rem,1fr))] gap-3 text-xs">
       {stages.map(({ percent, selected, accepted }, at) => {
         const isCurrent = at + 1 === stage;
-        const empty = at + 1 < stage || state === 'published' ? words.skipped : words.notReached;
+        const empty = at + 1 < stage || state === 'published' ? 'Skipped' : 'Not reached';
         const share = selected === 0 ? 0 : isActive(state) ? accepted / selected : 1;
         return (
           <li key={percent} aria-current={isCurrent ? 'step' : undefined} className="flex flex-col gap-1">
-            <span className="font-medium">{words.stage(at + 1, percent)}</span>
+            <span className="font-medium">
+              Stage {at + 1} · {percent}%
+            </span>
             <span aria-hidden className="h-2 overflow-hidden rounded-full bg-line">
               <span
                 className={cx('block h-full transition-[width]', isCurrent ? CURRENT[state] : 'bg-ok-mark')}
@@ -35,7 +48,7 @@ export function RolloutStages({ rollout: { stages, stage, state } }: { readonly 
               />
             </span>
             <span className="text-ink-soft">
-              {selected === 0 ? empty : isActive(state) ? words.accepted(accepted, selected) : words.selected(selected)}
+              {selected === 0 ? empty : isActive(state) ? `${accepted} of ${selected} accepted` : countOf(selected, 'instance')}
             </span>
           </li>
         );
@@ -48,18 +61,20 @@ export function RolloutStages({ rollout: { stages, stage, state } }: { readonly 
 export function RolloutInstances({ rollout: { instances, counts } }: { readonly rollout: Rollout }): ReactElement {
   const hidden = Object.values(counts).reduce((sum, count) => sum + count, 0) - instances.length;
   return (
-    <ul aria-label={words.instances} className="divide-y border-t text-sm empty:hidden">
+    <ul aria-label="Instances" className="divide-y border-t text-sm empty:hidden">
       {instances.map(({ id, name, caller, stage, status, reason }) => (
         <li key={id} className="flex flex-wrap items-center gap-x-3 gap-y-1 py-1.5">
           <span className="font-mono text-xs break-all">{name}</span>
-          <span className="mr-auto text-xs text-ink-soft">{words.origin(caller, stage)}</span>
+          <span className="mr-auto text-xs text-ink-soft">
+            {caller} · stage {stage}
+          </span>
           <Badge tone={TONES[status]}>
-            {words.statuses[status]}
-            {reason === null ? '' : `: ${words.reasons[reason]}`}
+            {STATUS_LABELS[status]}
+            {reason === null ? '' : `: ${REASON_LABELS[reason]}`}
           </Badge>
         </li>
       ))}
-      {hidden > 0 ? <li className="py-1.5 text-xs text-ink-soft">{words.more(hidden)}</li> : null}
+      {hidden > 0 ? <li className="py-1.5 text-xs text-ink-soft">and {hidden} more</li> : null}
     </ul>
   );
 }

@@ -2,14 +2,21 @@
 
 import { Plus, X } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { settingsText } from '../catalogue/settings.ts';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import type { RuleForm } from './rule-form.ts';
 import { EMPTY_RULE, RULE_KINDS, schemaOf } from './rule-form.ts';
 
-const words = settingsText;
+const KIND_LABELS = {
+  range: 'Number range',
+  values: 'Allowed values',
+  pattern: 'Regular expression',
+  url: 'URL',
+  json: 'JSON Schema',
+} as const;
+
+const BOUND_LABELS = { minimum: 'Minimum', maximum: 'Maximum' } as const;
 
 export interface SchemaFieldsProps {
   readonly rules: readonly RuleForm[];
@@ -23,28 +30,28 @@ export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): 
   return (
     <div className="flex flex-col gap-2 border-t pt-3 sm:col-span-2">
       <div className="flex items-center justify-between">
-        <h3 className="text-sm font-semibold">{words.schemas}</h3>
+        <h3 className="text-sm font-semibold">Schemas</h3>
         <Button size="sm" onClick={() => onChange([...rules, EMPTY_RULE])}>
           <Plus aria-hidden />
-          {words.add}
+          Add schema
         </Button>
       </div>
       {rules.map((rule, at) => {
         const set = (part: Partial<RuleForm>): void => onChange(rules.with(at, { ...rule, ...part }));
         return (
-          <fieldset key={at} aria-label={words.schema(at + 1)} className="flex min-w-0 flex-wrap items-center gap-2">
+          <fieldset key={at} aria-label={`Schema ${at + 1}`} className="flex min-w-0 flex-wrap items-center gap-2">
             <TextInput
               // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has just added this rule
               autoFocus={rule.keys === ''}
               required
-              aria-label={words.keys}
-              placeholder={words.keys}
+              aria-label="Key or pattern"
+              placeholder="Key or pattern"
               value={rule.keys}
               onChange={(event) => set({ keys: event.target.value })}
               className="w-44 font-mono"
             />
             <NativeSelect
-              aria-label={words.kind}
+              aria-label="Rule"
               value={rule.kind}
               className="w-auto"
               onChange={(event) =>
@@ -56,7 +63,7 @@ export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): 
             >
               {RULE_KINDS.map((kind) => (
                 <option key={kind} value={kind}>
-                  {words.kinds[kind]}
+                  {KIND_LABELS[kind]}
                 </option>
               ))}
             </NativeSelect>
@@ -68,9 +75,9 @@ export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): 
               disabled={rule.keys === '' || rule.keys.includes('*')}
               onClick={() => onDerive(rule)}
             >
-              {words.derive}
+              Derive from value
             </Button>
-            <Button size="icon-sm" look="quiet" aria-label={words.remove} onClick={() => onChange(rules.toSpliced(at, 1))}>
+            <Button size="icon-sm" look="quiet" aria-label="Remove schema" onClick={() => onChange(rules.toSpliced(at, 1))}>
               <X aria-hidden />
             </Button>
           </fieldset>
@@ -87,7 +94,7 @@ function RuleFields({ rule, set }: { readonly rule: RuleForm; readonly set: (par
     return (
       <TextArea
         required
-        aria-label={words.kinds.json}
+        aria-label="JSON Schema"
         rows={6}
         spellCheck={false}
         value={rule.json}
@@ -99,7 +106,7 @@ function RuleFields({ rule, set }: { readonly rule: RuleForm; readonly set: (par
     return (
       <TextInput
         required
-        aria-label={words.kinds[kind]}
+        aria-label={KIND_LABELS[kind]}
         placeholder={kind === 'values' ? 'debug, info, warn' : '^[a-z]+$'}
         value={rule[kind]}
         onChange={(event) => set({ [kind]: event.target.value })}
@@ -113,15 +120,15 @@ function RuleFields({ rule, set }: { readonly rule: RuleForm; readonly set: (par
           key={bound}
           type="number"
           step="any"
-          aria-label={words[bound]}
-          placeholder={words[bound]}
+          aria-label={BOUND_LABELS[bound]}
+          placeholder={BOUND_LABELS[bound]}
           value={rule[bound]}
           onChange={(event) => set({ [bound]: event.target.value })}
           className="w-28"
         />
       ))}
       <CheckField checked={rule.integer} onChange={(integer) => set({ integer })}>
-        {words.integer}
+        Integer
       </CheckField>
     </>
   );

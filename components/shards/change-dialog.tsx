@@ -3,8 +3,6 @@
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement, ReactNode, RefObject } from 'react';
 import { useRef, useState } from 'react';
-import { shardsText } from '../catalogue/shards.ts';
-import { text } from '../catalogue.ts';
 import type { Mark } from './marks.ts';
 import { PlanView } from './plan-view.tsx';
 import { Button } from '../ui/button.tsx';
@@ -43,7 +41,8 @@ export interface ChangeDialogProps {
   readonly plain?: boolean | undefined;
   /** Text for a plan without moves, if it means that nothing would change. */
   readonly idle?: string | undefined;
-  readonly words: { readonly submit: string; readonly submitting: string };
+  readonly submit: string;
+  readonly submitting: string;
   readonly done: string;
   readonly danger?: boolean | undefined;
   /** Name that has to be typed as a confirmation. */
@@ -57,7 +56,7 @@ export interface ChangeDialogProps {
 
 /** Dialog for a change of where namespaces are stored. It first shows what would move, and then makes the change. */
 export function ChangeDialog(props: ChangeDialogProps): ReactElement {
-  const { title, children, request, onAsk, plain = false, idle, words, done, danger = false, confirm, marks, onClose } = props;
+  const { title, children, request, onAsk, plain = false, idle, done, danger = false, confirm, marks, onClose } = props;
   const way = useRef<HTMLButtonElement>(null);
   const [typed, setTyped] = useState('');
   const plan = usePlan(props);
@@ -101,15 +100,15 @@ export function ChangeDialog(props: ChangeDialogProps): ReactElement {
         </DialogBody>
         <DialogFooter>
           <Button ref={way} look="quiet" onClick={onClose} disabled={change.isPending}>
-            {text.cancel}
+            Cancel
           </Button>
           {asks ? (
             <Button type="submit" look="primary">
-              {plan.error === null ? shardsText.plan.show : text.tryAgain}
+              {plan.error === null ? 'Show the plan' : 'Try again'}
             </Button>
           ) : (
             <Button type="submit" look={danger ? 'danger' : 'primary'} aria-disabled={!may}>
-              {change.isPending ? words.submitting : words.submit}
+              {change.isPending ? props.submitting : props.submit}
             </Button>
           )}
         </DialogFooter>
@@ -160,7 +159,7 @@ function PlanPart({ plan, marks }: { readonly plan: Planning; readonly marks: Re
   if (plan.error !== null) return <Failure error={plan.error} planning />;
   if (!plan.loading) return null;
   return (
-    <output aria-label={shardsText.plan.loading} className="block">
+    <output aria-label="Calculating what would move" className="block">
       <SkeletonLines lines={3} />
     </output>
   );
@@ -191,17 +190,16 @@ function useChange(request: ShardRequest | null, done: string, onDone: () => voi
 }
 
 function Failure({ error, planning }: { readonly error: Error; readonly planning: boolean }): ReactElement {
-  const words = shardsText.plan;
   const unknown = !planning && outcomeOf(error).kind === 'unknown';
   const problem = error instanceof ConfmanError ? error.problem : null;
   if (unknown)
     return (
-      <Notice look="warn" live="assertive" title={words.unknownTitle}>
-        {words.unknown}
+      <Notice look="warn" live="assertive" title="This may or may not have happened">
+        The response did not arrive in time. It is safe to try again: the change is never made twice.
       </Notice>
     );
   return (
-    <Notice look="bad" live="assertive" title={problem?.title ?? (planning ? words.failedTitle : words.failed)}>
+    <Notice look="bad" live="assertive" title={problem?.title ?? (planning ? 'The plan could not be made' : 'Nothing was changed')}>
       {sentence(error.message)}
     </Notice>
   );

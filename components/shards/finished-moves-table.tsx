@@ -1,15 +1,12 @@
 import type { ReactElement } from 'react';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
+import { formatNumber } from '../ui/format.ts';
 import type { MoveTimes } from './queries.ts';
-import { shardsText } from '../catalogue/shards.ts';
-import { text } from '../catalogue.ts';
 import { Moment } from '../ui/time.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
-
-const words = shardsText.done;
 
 /** Maximum number of moves that are shown. Older ones are in the audit. */
 const SHOWN_MAX = 20;
@@ -22,18 +19,17 @@ export interface DoneTableProps {
 
 /** Table of finished moves, the newest first: when each has ended, and how long writes had to wait. */
 export function FinishedMovesTable({ ledger, marks, times }: DoneTableProps): ReactElement {
-  const { columns } = words;
   const shown = ledger.toReversed().slice(0, SHOWN_MAX);
   return (
     <>
-      <Table label={words.label}>
+      <Table label="Completed moves">
         <thead>
           <tr>
-            <Th>{columns.move}</Th>
-            <Th>{columns.groups}</Th>
-            <Th>{columns.range}</Th>
-            <Th>{columns.when}</Th>
-            <Th className="text-right">{columns.fence}</Th>
+            <Th>Move</Th>
+            <Th>From, to</Th>
+            <Th>What</Th>
+            <Th>When</Th>
+            <Th className="text-right">Write pause</Th>
           </tr>
         </thead>
         <tbody>
@@ -49,10 +45,10 @@ export function FinishedMovesTable({ ledger, marks, times }: DoneTableProps): Re
                   <RangeText range={range} />
                 </Td>
                 <Td className="text-xs whitespace-nowrap">
-                  {told === undefined ? words.notKept : <Moment time={new Date(told.doneAtMs).toISOString()} />}
+                  {told === undefined ? '–' : <Moment time={new Date(told.doneAtMs).toISOString()} />}
                 </Td>
                 <Td className="tnum text-right font-mono text-xs whitespace-nowrap">
-                  {told?.fenceMs === undefined || told.fenceMs === null ? words.notKept : `${text.number(told.fenceMs)} ms`}
+                  {told?.fenceMs === undefined || told.fenceMs === null ? '–' : `${formatNumber(told.fenceMs)} ms`}
                 </Td>
               </tr>
             );
@@ -60,7 +56,8 @@ export function FinishedMovesTable({ ledger, marks, times }: DoneTableProps): Re
         </tbody>
       </Table>
       <p className="px-4 py-2.5 text-xs text-ink-faint">
-        {words.fenceHint} {ledger.length > SHOWN_MAX ? words.more(ledger.length - SHOWN_MAX) : null}
+        The longest time that writes had to wait while the data switched from one group to the other.{' '}
+        {ledger.length > SHOWN_MAX ? `${formatNumber(ledger.length - SHOWN_MAX)} earlier moves are not shown.` : null}
       </p>
     </>
   );

@@ -1,16 +1,15 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Registry, ShardGroup } from '../../lib/contract/schemas/shards.ts';
-import { shardsText } from '../catalogue/shards.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
+import { formatNumber } from '../ui/format.ts';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
 import { whyKept } from './preconditions.ts';
-
-const words = shardsText.groups;
+import { GROUP_STATE_LABELS } from './strings.ts';
 
 export interface GroupsTableProps {
   readonly registry: Registry;
@@ -23,18 +22,17 @@ export interface GroupsTableProps {
 
 /** Table of all groups that have replicas: their leaders, their nodes, and how much is routed to them. */
 export function GroupsTable({ registry, status, marks, onRetire }: GroupsTableProps): ReactElement {
-  const { columns } = words;
   return (
-    <Table label={words.label} className="[&_tbody>tr:last-child>td]:border-b-0">
+    <Table label="Raft groups" className="[&_tbody>tr:last-child>td]:border-b-0">
       <thead>
         <tr>
-          <Th>{columns.group}</Th>
-          <Th>{columns.state}</Th>
-          <Th>{columns.leader}</Th>
-          <Th>{columns.members}</Th>
-          <Th>{columns.share}</Th>
-          <Th className="text-right">{columns.routes}</Th>
-          {onRetire === null ? null : <Th>{columns.actions}</Th>}
+          <Th>Group</Th>
+          <Th>State</Th>
+          <Th>Leader</Th>
+          <Th>Nodes</Th>
+          <Th>Partitions</Th>
+          <Th className="text-right">Routes</Th>
+          {onRetire === null ? null : <Th>Actions</Th>}
         </tr>
       </thead>
       <tbody>
@@ -46,13 +44,13 @@ export function GroupsTable({ registry, status, marks, onRetire }: GroupsTablePr
                 <GroupName id={group.id} marks={marks} />
               </Td>
               <Td>
-                <Badge tone={group.state === 'retiring' ? 'warn' : 'neutral'}>{words.states[group.state]}</Badge>
+                <Badge tone={group.state === 'retiring' ? 'warn' : 'neutral'}>{GROUP_STATE_LABELS[group.state]}</Badge>
               </Td>
               <Td className="font-mono text-xs whitespace-nowrap">
                 <Leader group={group.id} status={status} />
               </Td>
               <Td className="text-xs whitespace-nowrap">
-                {group.members === null ? words.all : <span className="font-mono">{group.members.join(', ')}</span>}
+                {group.members === null ? 'all' : <span className="font-mono">{group.members.join(', ')}</span>}
               </Td>
               <Td className="text-xs whitespace-nowrap">
                 <Share group={group} />
@@ -72,8 +70,8 @@ export function GroupsTable({ registry, status, marks, onRetire }: GroupsTablePr
 
 function Leader({ group, status }: { readonly group: string; readonly status: ClusterStatus | null }): ReactElement {
   const known = status?.groups.find(({ id }) => id === group);
-  if (known === undefined) return <span className="font-sans text-ink-faint">{words.notKnown}</span>;
-  if (known.leader === null) return <Badge tone="bad">{words.noLeader}</Badge>;
+  if (known === undefined) return <span className="font-sans text-ink-faint">unknown</span>;
+  if (known.leader === null) return <Badge tone="bad">no leader</Badge>;
   return <span>{known.leader}</span>;
 }
 
@@ -83,7 +81,7 @@ function Share({ group: { partitions } }: { readonly group: ShardGroup }): React
       <svg width="64" height="6" aria-hidden className="rounded-full bg-ink/10 text-accent">
         <rect width={(partitions / PARTITIONS) * 64} height="6" rx="3" fill="currentColor" />
       </svg>
-      <span className="tnum">{words.share(partitions)}</span>
+      <span className="tnum">{formatNumber(partitions)} of 256</span>
     </span>
   );
 }
@@ -100,8 +98,8 @@ function Retire({
   const why = whyKept(group, registry);
   if (why !== null) return <span className="text-xs whitespace-nowrap text-ink-faint">{why}</span>;
   return (
-    <Button size="sm" look="danger" aria-label={words.retireGroup(group.id)} onClick={() => onRetire(group.id)}>
-      {words.retire}
+    <Button size="sm" look="danger" aria-label={`Retire ${group.id}`} onClick={() => onRetire(group.id)}>
+      Retire
     </Button>
   );
 }

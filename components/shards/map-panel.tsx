@@ -3,7 +3,7 @@
 import { Scale } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { shardsText } from '../catalogue/shards.ts';
+import { pluralize } from '../ui/format.ts';
 import { MapLegend } from './map-legend.tsx';
 import type { Mark } from './marks.ts';
 import { PartitionMap } from './partition-map.tsx';
@@ -13,7 +13,6 @@ import { Panel } from '../ui/page.tsx';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import type { ShardWork } from './shard-dialog.tsx';
 
-const words = shardsText.map;
 const NOTHING: ReadonlySet<number> = new Set();
 
 export interface MapPanelProps {
@@ -40,29 +39,35 @@ export function MapPanel({ registry, marks, found, onWork, moving }: MapPanelPro
   const shown = groups.filter(({ state, partitions: own }) => state === 'active' || own > 0).map(({ id }) => id);
   return (
     <Panel
-      title={words.title}
+      title="Hash partitions"
       actions={
         onWork === null ? undefined : (
           <div className="flex flex-wrap items-center gap-2">
-            <output className="tnum text-xs text-ink-soft">{picked.size === 0 ? null : words.picked(picked.size)}</output>
+            <output className="tnum text-xs text-ink-soft">
+              {picked.size === 0 ? null : `${pluralize(picked.size, 'partition', 'partitions')} selected`}
+            </output>
             {picked.size === 0 ? null : (
               <Button size="sm" look="quiet" onClick={() => setPicked(NOTHING)}>
-                {words.clear}
+                Clear
               </Button>
             )}
             <Button size="sm" disabled={moving || activeGroups(registry).length < 2} onClick={() => onWork({ kind: 'rebalance' })}>
               <Scale aria-hidden />
-              {shardsText.groups.rebalance}
+              Rebalance
             </Button>
             <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'partitions', picked: [...picked] })}>
-              {words.movePicked}
+              Move partitions
             </Button>
           </div>
         )
       }
     >
       <p className="mb-3 max-w-3xl text-sm text-ink-soft">
-        {words.hint} {onWork === null ? words.browse : words.pick}
+        If no prefix route applies, a namespace is placed by the first byte of its SHA-256 hash: row and column below. Letter and colour
+        show the group.{' '}
+        {onWork === null
+          ? 'Use the arrow keys, Home and End to navigate.'
+          : 'Click partitions or press Space to select them for a move; hold Shift to select a range. Use the arrow keys, Home and End to navigate.'}
       </p>
       <div className="grid gap-x-8 gap-y-4 md:grid-cols-[minmax(0,32rem)_minmax(0,1fr)]">
         <PartitionMap

@@ -1,17 +1,22 @@
 import type { ReactElement } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { MoveStep, Registry, ShardMove } from '../../lib/contract/schemas/shards.ts';
-import { shardsText } from '../catalogue/shards.ts';
 import { bytesText } from '../cluster/format-units.ts';
 import { Badge } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
+import { pluralize } from '../ui/format.ts';
 import { Step } from '../ui/step.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
 import { stayRequest, waitsFor } from './preconditions.ts';
 
-const words = shardsText.moves;
+const STEP_LABELS = {
+  announced: 'Announced',
+  copying: 'Copying, while the data stays in use',
+  fenced: 'Switching over: writes wait',
+  taken: 'Moved',
+} as const;
 
 export interface MoveActions {
   readonly onAbort: (move: ShardMove) => void;
@@ -32,14 +37,14 @@ export interface MovesListProps {
 /** List of unfinished moves: how far each is, and what it waits for. */
 export function MovesList({ registry, status, marks, actions }: MovesListProps): ReactElement {
   return (
-    <ul aria-label={words.title} className="flex flex-col divide-y">
+    <ul aria-label="Moves in progress" className="flex flex-col divide-y">
       {registry.moves.map((move) => (
         <li key={move.id} className="grid gap-x-8 gap-y-3 py-4 first:pt-0 last:pb-0 md:grid-cols-[1fr_18rem]">
           <div className="flex min-w-0 flex-col gap-1.5">
             <div className="flex flex-wrap items-center gap-x-3 gap-y-1">
               <span className="font-mono text-xs text-ink-soft">{move.id}</span>
               <FromTo from={move.from} to={move.to} marks={marks} />
-              {move.phase === 'voided' ? <Badge tone="warn">{words.voidedTitle}</Badge> : null}
+              {move.phase === 'voided' ? <Badge tone="warn">Reverted</Badge> : null}
             </div>
             <p className="text-xs text-ink-soft">
               <RangeText range={move.range} />
@@ -65,10 +70,10 @@ function Note({
 }): ReactElement {
   const waits = waitsFor(move, registry, status);
   const lines = [
-    ...(move.phase === 'voided' ? [words.voided(move.from)] : []),
-    ...(move.abort ? [words.aborting] : []),
+    ...(move.phase === 'voided' ? [`Nothing was moved. The data is still in ${move.from}. Try again, or leave it there.`] : []),
+    ...(move.abort ? ['Cancelling.'] : []),
     ...(waits === null ? [] : [waits]),
-    ...(move.step === null && waits === null ? [words.unknown] : []),
+    ...(move.step === null && waits === null ? ['One of the groups cannot be reached, so the progress is unknown.'] : []),
   ];
   return (
     <output aria-live="polite" className="block text-sm text-warn empty:hidden">
@@ -89,18 +94,18 @@ function Actions({
   return (
     <div className="flex flex-wrap gap-1.5 pt-1 empty:hidden">
       {move.phase === 'announced' && !move.abort ? (
-        <Button size="sm" look="danger" aria-label={words.abortMove(move.id)} onClick={() => actions.onAbort(move)}>
-          {words.abort}
+        <Button size="sm" look="danger" aria-label={`Cancel ${move.id}`} onClick={() => actions.onAbort(move)}>
+          Cancel move
         </Button>
       ) : null}
       {move.phase === 'voided' ? (
         <>
           <Button size="sm" disabled={actions.disabled} onClick={actions.onRetry}>
-            {words.retry}
+            Try again
           </Button>
           {stayRequest(move, registry) === null ? null : (
             <Button size="sm" disabled={actions.disabled} onClick={() => actions.onStay(move)}>
-              {words.keep(move.from)}
+              Keep it in {move.from}
             </Button>
           )}
         </>
@@ -114,16 +119,16 @@ const order: readonly Exclude<MoveStep, 'voided'>[] = ['announced', 'copying', '
 function Progress({ move: { id, step, rows, bytes } }: { readonly move: ShardMove }): ReactElement {
   const at = step === null || step === 'voided' ? -1 : order.indexOf(step);
   return (
-    <ol aria-label={words.label(id)} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
+    <ol aria-label={`Progress of the move ${id}`} aria-live="polite" className="flex flex-col gap-1.5 text-sm">
       {order.map((each, place) => {
         // A move in this list has already been announced, so this step is always done.
         const state = at < 0 ? 'later' : place < at || each === 'announced' ? 'done' : place === at ? 'now' : 'later';
         return (
           <Step key={each} state={state}>
-            {words.steps[each]}
+            {STEP_LABELS[each]}
             {each === 'copying' && rows !== null && rows > 0 ? (
               <span aria-live="off" className="tnum block text-xs font-normal text-ink-soft">
-                {words.copied(rows, bytesText(bytes ?? 0))}
+                {pluralize(rows, 'row', 'rows')}, {bytesText(bytes ?? 0)}
               </span>
             ) : null}
           </Step>

@@ -2,12 +2,11 @@
 
 import type { KeyboardEvent, MouseEvent, ReactElement } from 'react';
 import { useRef, useState } from 'react';
-import { shardsText } from '../catalogue/shards.ts';
 import { cx } from '../ui/cx.ts';
 import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
+import { formatHex } from './strings.ts';
 
-const words = shardsText.map;
 const COLUMNS = 16;
 const ROWS = PARTITIONS / COLUMNS;
 
@@ -37,7 +36,9 @@ export function PartitionMap({ partitions, held, marks, found, picking }: Partit
 
   const said = (partition: number): string => {
     const [group = '', from] = [partitions[partition], held.get(partition)];
-    return from === undefined || from === group ? words.cell(partition, group) : words.moving(partition, from, group);
+    return from === undefined || from === group
+      ? `Partition ${partition}, ${formatHex(partition)}: ${group}`
+      : `Partition ${partition}, ${formatHex(partition)}: moving from ${from} to ${group}`;
   };
   const pick = (partition: number, stretch: boolean): void => {
     if (picking === null) return;
@@ -77,7 +78,7 @@ export function PartitionMap({ partitions, held, marks, found, picking }: Partit
         ref={grid}
         // oxlint-disable-next-line jsx-a11y/no-noninteractive-element-to-interactive-role -- arrow keys move between its cells
         role="grid"
-        aria-label={words.label}
+        aria-label="The 256 partitions and their groups"
         aria-multiselectable={picking === null ? undefined : true}
         onKeyDown={onKeyDown}
         onClick={onClick}
@@ -109,7 +110,7 @@ export function PartitionMap({ partitions, held, marks, found, picking }: Partit
         </tbody>
       </table>
       <p aria-hidden className="tnum mt-2 min-h-5 text-xs text-ink-soft">
-        {looked === null ? words.nothing : said(looked)}
+        {looked === null ? 'Point at a partition to see its group.' : said(looked)}
       </p>
     </div>
   );

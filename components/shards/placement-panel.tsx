@@ -6,7 +6,6 @@ import { Link } from '../ui/link.tsx';
 import type { ReactElement, SubmitEvent } from 'react';
 import { useState } from 'react';
 import { useAddress } from '../shell/navigation/use-address.ts';
-import { shardsText } from '../catalogue/shards.ts';
 import { paths } from '../shell/paths.ts';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
@@ -20,8 +19,7 @@ import { placementQuery } from './queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
-
-const words = shardsText.where;
+import { formatHex } from './strings.ts';
 
 export interface WherePanelProps {
   /** Namespace in the address; null if there is none. */
@@ -45,9 +43,14 @@ export function PlacementPanel({ namespace, marks }: WherePanelProps): ReactElem
     if (found === null) write(paths.shards(typed));
   };
   return (
-    <Panel title={words.title}>
+    <Panel title="Find a namespace">
       <form onSubmit={submit} noValidate className="flex flex-wrap items-start gap-2">
-        <Field label={words.label} hint={words.hint} error={fault} className="max-w-xl min-w-56 flex-1">
+        <Field
+          label="Namespace"
+          hint="This also works for namespaces that do not exist yet."
+          error={fault}
+          className="max-w-xl min-w-56 flex-1"
+        >
           {(control) => (
             <TextInput
               {...control}
@@ -63,7 +66,7 @@ export function PlacementPanel({ namespace, marks }: WherePanelProps): ReactElem
         </Field>
         <Button type="submit" className="sm:mt-6">
           <Search aria-hidden />
-          {words.submit}
+          Look up
         </Button>
       </form>
       <output className="mt-3 block empty:mt-0">
@@ -84,17 +87,17 @@ function Placement({ placement, marks }: { readonly placement: ShardPlacement; r
   const { namespace, group, by, prefix, partition, move } = placement;
   const why =
     by === 'prefix' && prefix !== null
-      ? words.by.prefix(prefix)
+      ? `It matches the route ${prefix}.`
       : by === 'move' && move !== null
-        ? words.by.move(move)
-        : words.by.partition(partition);
+        ? `It stays there until the move ${move} has finished.`
+        : `No route matches, so partition ${partition} (${formatHex(partition)}) decides.`;
   return (
     <div className="flex flex-wrap items-center gap-x-3 gap-y-1 rounded-md border bg-sunken px-3 py-2.5 text-sm">
       <span className="font-mono break-all">{namespace}</span>
-      <span className="text-ink-soft">{words.in}</span>
+      <span className="text-ink-soft">is stored in</span>
       <GroupName id={group} marks={marks} />
       <Link href={paths.namespace(namespace)} className={buttonStyle({ size: 'sm', look: 'quiet', className: 'ml-auto' })}>
-        {words.open}
+        Open namespace
       </Link>
       <p className="w-full text-ink-soft">{why}</p>
     </div>

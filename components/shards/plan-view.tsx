@@ -1,12 +1,10 @@
 import type { ReactElement } from 'react';
 import type { PlannedShardMove } from '../../lib/contract/schemas/shards.ts';
-import { shardsText } from '../catalogue/shards.ts';
 import { bytesText } from '../cluster/format-units.ts';
+import { pluralize } from '../ui/format.ts';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
-
-const words = shardsText.plan;
 
 export interface PlanViewProps {
   readonly plan: { readonly moves: readonly PlannedShardMove[]; readonly rows: number; readonly bytes: number };
@@ -16,10 +14,10 @@ export interface PlanViewProps {
 /** Shows what a change would move, from where to where, and how much data that is. */
 export function PlanView({ plan: { moves, rows, bytes }, marks }: PlanViewProps): ReactElement {
   return (
-    <section aria-label={words.title} className="rounded-md border bg-sunken px-3 py-2.5 text-sm">
-      <h3 className="mb-1.5 text-xs font-semibold text-ink-soft">{words.title}</h3>
+    <section aria-label="The plan" className="rounded-md border bg-sunken px-3 py-2.5 text-sm">
+      <h3 className="mb-1.5 text-xs font-semibold text-ink-soft">The plan</h3>
       {moves.length === 0 ? (
-        <p>{words.nothing}</p>
+        <p>No data needs to move.</p>
       ) : (
         <>
           <ul className="flex flex-col divide-y">
@@ -29,12 +27,22 @@ export function PlanView({ plan: { moves, rows, bytes }, marks }: PlanViewProps)
                 <span className="text-xs text-ink-soft">
                   <RangeText range={move.range} />
                 </span>
-                <span className="tnum text-xs">{words.amount(move.namespaces, move.entries, move.rows, bytesText(move.bytes))}</span>
+                <span className="tnum text-xs">
+                  {pluralize(move.namespaces, 'namespace', 'namespaces')}, {pluralize(move.entries, 'entry', 'entries')},{' '}
+                  {pluralize(move.rows, 'revision', 'revisions')}, {bytesText(move.bytes)}
+                </span>
               </li>
             ))}
           </ul>
-          {moves.length > 1 ? <p className="tnum border-t pt-2 text-xs font-medium">{words.total(rows, bytesText(bytes))}</p> : null}
-          <p className="mt-2 text-xs text-ink-soft">{words.meaning}</p>
+          {moves.length > 1 ? (
+            <p className="tnum border-t pt-2 text-xs font-medium">
+              {pluralize(rows, 'revision', 'revisions')} in total, {bytesText(bytes)}.
+            </p>
+          ) : null}
+          <p className="mt-2 text-xs text-ink-soft">
+            The data is copied while it stays in use. At the end, writes to it pause until the new group has taken over, usually for well
+            under a second. Version tokens, revisions and history stay the same.
+          </p>
         </>
       )}
     </section>

@@ -1,8 +1,9 @@
 /** Tells which changes of groups and moves are possible now, and what they wait for. Pure functions. */
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Registry, ShardGroup, ShardMove } from '../../lib/contract/schemas/shards.ts';
-import { shardsText } from '../catalogue/shards.ts';
+import { pluralize } from '../ui/format.ts';
 import { wholePartitions } from './ranges.ts';
+import { GROUP_STATE_LABELS } from './strings.ts';
 
 /** The group that every cluster has. It also keeps the registry. */
 export const FIRST_GROUP = 'default';
@@ -24,10 +25,10 @@ export function underWay({ moves }: Registry): ShardMove | null {
 
 /** Returns in words why a group cannot be retired; null if it can. */
 export function whyKept({ id, state, partitions, routes }: ShardGroup, { moves }: Registry): string | null {
-  if (id === FIRST_GROUP) return shardsText.groups.always;
-  if (state !== 'active') return shardsText.groups.states[state];
+  if (id === FIRST_GROUP) return 'built in';
+  if (state !== 'active') return GROUP_STATE_LABELS[state];
   const moving = moves.filter(({ from, to }) => from === id || to === id).length;
-  return partitions + routes + moving === 0 ? null : shardsText.groups.inUseBecause(partitions, routes, moving);
+  return partitions + routes + moving === 0 ? null : inUseText(partitions, routes, moving);
 }
 
 /**
@@ -42,15 +43,14 @@ export function heldPartitions({ moves }: Registry): ReadonlyMap<number, string>
 
 /** Returns what a move waits for, as far as is known; null if it makes progress. */
 export function waitsFor(move: ShardMove, { moves }: Registry, status: ClusterStatus | null): string | null {
-  const words = shardsText.moves.waits;
   if (move.phase !== 'announced') return null;
   const leaderless = (group: string): boolean => status?.groups.find(({ id }) => id === group)?.leader === null;
-  if (leaderless(FIRST_GROUP)) return words.driver;
-  if (leaderless(move.from)) return words.from(move.from);
-  if (leaderless(move.to)) return words.to(move.to);
+  if (leaderless(FIRST_GROUP)) return 'Waiting for a leader of default, which coordinates the move.';
+  if (leaderless(move.from)) return `Waiting for a leader of ${move.from}, the source.`;
+  if (leaderless(move.to)) return `Waiting for a leader of ${move.to}, the target.`;
   // Moves are carried out one after the other, in this order.
   const before = moves.slice(0, moves.indexOf(move)).find(({ phase }) => phase === 'announced');
-  return move.step === 'announced' && before !== undefined ? words.turn(before.id) : null;
+  return move.step === 'announced' && before !== undefined ? `Waiting for ${before.id} to finish.` : null;
 }
 
 /** Returns the request that keeps the data of an undone move in its place; null if one request is not enough. */
@@ -63,4 +63,12 @@ export function stayRequest(
   const [part] = range;
   if (range.length !== 1 || part === undefined || part.prefix === null || part.partitions !== null) return null;
   return routes.some(({ prefix }) => prefix === part.prefix) ? { prefix: part.prefix } : null;
+}
+
+function inUseText(partitionCount: number, routes: number, moves: number): string {
+  return `in use: ${[
+    ...(partitionCount === 0 ? [] : [pluralize(partitionCount, 'partition', 'partitions')]),
+    ...(routes === 0 ? [] : [pluralize(routes, 'route', 'routes')]),
+    ...(moves === 0 ? [] : [pluralize(moves, 'move', 'moves')]),
+  ].join(', ')}`;
 }

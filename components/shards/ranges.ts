@@ -1,6 +1,6 @@
 /** Converts partitions and ranges to and from text. Pure functions. */
 import type { RangePart } from '../../lib/contract/schemas/shards.ts';
-import { shardsText } from '../catalogue/shards.ts';
+import { pluralize } from '../ui/format.ts';
 
 /** Number of partitions into which namespaces are divided by their hashes. */
 export const PARTITIONS = 256;
@@ -32,19 +32,20 @@ export function partitionsOf(
 
 /** Describes a range in words, with a line for each part. */
 export function rangeLines(range: readonly RangePart[]): readonly string[] {
-  const words = shardsText.range;
   return range.map(({ prefix, except, partitions }) => {
     const which = partitions === null ? null : partitionsText(partitions);
     const what =
       which === null
         ? prefix === null
-          ? words.everything
-          : words.below(prefix)
+          ? 'everything'
+          : `${prefix} and below`
         : prefix === null
-          ? words.partitions(partitions?.length ?? 0, which)
-          : words.partitionsIn(partitions?.length ?? 0, which, prefix);
+          ? (partitions?.length ?? 0) === 1
+            ? `partition ${which}`
+            : `${partitions?.length ?? 0} partitions: ${which}`
+          : `${pluralize(partitions?.length ?? 0, 'partition', 'partitions')} (${which}) below ${prefix}`;
     // Routed prefixes never belong to a part without a prefix, so they are mentioned only if the part has one.
-    return except.length === 0 || prefix === null ? what : `${what}, ${words.except(except)}`;
+    return except.length === 0 || prefix === null ? what : `${what}, except ${except.join(', ')}`;
   });
 }
 

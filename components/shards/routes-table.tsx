@@ -1,12 +1,9 @@
 import type { ReactElement } from 'react';
 import type { ShardRoute } from '../../lib/contract/schemas/shards.ts';
-import { shardsText } from '../catalogue/shards.ts';
 import { Button } from '../ui/button.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
-
-const words = shardsText.routes;
 
 export interface RouteActions {
   readonly onMove: (route: ShardRoute) => void;
@@ -25,12 +22,12 @@ export interface RoutesTableProps {
 /** Table of prefixes that belong to a group regardless of their partition. */
 export function RoutesTable({ routes, marks, actions }: RoutesTableProps): ReactElement {
   return (
-    <Table label={words.label} className="[&_tbody>tr:last-child>td]:border-b-0">
+    <Table label="Prefix routes" className="[&_tbody>tr:last-child>td]:border-b-0">
       <thead>
         <tr>
-          <Th>{words.columns.prefix}</Th>
-          <Th>{words.columns.group}</Th>
-          {actions === null ? null : <Th className="w-36">{words.columns.actions}</Th>}
+          <Th>Prefix</Th>
+          <Th>Group</Th>
+          {actions === null ? null : <Th className="w-36">Actions</Th>}
         </tr>
       </thead>
       <tbody>
@@ -45,22 +42,17 @@ export function RoutesTable({ routes, marks, actions }: RoutesTableProps): React
               {actions === null ? null : (
                 <Td className="py-0.5">
                   <div className="flex gap-1.5">
-                    <Button
-                      size="sm"
-                      aria-label={words.movePrefix(route.prefix)}
-                      disabled={actions.disabled}
-                      onClick={() => actions.onMove(route)}
-                    >
-                      {words.move}
+                    <Button size="sm" aria-label={`Move ${route.prefix}`} disabled={actions.disabled} onClick={() => actions.onMove(route)}>
+                      Move
                     </Button>
                     <Button
                       size="sm"
                       look="danger"
-                      aria-label={words.removePrefix(route.prefix)}
+                      aria-label={`Remove the route of ${route.prefix}`}
                       disabled={actions.disabled}
                       onClick={() => actions.onRemove(route)}
                     >
-                      {words.remove}
+                      Remove
                     </Button>
                   </div>
                 </Td>

@@ -2,7 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
-import { shardsText } from '../catalogue/shards.ts';
+import { pluralize } from '../ui/format.ts';
 import type { Mark } from './marks.ts';
 import { partitionsOf, partitionsText } from './ranges.ts';
 import { activeGroups, FIRST_GROUP, stayRequest } from './preconditions.ts';
@@ -51,7 +51,7 @@ export function ShardDialog(props: ShardDialogProps): ReactElement {
 
 type AskedWork = Exclude<ShardWork, { readonly kind: 'create' | 'route' | 'partitions' }>;
 
-type Asked = Pick<ChangeDialogProps, 'title' | 'words' | 'done' | 'danger' | 'confirm' | 'idle' | 'plain' | 'request'> & {
+type Asked = Pick<ChangeDialogProps, 'title' | 'submit' | 'submitting' | 'done' | 'danger' | 'confirm' | 'idle' | 'plain' | 'request'> & {
   readonly body: string;
 };
 
@@ -69,33 +69,40 @@ function askedOf(work: AskedWork, registry: Registry): Asked {
   switch (work.kind) {
     case 'retire': {
       const { group } = work;
-      const words = shardsText.retire;
       return {
-        title: words.title(group),
-        body: words.body(group),
-        words,
-        done: words.done(group),
+        title: `Retire ${group} for good?`,
+        body: `${group} will be removed once its history has been moved to default. Its name can never be used again.`,
+        submit: 'Retire group',
+        submitting: 'Retiring',
+        done: `Retiring ${group}`,
         danger: true,
-        confirm: { label: words.confirm(group), name: group },
+        confirm: { label: `Type ${group} to confirm`, name: group },
         request: { id: `retire ${group}`, ask: (shards, options) => shards.deleteGroup(group, options) },
       };
     }
     case 'unroute': {
       const { prefix } = work.route;
-      const words = shardsText.unroute;
       return {
-        title: words.title(prefix),
-        body: words.body,
-        words,
-        done: words.done(prefix),
+        title: `Remove the route of ${prefix}?`,
+        body: 'Its namespaces move to where a shorter prefix, or their partition, puts them.',
+        submit: 'Remove',
+        submitting: 'Removing',
+        done: `Route of ${prefix} removed`,
         danger: true,
         request: { id: `unroute ${prefix}`, ask: (shards, options) => shards.deleteRoute(prefix, options) },
       };
     }
     case 'rebalance': {
-      const words = shardsText.rebalance;
       const request: ShardRequest = { id: 'rebalance', ask: (shards, options) => shards.rebalance(options) };
-      return { title: words.title, body: words.body, words, done: words.done, idle: shardsText.notYours.even, request };
+      return {
+        title: 'Rebalance the partitions?',
+        body: 'Every active group gets an equal share of the 256 partitions, with as few moves as possible. Prefix routes stay as they are.',
+        submit: 'Rebalance',
+        submitting: 'Rebalancing',
+        done: 'Rebalancing has started',
+        idle: 'The partitions are already evenly distributed.',
+        request,
+      };
     }
     default:
       return askedOfMove(work, registry);
@@ -106,34 +113,46 @@ function askedOfMove(work: Extract<AskedWork, { readonly kind: 'abort' | 'retry'
   switch (work.kind) {
     case 'abort': {
       const { id, from, to } = work.move;
-      const words = shardsText.abort;
       return {
-        title: words.title(id),
-        body: words.body(from, to),
-        words,
-        done: words.done(id),
+        title: `Cancel the move ${id}?`,
+        body: `The data stays in ${from}, unless ${to} has already taken over. No changes are lost either way.`,
+        submit: 'Cancel move',
+        submitting: 'Cancelling',
+        done: `Cancelling ${id}`,
         danger: true,
         plain: true,
         request: { id: `abort ${id}`, ask: (shards, options) => shards.abortMove(id, options) },
       };
     }
     case 'retry': {
-      const words = shardsText.retry;
       const to = registry.partitions[0] ?? FIRST_GROUP;
       // The partition is already routed to this group, so nothing changes except that undone moves are announced again.
       const request: ShardRequest = { id: 'retry', ask: (shards, options) => shards.movePartitions({ partitions: [0], to }, options) };
-      return { title: words.title, body: words.body, words, done: words.done, request };
+      return {
+        title: 'Try the move again?',
+        body: 'The part of the last change that was reverted starts again.',
+        submit: 'Try again',
+        submitting: 'Starting',
+        done: 'The move has started again',
+        request,
+      };
     }
     case 'stay': {
       const { id, from } = work.move;
-      const words = shardsText.keep;
       const stay = stayRequest(work.move, registry);
       const ask: ShardRequest['ask'] = (shards, options) =>
         stay !== null && 'prefix' in stay
           ? shards.putRoute({ prefix: stay.prefix, group: from }, options)
           : shards.movePartitions({ partitions: [...(stay?.partitions ?? [])], to: from }, options);
       const request = stay === null ? null : { id: `stay ${id}`, ask };
-      return { title: words.title(id, from), body: words.body(from), words, done: words.done, request };
+      return {
+        title: `Keep the data of ${id} in ${from}?`,
+        body: `The routes are changed back, so that the data stays in ${from}.`,
+        submit: 'Keep it there',
+        submitting: 'Changing',
+        done: 'Routes changed',
+        request,
+      };
     }
   }
 }
@@ -143,16 +162,20 @@ function Lead({ children }: { readonly children: string }): ReactElement {
 }
 
 function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): ReactElement {
-  const words = shardsText.create;
   const field = useRef<HTMLInputElement>(null);
   const [id, setId] = useState('');
   const [left, setLeft] = useState<ReadonlySet<string>>(new Set());
   const [told, setTold] = useState(false);
   const name = id.trim();
   const members = nodes.filter((node) => !left.has(node));
+  const taken = registry.groups.some((group) => group.id === name);
   const faults = {
-    id: registry.groups.some((group) => group.id === name) ? words.taken(name) : isGroupId(name) ? null : words.idFault,
-    members: members.length === 0 ? words.membersFault : null,
+    id: taken
+      ? `The name ${name} is taken, or belonged to a retired group`
+      : isGroupId(name)
+        ? null
+        : 'Start with a lower-case letter, then use up to 31 characters from a-z, 0-9 and -',
+    members: members.length === 0 ? 'Select at least one node' : null,
   };
   const listed = left.size === 0 ? null : members;
   const request: ShardRequest | null =
@@ -164,9 +187,10 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
         };
   return (
     <ChangeDialog
-      title={words.title}
-      words={words}
-      done={words.done(name)}
+      title="Create a group"
+      submit="Create group"
+      submitting="Creating"
+      done={`Group ${name} created`}
       request={request}
       onAsk={() => setTold(true)}
       epoch={registry.epoch}
@@ -174,14 +198,18 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
       initialFocus={field}
       onClose={onClose}
     >
-      <Lead>{words.lead}</Lead>
-      <Field label={words.id} hint={words.idHint} error={told || faults.id === words.taken(name) ? faults.id : null}>
+      <Lead>The new group starts empty. Route prefixes or partitions to it afterwards.</Lead>
+      <Field
+        label="Name"
+        hint="Starts with a lower-case letter, followed by lower-case letters, digits and hyphens. It cannot be changed later."
+        error={told || taken ? faults.id : null}
+      >
         {(control) => (
           <TextInput {...control} {...plain} ref={field} value={id} maxLength={32} onChange={(event) => setId(event.target.value)} />
         )}
       </Field>
       <fieldset>
-        <legend className="text-sm font-medium">{words.members}</legend>
+        <legend className="text-sm font-medium">Nodes</legend>
         <div className="mt-1 flex flex-wrap gap-x-4 gap-y-1.5">
           {nodes.map((node) => (
             <label key={node} className="flex min-h-6 cursor-pointer items-center gap-2 font-mono text-sm">
@@ -201,7 +229,12 @@ function CreateDialog({ registry, nodes, marks, onClose }: ShardDialogProps): Re
           ))}
         </div>
         <p className={faults.members === null ? 'mt-1 text-xs text-ink-faint' : 'mt-1 text-xs text-bad'}>
-          {faults.members ?? (left.size === 0 ? words.membersHint : words.fewMembers(members.length))}
+          {faults.members ??
+            (left.size === 0
+              ? 'Groups on all nodes also extend to nodes that you add later.'
+              : members.length < 3
+                ? `With ${pluralize(members.length, 'node', 'nodes')}, the group stops working if one of them fails.`
+                : '')}
         </p>
       </fieldset>
     </ChangeDialog>
@@ -220,10 +253,10 @@ function GroupSelect({
   readonly onChange: (group: string) => void;
 }): ReactElement {
   return (
-    <Field label={shardsText.plan.target} error={error}>
+    <Field label="To group" error={error}>
       {(control) => (
         <NativeSelect {...control} value={value} className="font-mono" onChange={(event) => onChange(event.target.value)}>
-          <option value="">{shardsText.plan.choose}</option>
+          <option value="">Choose a group</option>
           {activeGroups(registry).map(({ id }) => (
             <option key={id} value={id}>
               {id}
@@ -236,7 +269,6 @@ function GroupSelect({
 }
 
 function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { readonly route: ShardRoute | null }): ReactElement {
-  const words = shardsText.route;
   const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState('');
   const [group, setGroup] = useState('');
@@ -245,7 +277,7 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
   const known = registry.routes.find((one) => one.prefix === prefix);
   const faults = {
     prefix: route === null ? namespaceFault(prefix) : null,
-    group: group === '' ? shardsText.plan.choose : known?.group === group ? words.same(prefix, group) : null,
+    group: group === '' ? 'Choose a group' : known?.group === group ? `${prefix} is already routed to ${group}` : null,
   };
   const request: ShardRequest | null =
     faults.prefix !== null || faults.group !== null
@@ -253,9 +285,10 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
       : { id: `route ${prefix} ${group}`, ask: (shards, options) => shards.putRoute({ prefix, group }, options) };
   return (
     <ChangeDialog
-      title={route === null ? words.addTitle : words.moveTitle(route.prefix)}
-      words={words}
-      done={words.done(prefix, group)}
+      title={route === null ? 'Add route' : `Move ${route.prefix}`}
+      submit="Add route"
+      submitting="Routing"
+      done={`${prefix} is now routed to ${group}`}
       request={request}
       onAsk={() => setTold(true)}
       epoch={registry.epoch}
@@ -264,7 +297,11 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
       onClose={onClose}
     >
       {route === null ? (
-        <Field label={words.prefix} hint={words.prefixHint} error={told ? faults.prefix : null}>
+        <Field
+          label="Prefix"
+          hint="Applies to this namespace and everything below it, for example teams/payments."
+          error={told ? faults.prefix : null}
+        >
           {(control) => (
             <TextInput
               {...control}
@@ -288,7 +325,6 @@ function RouteDialog({ registry, marks, onClose, route }: ShardDialogProps & { r
 }
 
 function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps & { readonly picked: readonly number[] }): ReactElement {
-  const words = shardsText.partitions;
   const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState(partitionsText(picked));
   const [group, setGroup] = useState('');
@@ -296,8 +332,13 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
   const { partitions, fault } = partitionsOf(typed);
   const there = partitions !== null && partitions.length > 0 && partitions.every((each) => registry.partitions[each] === group);
   const faults = {
-    which: fault === null ? (partitions.length === 0 ? words.missing : null) : words.fault(fault),
-    group: group === '' ? shardsText.plan.choose : there ? words.same(group) : null,
+    which:
+      fault === null
+        ? partitions.length === 0
+          ? 'Enter at least one partition'
+          : null
+        : `${fault} is not a partition or a range of partitions`,
+    group: group === '' ? 'Choose a group' : there ? `${group} already has all of them` : null,
   };
   const request: ShardRequest | null =
     partitions === null || faults.which !== null || faults.group !== null
@@ -308,9 +349,10 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
         };
   return (
     <ChangeDialog
-      title={words.title}
-      words={words}
-      done={words.done(partitions?.length ?? 0, group)}
+      title="Move partitions"
+      submit="Move"
+      submitting="Moving"
+      done={`${pluralize(partitions?.length ?? 0, 'partition', 'partitions')} routed to ${group}`}
       request={request}
       onAsk={() => setTold(true)}
       epoch={registry.epoch}
@@ -318,7 +360,11 @@ function PartitionsDialog({ registry, marks, onClose, picked }: ShardDialogProps
       initialFocus={field}
       onClose={onClose}
     >
-      <Field label={words.which} hint={words.whichHint} error={told || fault !== null ? faults.which : null}>
+      <Field
+        label="Partitions"
+        hint="Numbers and ranges from 0 to 255, for example 0-15, 32."
+        error={told || fault !== null ? faults.which : null}
+      >
         {(control) => <TextInput {...control} {...plain} ref={field} value={typed} onChange={(event) => setTyped(event.target.value)} />}
       </Field>
       <GroupSelect registry={registry} value={group} error={told || there ? faults.group : null} onChange={setGroup} />

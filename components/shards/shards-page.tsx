@@ -6,8 +6,8 @@ import type { ReactElement } from 'react';
 import { Suspense, useMemo, useState } from 'react';
 import { SHARDS_LEVEL } from '../../lib/contract/command-levels.ts';
 import { useAddress } from '../shell/navigation/use-address.ts';
-import { shardsText } from '../catalogue/shards.ts';
 import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
+import { formatNumber } from '../ui/format.ts';
 import { FinishedMovesTable } from './finished-moves-table.tsx';
 import { GroupsTable } from './groups-table.tsx';
 import type { Mark } from './marks.ts';
@@ -56,14 +56,14 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
   const alone = registry !== null && isAlone(registry);
   return (
     <Page
-      title={shardsText.title}
-      lead={shardsText.lead}
+      title="Shards"
+      lead="Which Raft group stores which namespaces."
       beside={
         registry === null || read.data === undefined ? null : (
           <>
             <FreshnessBadge read={read.data.meta} />
-            <span className="tnum text-xs text-ink-faint" title={shardsText.epochMeaning}>
-              {shardsText.epoch(registry.epoch)}
+            <span className="tnum text-xs text-ink-faint" title="Increases with every change to groups and routes">
+              epoch {formatNumber(registry.epoch)}
             </span>
           </>
         )
@@ -72,7 +72,7 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
         registry === null || !mayAct || alone ? null : (
           <Button look="primary" onClick={() => setWork({ kind: 'create' })}>
             <Plus aria-hidden />
-            {shardsText.groups.create}
+            Create a group
           </Button>
         )
       }
@@ -82,8 +82,8 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
           <ReadNotices state={state} queryKey={options.queryKey} data={read.data} />
         </div>
         {session.scope === null ? null : (
-          <Notice look="info" title={shardsText.notYours.scopedTitle}>
-            {shardsText.notYours.scoped}
+          <Notice look="info" title="Your key is limited to certain namespaces">
+            Routes also name other namespaces, so they are hidden from you. You can still look up where your own namespaces are stored.
           </Notice>
         )}
         {registry !== null ? (
@@ -128,9 +128,15 @@ function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentP
   const found = namespace !== null && placement.data?.data.by !== 'prefix' ? (placement.data?.data.partition ?? null) : null;
   return (
     <>
-      {mayAct && !moving ? null : <p className="text-sm text-ink-soft">{mayAct ? shardsText.notYours.moving : shardsText.notYours.key}</p>}
+      {mayAct && !moving ? null : (
+        <p className="text-sm text-ink-soft">
+          {mayAct
+            ? 'Data is being moved. Wait until that has finished, or cancel it, before you make another change.'
+            : 'Changing groups and routes requires an admin key that is not limited to namespaces.'}
+        </p>
+      )}
       {registry.moves.length === 0 ? null : (
-        <Panel title={shardsText.moves.title}>
+        <Panel title="Moves in progress">
           <MovesList
             registry={registry}
             status={status}
@@ -163,7 +169,7 @@ function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentP
         </>
       )}
       {registry.ledger.length === 0 ? null : (
-        <Panel title={shardsText.done.title} flush>
+        <Panel title="Completed moves" flush>
           <FinishedMovesTable ledger={registry.ledger} marks={marks} times={times.data ?? {}} />
         </Panel>
       )}
@@ -183,7 +189,7 @@ function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProps): Rea
   const ended = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
   const retiring = registry.groups.some(({ state }) => state === 'retiring');
   return (
-    <Panel title={shardsText.groups.title} flush>
+    <Panel title="Groups" flush>
       <GroupsTable
         registry={registry}
         status={status}
@@ -192,8 +198,8 @@ function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProps): Rea
       />
       {retiring || ended.length > 0 ? (
         <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
-          {retiring ? `${shardsText.groups.retiring} ` : null}
-          {ended.length === 0 ? null : shardsText.groups.ended(ended)}
+          {retiring ? 'No namespace uses this group any more. It will be removed once its history has been moved to default. ' : null}
+          {ended.length === 0 ? null : `Retired: ${ended.join(', ')}. Their names cannot be reused.`}
         </p>
       ) : null}
     </Panel>
@@ -212,19 +218,19 @@ interface RoutesPanelProps {
 function RoutesPanel({ registry: { routes }, marks, moving, onWork }: RoutesPanelProps): ReactElement {
   return (
     <Panel
-      title={shardsText.routes.title}
+      title="Prefix routes"
       flush
       actions={
         onWork === null ? undefined : (
           <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'route', route: null })}>
             <Plus aria-hidden />
-            {shardsText.routes.add}
+            Add route
           </Button>
         )
       }
     >
       {routes.length === 0 ? (
-        <p className="px-4 pt-3 text-sm">{shardsText.routes.empty}</p>
+        <p className="px-4 pt-3 text-sm">No prefix routes. All namespaces are placed by partition.</p>
       ) : (
         <RoutesTable
           routes={routes}
@@ -240,26 +246,31 @@ function RoutesPanel({ registry: { routes }, marks, moving, onWork }: RoutesPane
           }
         />
       )}
-      <p className="px-4 py-2.5 text-xs text-ink-faint">{shardsText.routes.hint}</p>
+      <p className="px-4 py-2.5 text-xs text-ink-faint">
+        The longest matching prefix wins. teams/payments matches itself and everything below it, but not teams/payments-eu.
+      </p>
     </Panel>
   );
 }
 
 /** Explains the purpose of groups while there is only one. */
 function Alone({ raises, onCreate }: { readonly raises: boolean; readonly onCreate: (() => void) | null }): ReactElement {
-  const words = shardsText.one;
   return (
-    <Panel title={words.title}>
+    <Panel title="One group stores everything">
       <div className="flex max-w-3xl flex-col gap-2 text-sm text-ink-soft">
-        <p>{words.body}</p>
-        <p>{words.when}</p>
+        <p>All namespaces are in the group default, with one log and one leader. That is right for most clusters.</p>
         <p>
-          {words.cost} {raises ? words.level : null}
+          Add groups when a single leader can no longer handle all the writes. Each group has its own log and its own leader, spread over
+          the same nodes. You decide which namespaces go where, by prefix or by hash, and the data moves while it stays in use.
+        </p>
+        <p>
+          Batches never span namespaces, so everything that is atomic now stays atomic.{' '}
+          {raises ? 'Creating the first group raises the cluster level: nodes with older versions can no longer join.' : null}
         </p>
         {onCreate === null ? null : (
           <Button className="mt-1 self-start" onClick={onCreate}>
             <Plus aria-hidden />
-            {words.create}
+            Create the first group
           </Button>
         )}
       </div>

@@ -2,7 +2,6 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { useRef } from 'react';
-import { text } from '../catalogue.ts';
 import { Button } from './button.tsx';
 import { Dialog, DialogBody, DialogFooter } from './dialog.tsx';
 import { Notice } from './notice.tsx';
@@ -48,7 +47,7 @@ export function ConfirmDialog({
       </DialogBody>
       <DialogFooter>
         <Button ref={cancel} look="quiet" onClick={onClose} disabled={pending}>
-          {text.cancel}
+          Cancel
         </Button>
         <Button
           look={danger ? 'danger' : 'primary'}

@@ -5,7 +5,6 @@ import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
 import type { ReactElement, ReactNode, RefObject } from 'react';
 import { useContext, useEffect, useState } from 'react';
-import { text } from '../catalogue.ts';
 import { buttonStyle } from './button.tsx';
 import { cx } from './cx.ts';
 import { useNonce } from './nonce.tsx';
@@ -72,7 +71,7 @@ export function Dialog({
                   <Base.Description className="mt-0.5 text-sm text-ink-soft">{description}</Base.Description>
                 )}
               </div>
-              <Base.Close className={buttonStyle({ look: 'quiet', size: 'icon-sm' })} aria-label={text.close}>
+              <Base.Close className={buttonStyle({ look: 'quiet', size: 'icon-sm' })} aria-label="Close">
                 <X aria-hidden />
               </Base.Close>
             </header>

@@ -2,7 +2,6 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { useRef } from 'react';
-import { text } from '../catalogue.ts';
 import { Button } from './button.tsx';
 import { Dialog, DialogBody, DialogFooter } from './dialog.tsx';
 
@@ -20,7 +19,7 @@ export function InfoDialog({ title, children, onClose }: InfoDialogProps): React
       <DialogBody>{children}</DialogBody>
       <DialogFooter>
         <Button ref={close} onClick={onClose}>
-          {text.close}
+          Close
         </Button>
       </DialogFooter>
     </Dialog>

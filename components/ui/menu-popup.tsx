@@ -4,7 +4,6 @@ import { CSPProvider } from '@base-ui/react/csp-provider';
 import { Menu as Base } from '@base-ui/react/menu';
 import { Check } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { text } from '../catalogue.ts';
 import { cx } from './cx.ts';
 import type { MenuChoice, MenuPart } from './menu.tsx';
 import { useNonce } from './nonce.tsx';
@@ -17,7 +16,7 @@ export function Popup({ trigger, parts }: PopupProps & { readonly parts: readonl
       <Base.Root defaultOpen>
         <Base.Trigger render={trigger} />
         {/* All visible content must be in a landmark, because some people navigate by landmarks. */}
-        <Base.Portal render={<section aria-label={text.menu} />}>
+        <Base.Portal render={<section aria-label="Menu" />}>
           <Base.Positioner align="end" sideOffset={6} className="z-50 outline-none">
             <Base.Popup className="max-w-[min(22rem,92vw)] max-h-(--available-height) min-w-52 overflow-auto rounded-lg border bg-raised p-1 text-sm shadow-float transition duration-100 outline-none data-ending-style:opacity-0 data-starting-style:opacity-0">
               {parts.map((part, at) => (

@@ -1,5 +1,4 @@
 import type { ReactElement, RefObject } from 'react';
-import { entryText } from '../catalogue/entry.ts';
 import { Field, TextInput } from './field.tsx';
 
 export interface MessageFieldProps {
@@ -11,7 +10,7 @@ export interface MessageFieldProps {
 /** Field for the reason of a change. */
 export function MessageField({ value, onChange, field }: MessageFieldProps): ReactElement {
   return (
-    <Field label={entryText.review.message}>
+    <Field label="Why are you making this change? (optional)">
       {(control) => (
         <TextInput
           {...(field === undefined ? {} : { ref: field })}
@@ -19,7 +18,7 @@ export function MessageField({ value, onChange, field }: MessageFieldProps): Rea
           value={value}
           onChange={(event) => onChange(event.target.value)}
           maxLength={1000}
-          placeholder={entryText.review.messagePlaceholder}
+          placeholder="Shown in the history"
         />
       )}
     </Field>

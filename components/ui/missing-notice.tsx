@@ -2,7 +2,6 @@
 
 import type { ReactElement } from 'react';
 import { useSyncExternalStore } from 'react';
-import { text } from '../catalogue.ts';
 import { Button } from './button.tsx';
 import { isAnyMissing, listenToMissing, loadMissing } from './missing-parts.ts';
 import { Notice } from './notice.tsx';
@@ -16,19 +15,20 @@ export function MissingNotice(): ReactElement | null {
       <Notice
         look="bad"
         live="assertive"
-        title={text.failure.partTitle}
+        title="A part of this page could not be loaded"
         actions={
           <>
             <Button size="sm" onClick={() => location.reload()}>
-              {text.failure.reload}
+              Reload the page
             </Button>
             <Button size="sm" look="primary" onClick={loadMissing}>
-              {text.tryAgain}
+              Try again
             </Button>
           </>
         }
       >
-        {text.failure.partBody}
+        The node cannot be reached, or it has been updated since this page was opened. In the second case, reload the page: drafts of
+        entries are kept.
       </Notice>
     </div>
   );

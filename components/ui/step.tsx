@@ -1,7 +1,9 @@
 import { Check } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
-import { text } from '../catalogue.ts';
 import { cx } from './cx.ts';
+
+/** How far a step of a list is, said to whom sees no marks. */
+const STATE_LABELS = { done: 'done', now: 'now', stuck: 'now', later: 'to come' } as const;
 
 /** State of a step. `stuck` is the current step if it does not continue by itself. */
 export type StepState = 'done' | 'now' | 'stuck' | 'later';
@@ -24,7 +26,7 @@ export function Step({ state, children }: { readonly state: StepState; readonly 
       </span>
       <span className={cx((state === 'now' || state === 'stuck') && 'font-medium')}>
         {children}
-        <span className="sr-only">, {text.steps[state]}</span>
+        <span className="sr-only">, {STATE_LABELS[state]}</span>
       </span>
     </li>
   );

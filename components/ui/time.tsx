@@ -2,7 +2,6 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { createContext, useCallback, useContext, useEffect, useEffectEvent, useMemo, useState } from 'react';
-import { text } from '../catalogue.ts';
 import { listenToClock } from './clock.ts';
 import type { TimeZone, ZoneChoice } from './time-zone.ts';
 import { encodeZone, timeIn, ZONE_COOKIE } from './time-zone.ts';
@@ -74,11 +73,11 @@ export function useNow(everyMs: number): number {
 
 export function ageText(ageMs: number): string {
   const seconds = Math.max(0, Math.round(ageMs / 1000));
-  if (seconds < 3) return text.time.justNow;
-  if (seconds < 60) return text.time.seconds(seconds);
-  if (seconds < 3600) return text.time.minutes(Math.round(seconds / 60));
-  if (seconds < 86_400) return text.time.hours(Math.round(seconds / 3600));
-  return text.time.days(Math.round(seconds / 86_400));
+  if (seconds < 3) return 'just now';
+  if (seconds < 60) return `${seconds} s ago`;
+  if (seconds < 3600) return `${Math.round(seconds / 60)} min ago`;
+  if (seconds < 86_400) return `${Math.round(seconds / 3600)} h ago`;
+  return `${Math.round(seconds / 86_400)} d ago`;
 }
 
 /** Shows how long ago a time was. The exact time appears on hover. */

@@ -5,7 +5,6 @@ import { Toast as Base } from '@base-ui/react/toast';
 import { CircleAlert, CircleCheck, X } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
-import { text } from '../catalogue.ts';
 import { buttonStyle } from './button.tsx';
 import { useNonce } from './nonce.tsx';
 import type { Toast } from './toast.ts';
@@ -44,7 +43,7 @@ export function ToastList({ said }: { readonly said: readonly Toast[] }): ReactE
       <Base.Provider toastManager={manager}>
         <Base.Portal>
           <Base.Viewport
-            aria-label={text.notifications}
+            aria-label="Notifications"
             className="fixed right-3 bottom-10 left-3 z-50 has-data-action:z-30 max-sm:bottom-28 flex flex-col-reverse items-end gap-2 sm:left-auto sm:w-80"
           >
             <Toasts />
@@ -77,7 +76,7 @@ function Toasts(): ReactElement {
             </div>
             {/* A toast with an action stays long, so it must not cover the next dialog. */}
             <Base.Action data-action className={buttonStyle({ size: 'sm' })} />
-            <Base.Close aria-label={text.dismiss} className={buttonStyle({ look: 'quiet', size: 'icon-xs' })}>
+            <Base.Close aria-label="Dismiss" className={buttonStyle({ look: 'quiet', size: 'icon-xs' })}>
               <X aria-hidden />
             </Base.Close>
           </Base.Content>

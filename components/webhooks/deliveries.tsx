@@ -1,10 +1,7 @@
 import type { ReactElement } from 'react';
 import type { Webhook, WebhookDelivery } from '../../lib/contract/schemas/webhooks.ts';
-import { webhookText } from '../catalogue/webhooks.ts';
 import { Ago } from '../ui/time.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
-
-const words = webhookText.deliveries;
 
 export function resultOf({ status, error }: WebhookDelivery): string {
   return error ?? `HTTP ${status}`;
@@ -12,17 +9,17 @@ export function resultOf({ status, error }: WebhookDelivery): string {
 
 /** The recent deliveries of a webhook. They are unfolded if the last one failed. */
 export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webhook }): ReactElement {
-  if (deliveries.length === 0) return <p className="text-sm text-ink-soft">{words.none}</p>;
+  if (deliveries.length === 0) return <p className="text-sm text-ink-soft">No deliveries yet.</p>;
   return (
     <details open={deliveries[0]?.ok === false}>
-      <summary className="cursor-pointer py-1 text-sm font-medium">{words.title(deliveries.length)}</summary>
-      <Table label={words.label(name)}>
+      <summary className="cursor-pointer py-1 text-sm font-medium">Recent deliveries ({deliveries.length})</summary>
+      <Table label={`Recent deliveries of ${name}`}>
         <thead>
           <tr>
-            <Th>{words.time}</Th>
-            <Th>{words.event}</Th>
-            <Th>{words.result}</Th>
-            <Th className="max-md:hidden">{words.id}</Th>
+            <Th>Time</Th>
+            <Th>Event</Th>
+            <Th>Result</Th>
+            <Th className="max-md:hidden">ID</Th>
           </tr>
         </thead>
         <tbody>

@@ -2,7 +2,6 @@
 
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { webhookText as words } from '../catalogue/webhooks.ts';
 import { Badge, type Tone } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
@@ -10,6 +9,16 @@ import { toast } from '../ui/toast.ts';
 import { Deliveries, resultOf } from './deliveries.tsx';
 import type { Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
+
+const STATE_LABELS = {
+  active: 'Active',
+  failing: 'Failing',
+  paused: 'Paused',
+  'paused-after-failures': 'Paused after a day of failures',
+  'paused-after-410': 'Paused: the receiver is gone',
+  'paused-after-restore': 'Paused after a restore',
+} as const;
 
 const TONES: Readonly<Record<Webhook['state'], Tone>> = {
   active: 'ok',
@@ -20,7 +29,7 @@ const TONES: Readonly<Record<Webhook['state'], Tone>> = {
   'paused-after-restore': 'warn',
 };
 
-const onError = ({ message }: Error): void => toast({ title: words.failed, detail: message, look: 'bad' });
+const onError = ({ message }: Error): void => toast({ title: 'The request failed', detail: message, look: 'bad' });
 
 export interface WebhookCardProps {
   readonly hook: Webhook;
@@ -34,48 +43,52 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
   const test = useMutation({ mutationFn: async () => (await webhooks.test(name)).data, onError });
   const pause = useMutation({ mutationFn: (to: boolean) => webhooks.put(name, { paused: to }), onSuccess: onChanged, onError });
   const facts = [
-    words.formats[format],
-    events.map((event) => words.topics[event] ?? event).join(', '),
-    namespaces.join(', ') || words.everywhere,
-    ...(hook.batch ? [words.perBatch] : []),
+    FORMAT_LABELS[format],
+    events.map((event) => TOPIC_LABELS[event] ?? event).join(', '),
+    namespaces.join(', ') || 'All namespaces',
+    ...(hook.batch ? ['One event per batch'] : []),
   ];
   return (
     <Panel
       title={
         <span className="flex flex-wrap items-center gap-2 break-all">
-          {name} <Badge tone={TONES[state]}>{words.states[state]}</Badge>
+          {name} <Badge tone={TONES[state]}>{STATE_LABELS[state]}</Badge>
         </span>
       }
       actions={
         <div className="flex flex-wrap gap-1">
           <Button size="sm" aria-disabled={test.isPending} onClick={() => (test.isPending ? undefined : test.mutate())}>
-            {words.test}
+            Send test
           </Button>
           {state === 'failing' ? (
             <Button size="sm" onClick={() => pause.mutate(false)}>
-              {words.retry}
+              Retry now
             </Button>
           ) : null}
           <Button size="sm" look="quiet" onClick={() => pause.mutate(!paused)}>
-            {paused ? words.resume : words.pause}
+            {paused ? 'Resume' : 'Pause'}
           </Button>
           <Button size="sm" look="quiet" onClick={() => onOpen('edit')}>
-            {words.edit}
+            Edit
           </Button>
           <Button size="sm" look="quiet" onClick={() => onOpen('rotate')}>
-            {words.rotate.submit}
+            Rotate secret
           </Button>
           <Button size="sm" look="quiet" onClick={() => onOpen('delete')}>
-            {words.delete.submit}
+            Delete
           </Button>
         </div>
       }
     >
       <p className="font-mono text-sm break-all">{host}</p>
       <p className="text-sm break-words text-ink-soft">{facts.join(' · ')}</p>
-      {state === 'paused-after-410' ? <p className="mt-2 text-sm text-bad">{words.gone}</p> : null}
+      {state === 'paused-after-410' ? (
+        <p className="mt-2 text-sm text-bad">
+          The receiver responded with 410 Gone. Repair it or edit the URL, then resume. Events wait until then.
+        </p>
+      ) : null}
       <output className={`my-2 block text-sm ${test.data?.ok === false ? 'text-bad' : 'text-ok'}`}>
-        {test.data === undefined ? null : words.tested(test.data.ok, resultOf(test.data))}
+        {test.data === undefined ? null : `Test ${test.data.ok ? 'delivered' : 'failed'}: ${resultOf(test.data)}`}
       </output>
       <Deliveries hook={hook} />
     </Panel>

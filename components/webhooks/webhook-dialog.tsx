@@ -4,15 +4,12 @@ import type { ReactElement, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
-import { text } from '../catalogue.ts';
-import { webhookText } from '../catalogue/webhooks.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
 import { Notice } from '../ui/notice.tsx';
-
-const { fields } = webhookText;
+import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
 
 export interface WebhookDialogProps {
   /** Null for a new webhook. */
@@ -43,52 +40,57 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
       open
       onOpenChange={(open) => (open ? undefined : onClose())}
       initialFocus={() => form.current?.querySelector('input') ?? null}
-      title={hook === null ? webhookText.create : webhookText.editTitle(hook.name)}
+      title={hook === null ? 'New webhook' : `Edit ${hook.name}`}
     >
       <form ref={form} onSubmit={submit} className="flex min-h-0 flex-col">
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : (
-            <Notice look="bad" live="assertive" title={webhookText.failed}>
+            <Notice look="bad" live="assertive" title="The request failed">
               {error}
             </Notice>
           )}
           {hook === null ? (
-            <Field label={fields.name}>
+            <Field label="Name">
               {(control) => <TextInput {...control} name="name" required maxLength={63} spellCheck={false} autoCapitalize="none" />}
             </Field>
           ) : null}
-          <Field label={fields.url} hint={hook === null ? fields.urlHint : fields.keepUrl(hook.host)}>
+          <Field
+            label="URL"
+            hint={
+              hook === null ? 'Treated as a secret: after saving, only its host is shown.' : `Leave empty to keep the URL at ${hook.host}.`
+            }
+          >
             {(control) => (
               <TextInput {...control} name="url" type="url" required={hook === null} autoComplete="off" className="font-mono" />
             )}
           </Field>
-          <Field label={fields.format}>
+          <Field label="Format">
             {(control) => (
               <NativeSelect {...control} name="format" defaultValue={hook?.format}>
                 {WEBHOOK_FORMATS.map((format) => (
                   <option key={format} value={format}>
-                    {webhookText.formats[format]}
+                    {FORMAT_LABELS[format]}
                   </option>
                 ))}
               </NativeSelect>
             )}
           </Field>
           <fieldset className="grid grid-cols-2 gap-1">
-            <legend className="mb-1 text-sm font-medium">{fields.events}</legend>
+            <legend className="mb-1 text-sm font-medium">Events</legend>
             {[...new Set([...WEBHOOK_TOPICS, ...(hook?.events ?? [])])].map((topic) => (
               <CheckField
                 key={topic}
                 checked={events.includes(topic)}
                 onChange={(on) => setEvents(on ? [...events, topic] : events.filter((one) => one !== topic))}
               >
-                {webhookText.topics[topic] ?? topic}
+                {TOPIC_LABELS[topic] ?? topic}
               </CheckField>
             ))}
           </fieldset>
           <CheckField checked={batch} onChange={setBatch}>
-            {fields.batch}
+            One event per batch, instead of one per key
           </CheckField>
-          <Field label={fields.namespaces} hint={fields.namespacesHint}>
+          <Field label="Namespaces" hint="One per line, such as shop or */prod. Leave empty for all.">
             {(control) => (
               <TextArea
                 {...control}
@@ -102,9 +104,9 @@ export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: Webho
           </Field>
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" aria-disabled={pending}>
-            {pending ? webhookText.working : webhookText.save}
+            {pending ? 'Working…' : 'Save'}
           </Button>
         </DialogFooter>
       </form>

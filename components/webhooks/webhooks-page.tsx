@@ -4,7 +4,6 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
-import { webhookText as words } from '../catalogue/webhooks.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { Page } from '../ui/page.tsx';
@@ -14,6 +13,19 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { WebhookCard } from './webhook-card.tsx';
+
+const CONFIRMATIONS = {
+  rotate: {
+    submit: 'Rotate secret',
+    title: (name: string) => `Rotate the signing secret of ${name}?`,
+    body: 'For a day, deliveries are signed with both the new and the current secret. Update the receiver in that time.',
+  },
+  delete: {
+    submit: 'Delete',
+    title: (name: string) => `Delete the webhook ${name}?`,
+    body: 'Events that it has not delivered yet are dropped.',
+  },
+} as const;
 
 const WebhookDialog = lazyPart(async () => (await import('./webhook-dialog.tsx')).WebhookDialog);
 const SecretDialog = lazyPart(async () => (await import('../identity/secret-dialog.tsx')).SecretDialog);
@@ -45,18 +57,18 @@ export function WebhooksPage(): ReactElement {
   const hooks = list.data?.data.items;
   return (
     <Page
-      title={words.title}
-      lead={words.lead}
+      title="Webhooks"
+      lead="Notify Slack, a pipeline or your own service of changes. Events never contain values."
       actions={
         <Button look="primary" onClick={() => show({ kind: 'edit', hook: null })}>
           <Plus aria-hidden />
-          {words.create}
+          New webhook
         </Button>
       }
     >
       <ReadNotices state={readState(list, null)} queryKey={QUERY_KEY} data={list.data} />
       {list.isPending ? <SkeletonLines lines={4} /> : null}
-      {hooks?.length === 0 ? <p className="text-ink-soft">{words.none}</p> : null}
+      {hooks?.length === 0 ? <p className="text-ink-soft">No webhooks yet.</p> : null}
       <div className="flex flex-col gap-4">
         {hooks?.map((hook) => (
           <WebhookCard key={hook.name} hook={hook} onOpen={(kind) => show({ kind, hook })} onChanged={() => list.refetch()} />
@@ -78,21 +90,21 @@ export function WebhooksPage(): ReactElement {
         ) : null}
         {open?.kind === 'rotate' || open?.kind === 'delete' ? (
           <ConfirmDialog
-            title={words[open.kind].title(open.hook.name)}
-            submit={words[open.kind].submit}
-            submitting={words.working}
+            title={CONFIRMATIONS[open.kind].title(open.hook.name)}
+            submit={CONFIRMATIONS[open.kind].submit}
+            submitting="Working…"
             danger={open.kind === 'delete'}
             pending={change.isPending}
-            error={change.error === null ? null : { title: words.failed, body: change.error.message }}
+            error={change.error === null ? null : { title: 'The request failed', body: change.error.message }}
             onSubmit={() => change.mutate(() => webhooks[open.kind](open.hook.name))}
             onClose={() => show(null)}
           >
-            <p>{words[open.kind].body}</p>
+            <p>{CONFIRMATIONS[open.kind].body}</p>
           </ConfirmDialog>
         ) : null}
         {open?.kind === 'secret' ? (
           <SecretDialog
-            title={words.secretTitle(open.change.name)}
+            title={`Signing secret of ${open.change.name}`}
             name={open.change.name}
             secret={open.change.secret}
             onDone={() => show(null)}

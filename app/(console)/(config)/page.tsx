@@ -4,11 +4,10 @@ import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { text } from '@/components/catalogue.ts';
 import { latestQuery } from '@/components/entries/queries/latest-changes.ts';
 import { ConfigHome } from '@/components/entries/home/home-page.tsx';
 
-export const metadata: Metadata = { title: text.pages.configuration };
+export const metadata: Metadata = { title: 'Configuration' };
 
 export default async function HomePage(): Promise<ReactElement> {
   const reader = await serverReader();

@@ -1,7 +1,6 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { accessText } from '@/components/catalogue/access.ts';
 import { administers } from '@/components/shell/administers.ts';
 import { apiKeysQuery } from '@/components/identity/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
@@ -12,7 +11,7 @@ import { ApiKeysPage, NoAccess } from '@/components/identity/api-keys-page.tsx';
 import { redirect } from 'next/navigation';
 import { paths } from '@/components/shell/paths.ts';
 
-export const metadata: Metadata = { title: accessText.title };
+export const metadata: Metadata = { title: 'Access' };
 
 export default async function Page(): Promise<ReactElement> {
   const [reader, who] = await Promise.all([serverReader(), signedIn()]);

@@ -1,7 +1,6 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { auditText } from '@/components/catalogue/audit.ts';
 import { auditFilterFrom } from '@/components/audit/filter.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { policiesQuery } from '@/components/policies/queries.ts';
@@ -11,7 +10,7 @@ import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { AuditPage } from '@/components/audit/audit-page.tsx';
 
-export const metadata: Metadata = { title: auditText.title };
+export const metadata: Metadata = { title: 'Audit' };
 
 interface Props {
   readonly searchParams: Promise<Record<string, string | string[] | undefined>>;

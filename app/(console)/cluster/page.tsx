@@ -1,7 +1,6 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { clusterText } from '@/components/catalogue/cluster.ts';
 import { firstGroup } from '@/components/shell/live/cluster-summary.ts';
 import { clusterAuditQuery, journalsQuery } from '@/components/cluster/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
@@ -10,7 +9,7 @@ import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { ClusterPage } from '@/components/cluster/cluster-page.tsx';
 
-export const metadata: Metadata = { title: clusterText.title };
+export const metadata: Metadata = { title: 'Cluster' };
 
 export default async function Page(): Promise<ReactElement> {
   const [reader, status] = await Promise.all([serverReader(), firstStatus()]);

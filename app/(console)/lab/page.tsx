@@ -1,10 +1,9 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { labText } from '@/components/catalogue/lab.ts';
 import { nodeHandle } from '@/app/_server/node-handle.ts';
 import { LabPage } from '@/components/lab/lab-page.tsx';
 
-export const metadata: Metadata = { title: labText.title };
+export const metadata: Metadata = { title: 'Consistency lab' };
 
 /**
  * Page of the consistency lab. It needs no data of its own, because the experiment runs in the browser, and the layout provides the

@@ -1,14 +1,13 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { referenceText } from '@/components/catalogue/reference.ts';
 import { openapiQuery } from '@/components/identity/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { ReferencePage } from '@/components/api-reference/reference-page.tsx';
 
-export const metadata: Metadata = { title: referenceText.title };
+export const metadata: Metadata = { title: 'API' };
 
 export default async function Page(): Promise<ReactElement> {
   const reader = await serverReader();

@@ -1,7 +1,6 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { shardsText } from '@/components/catalogue/shards.ts';
 import { namespaceFault } from '@/lib/contract/names.ts';
 import { moveTimesQuery, placementQuery, registryQuery } from '@/components/shards/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
@@ -9,7 +8,7 @@ import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { ShardsPage } from '@/components/shards/shards-page.tsx';
 
-export const metadata: Metadata = { title: shardsText.title };
+export const metadata: Metadata = { title: 'Shards' };
 
 interface Props {
   readonly searchParams: Promise<Record<string, string | string[] | undefined>>;

@@ -1,19 +1,16 @@
 import type { Metadata } from 'next';
 import { connection } from 'next/server';
 import type { ReactElement } from 'react';
-import { signInText } from '../../../components/catalogue/sign-in.ts';
 import { nodeHandle } from '../../_server/node-handle.ts';
 import { Card } from '@/components/shell/sign-in/sign-in-card.tsx';
 import { AcceptInvitation } from '@/components/shell/sign-in/sign-in-page.tsx';
 
-const { title, lead } = signInText.invitation;
-
-export const metadata: Metadata = { title };
+export const metadata: Metadata = { title: 'Set your password' };
 
 export default async function InvitationPage(): Promise<ReactElement> {
   await connection();
   return (
-    <Card title={title} lead={lead(nodeHandle().settings.clusterName)}>
+    <Card title="Set your password" lead={`You are invited to the cluster ${nodeHandle().settings.clusterName}`}>
       <AcceptInvitation />
     </Card>
   );

@@ -3,12 +3,13 @@
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useMemo, useState } from 'react';
+import { pluralize } from '../../ui/format.ts';
 import { Review } from '../review/review.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
+import { DELETE_LEAD, deleteLabel, deleteTitle } from './strings.ts';
 import { useDeleteNamespace, useEditNamespace, useExport } from './use-namespace-actions.ts';
 import { useImport } from '../import-export/use-import.ts';
 import { usePolicy } from '../../policies/use-policy.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
@@ -92,14 +93,20 @@ function Import({ namespace, onClose }: Props): ReactElement {
     [namespace, preview.plan, overwrite, separator, policies],
   );
   const changed = preview.plan?.filter(({ kind }) => kind === 'changed').length ?? 0;
-  const words = workText.import;
   return (
-    <Review edits={edits} title={words.title} split lead={words.lead(namespace)} submit={words.submit(edits.length)} onClose={onClose}>
+    <Review
+      edits={edits}
+      title="Import entries"
+      split
+      lead={`Into ${namespace}.`}
+      submit={`Import ${pluralize(edits.length, 'entry', 'entries')}`}
+      onClose={onClose}
+    >
       <ImportSourceFields source={source} onSource={setSource} />
       <ImportPreview {...preview} />
       {changed === 0 ? null : (
         <CheckField checked={overwrite} onChange={setOverwrite}>
-          {words.overwrite(changed)}
+          Overwrite {pluralize(changed, 'existing entry', 'existing entries')}
         </CheckField>
       )}
     </Review>
@@ -114,7 +121,7 @@ function Export({
 }: Props & { readonly only: ReadonlySet<string> | null; readonly count: number }): ReactElement {
   const { pending, error, run } = useExport(namespace, only, (exported) => {
     onClose();
-    toast({ title: workText.export.done(exported) });
+    toast({ title: `${pluralize(exported, 'entry', 'entries')} exported` });
   });
   return <ExportDialog namespace={namespace} count={count} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
 }
@@ -130,14 +137,13 @@ function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readon
       entry === null ? [] : [{ namespace, key: entry.key, before: storedOf(entry), after: null }],
     );
   });
-  const { title, lead, submit, done } = workText.bulkDelete;
   return (
     <Review
       edits={edits}
-      title={title(entries.map(({ key }) => key))}
-      lead={lead}
-      submit={submit(entries.length)}
-      done={done(edits.length)}
+      title={deleteTitle(entries.map(({ key }) => key))}
+      lead={DELETE_LEAD}
+      submit={deleteLabel(entries.length)}
+      done={`${pluralize(edits.length, 'entry', 'entries')} deleted`}
       onDone={onChanged}
       onClose={onClose}
     >
@@ -149,7 +155,7 @@ function BulkDelete({ namespace, entries, onClose, onChanged }: Props & { readon
 function EditNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {
   const { pending, error, run } = useEditNamespace(namespace, () => {
     onClose();
-    toast({ title: workText.editNamespace.saved });
+    toast({ title: 'Namespace saved' });
   });
   return <EditNamespaceDialog about={about} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
 }
@@ -163,7 +169,7 @@ function Policy({ namespace, onClose }: Props): ReactElement | null {
   const own = data?.own ?? null;
   const work = usePolicy(namespace, own, () => {
     onClose();
-    toast({ title: workText.policy.saved });
+    toast({ title: 'Settings saved' });
   });
   if (data === undefined) return notice;
   const inherited = inheritedRules(namespace, (from) => data.all.find(({ path }) => path === from)?.policy ?? undefined);
@@ -174,7 +180,7 @@ function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about
   const router = useRouter();
   const { pending, error, run } = useDeleteNamespace(namespace, () => {
     onClose();
-    toast({ title: workText.editNamespace.deleted(namespace) });
+    toast({ title: `${namespace} was deleted` });
     router.push(paths.home);
   });
   return <DeleteNamespaceDialog about={about} pending={pending} error={error} onSubmit={() => run()} onClose={onClose} />;

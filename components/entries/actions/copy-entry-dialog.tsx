@@ -10,8 +10,6 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern } from '../../policies/policy-writes.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { workText } from '../../catalogue/config-work.ts';
-import { restrictedText } from '../../catalogue/restricted.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { nearNames } from '../near-names.ts';
@@ -23,8 +21,7 @@ import { isOwnKey, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { LATEST } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
-
-const words = workText.copyEntry;
+import { UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
 
 export interface CopyEntryProps {
   readonly rename: boolean;
@@ -58,13 +55,13 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
       description: entry.description,
       secret,
       warning: exposed
-        ? restrictedText.exposed
+        ? UNRESTRICTED_COPY_WARNING
         : administers
           ? undefined
           : unmasked
-            ? words.unmasked
+            ? UNMASKED_WARNING
             : unpinned
-              ? words.unpinned
+              ? 'The new key is not marked as environment-specific. An administrator can mark it.'
               : undefined,
     });
     if (rename) edits.push({ namespace, key: entryKey, before: entry, after: null });
@@ -77,7 +74,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
   };
   return (
     <Review
-      {...(rename ? words.rename(entryKey, key) : words.duplicate(namespace, entryKey, key))}
+      {...(rename ? renameTexts(entryKey, key) : duplicateTexts(namespace, entryKey, key))}
       edits={edits}
       indivisible
       prepare={keepMarks}
@@ -87,7 +84,7 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
         router.push(paths.entry(target, key));
       }}
     >
-      <NameField first label={words.to} value={key} error={keyFault(key)} onChange={setKey} />
+      <NameField first label="New key" value={key} error={keyFault(key)} onChange={setKey} />
       {rename ? null : <TargetField value={target} onChange={setTarget} />}
       {notice}
     </Review>
@@ -96,9 +93,31 @@ export function CopyEntry({ rename, namespace, entryKey, onChanged, onClose }: C
 
 function TargetField({ value, onChange }: Pick<NameFieldProps, 'value' | 'onChange'>): ReactElement {
   const names = useNamespaceNames();
-  const hint =
-    names === undefined || names.includes(value) ? undefined : workText.unknownNamespace.hint(nearNames(value, names)[0] ?? null);
-  return (
-    <NameField label={words.namespace} value={value} suggestions={names} hint={hint} error={namespaceFault(value)} onChange={onChange} />
-  );
+  const hint = names === undefined || names.includes(value) ? undefined : newNamespaceHint(nearNames(value, names)[0] ?? null);
+  return <NameField label="To namespace" value={value} suggestions={names} hint={hint} error={namespaceFault(value)} onChange={onChange} />;
+}
+
+function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
+  return {
+    title: `Rename ${from}`,
+    lead: 'Clients that read the old key will no longer find it. Its history stays with the old key.',
+    message: `Renamed ${from} to ${to}`,
+    submit: 'Rename',
+    done: `Renamed to ${to}`,
+  };
+}
+
+function duplicateTexts(namespace: string, from: string, to: string): Record<'title' | 'message' | 'submit' | 'done', string> {
+  return {
+    title: `Duplicate ${from}`,
+    message: `Duplicated from ${namespace} ${from}`,
+    submit: 'Duplicate',
+    done: `Duplicated as ${to}`,
+  };
+}
+
+function newNamespaceHint(near: string | null): string {
+  return near === null
+    ? 'This namespace is new, and will be created.'
+    : `This namespace is new, and will be created. Did you mean ${near}?`;
 }

@@ -9,8 +9,6 @@ import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useMayIn } from '../../shell/permissions.ts';
-import { restrictedText } from '../../catalogue/restricted.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
 import { useNeedsApproval, useNeedsRollout, usePolicyOf } from '../../policies/environment.tsx';
@@ -22,8 +20,7 @@ import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
 import { LATEST, unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
-
-const words = workText.copyNamespace;
+import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
 
 export interface CopyNamespaceProps {
   readonly rename: boolean;
@@ -54,12 +51,14 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
     rename;
   const fault =
-    (underReview ? words.underReview : namespaceFault(target)) ??
+    (underReview
+      ? 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.'
+      : namespaceFault(target)) ??
     (data?.taken.includes(target) === true
-      ? workText.newNamespace.exists
+      ? NAMESPACE_EXISTS
       : may(rename ? 'admin' : 'editor', target)
         ? null
-        : words.forbidden(target));
+        : `You do not have permission to create ${target}`);
   const edits = useMemo((): readonly Edit[] => {
     if (data === undefined || fault !== null) return [];
     const [source, destination] = [masksAmong(policyOf(namespace), data.entries), masksAmong(policyOf(target), data.entries)];
@@ -70,9 +69,9 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       const isCarried = administers && isRestrictedKey({ restricted: source.restricted }, key);
       const isExposed = entry.restricted === true && !isCarried && !isRestrictedKey(destination, key);
       const warning = isExposed
-        ? restrictedText.exposed
+        ? UNRESTRICTED_COPY_WARNING
         : secret && !administers && !isSecretKey(destination, key, value)
-          ? workText.copyEntry.unmasked
+          ? UNMASKED_WARNING
           : undefined;
       const copy: Edit = { namespace: target, key, before: null, after: storedOf(entry), description: entry.description, secret, warning };
       if (rename) return [copy, { namespace, key, before: storedOf(entry), after: null }];
@@ -106,11 +105,11 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     const left = await unlessMissing(namespaces.get(namespace, LATEST));
     if (left === null) return;
     if (left.entries === 0) await namespaces.delete(namespace, { confirm: namespace });
-    else toast({ look: 'bad', title: words.kept(namespace) });
+    else toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
   };
   return (
     <Review
-      {...words[rename ? 'rename' : 'duplicate'](namespace, target)}
+      {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target))}
       {...(rename ? { deletes: namespace, finish: deleteSource } : {})}
       edits={edits}
       ready={data !== undefined && fault === null && (administers || edits.length > 0)}
@@ -120,13 +119,33 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       onDone={() => router.push(paths.namespace(target))}
       onClose={onClose}
     >
-      <NameField first label={words.path} value={target} error={target === start && !underReview ? null : fault} onChange={setTarget} />
+      <NameField first label="New path" value={target} error={target === start && !underReview ? null : fault} onChange={setTarget} />
       {rename ? null : (
         <CheckField checked={withSecrets} onChange={setWithSecrets}>
-          {words.withSecrets}
+          Include secrets
         </CheckField>
       )}
       {notice}
     </Review>
   );
+}
+
+function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
+  return {
+    title: `Rename ${from}`,
+    lead: 'Moves the entries and settings. Clients, access rules and API keys that name the old path must be updated. Namespaces below it stay.',
+    message: `Renamed namespace ${from} to ${to}`,
+    submit: 'Rename',
+    done: `Renamed to ${to}`,
+  };
+}
+
+function duplicateTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {
+  return {
+    title: `Duplicate ${from}`,
+    lead: 'Copies every entry into a new namespace.',
+    message: `Duplicated from ${from}`,
+    submit: 'Duplicate',
+    done: `${to} created`,
+  };
 }

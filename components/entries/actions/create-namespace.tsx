@@ -2,13 +2,13 @@
 
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { workText } from '../../catalogue/config-work.ts';
 import type { NewNamespace } from './new-namespace-dialog.tsx';
 import { NewNamespaceDialog } from './new-namespace-dialog.tsx';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import { refreshAfterWrite } from '../review/submit.ts';
 import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
+import { NAMESPACE_EXISTS } from './strings.ts';
 
 export interface CreateNamespaceProps {
   readonly onClose: () => void;
@@ -53,7 +53,7 @@ export function CreateNamespace({ onClose, onCreated }: CreateNamespaceProps): R
         if (!open) onClose();
       }}
       pending={mutation.isPending}
-      error={error === null ? null : error instanceof NamespaceExistsError ? workText.newNamespace.exists : error.message}
+      error={error === null ? null : error instanceof NamespaceExistsError ? NAMESPACE_EXISTS : error.message}
       onSubmit={(namespace) => mutation.mutate(namespace)}
     />
   );

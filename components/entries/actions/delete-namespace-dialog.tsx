@@ -3,11 +3,10 @@
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { text } from '../../catalogue.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
+import { pluralize } from '../../ui/format.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { TypedName } from '../../ui/typed-name.tsx';
 
@@ -23,7 +22,6 @@ export interface DeleteNamespaceDialogProps {
 export function DeleteNamespaceDialog({ about, pending, error, onSubmit, onClose }: DeleteNamespaceDialogProps): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState('');
-  const words = workText.editNamespace;
   const confirmed = typed.trim() === about.namespace;
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
@@ -37,21 +35,25 @@ export function DeleteNamespaceDialog({ about, pending, error, onSubmit, onClose
       }}
       where={<ChangesIn namespace={about.namespace} />}
       initialFocus={field}
-      title={words.deleteTitle(about.namespace)}
-      description={`${words.deleteLead(about.entries)} ${words.deleteKept}`}
+      title={`Delete ${about.namespace}?`}
+      description={`${deletedEntriesText(about.entries)} You can restore entries from their history.`}
     >
       <form onSubmit={submit} className="flex min-h-0 flex-col">
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
-          <TypedName label={words.confirm(about.namespace)} value={typed} onChange={setTyped} inputRef={field} />
+          <TypedName label={`Type ${about.namespace} to confirm`} value={typed} onChange={setTyped} inputRef={field} />
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="danger" disabled={!confirmed || pending}>
-            {words.deleteSubmit}
+            Delete namespace
           </Button>
         </DialogFooter>
       </form>
     </Dialog>
   );
+}
+
+function deletedEntriesText(n: number): string {
+  return n === 0 ? 'It has no entries.' : `This also deletes its ${pluralize(n, 'entry', 'entries')}. Services will no longer find them.`;
 }

@@ -3,8 +3,6 @@
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { text } from '../../catalogue.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
@@ -35,24 +33,24 @@ export function EditNamespaceDialog({ about, pending, error, onSubmit, onClose }
       }}
       where={<ChangesIn namespace={about.namespace} />}
       initialFocus={first}
-      title={workText.editNamespace.title}
+      title="Edit namespace"
     >
       <form onSubmit={submit} className="flex min-h-0 flex-col">
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
-          <Field label={workText.newNamespace.description}>
+          <Field label="What is it for? (optional)">
             {(control) => (
               <TextArea {...control} ref={first} name="description" rows={3} maxLength={2000} defaultValue={about.description} />
             )}
           </Field>
-          <Field label={workText.newNamespace.owner}>
+          <Field label="Who is responsible for it? (optional)">
             {(control) => <TextInput {...control} name="owner" maxLength={200} defaultValue={about.owner} />}
           </Field>
         </DialogBody>
         <DialogFooter>
-          <Button onClick={onClose}>{text.cancel}</Button>
+          <Button onClick={onClose}>Cancel</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {workText.editNamespace.submit}
+            Save
           </Button>
         </DialogFooter>
       </form>

@@ -3,9 +3,6 @@
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { Review } from '../review/review.tsx';
-import { text } from '../../catalogue.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
@@ -15,8 +12,7 @@ import type { EntryType } from '../../../lib/contract/model.ts';
 import { ENTRY_TYPES } from '../../../lib/contract/model.ts';
 import { isKey, keyFault } from '../../../lib/contract/names.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
-
-const words = serviceText.newKey;
+import { TYPE_LABELS } from '../strings.ts';
 
 /** Adds a key to several environments. One whose field is empty gets the value of the first. */
 export function NewKey({
@@ -46,15 +42,8 @@ export function NewKey({
       }))
     : [];
   return (
-    <Review title={words.title} edits={edits} onClose={onClose}>
-      <NameField
-        first
-        label={entryText.entry.keyLabel}
-        placeholder="db/pool-size"
-        value={key}
-        error={key === '' ? null : keyFault(key)}
-        onChange={setKey}
-      />
+    <Review title="New key" edits={edits} onClose={onClose}>
+      <NameField first label="Key" placeholder="db/pool-size" value={key} error={key === '' ? null : keyFault(key)} onChange={setKey} />
       <div className="grid gap-3 sm:grid-cols-3">
         {environments.map((namespace) => (
           <div key={namespace} className="flex flex-col gap-1">
@@ -67,11 +56,9 @@ export function NewKey({
             </CheckField>
             <TextArea
               rows={1}
-              aria-label={words.value(leafOf(namespace))}
+              aria-label={`Value in ${leafOf(namespace)}`}
               disabled={!targets.includes(namespace)}
-              placeholder={
-                namespace === first ? entryText.entry.valueLabel : targets.includes(namespace) ? words.sameAs(leafOf(first)) : ''
-              }
+              placeholder={namespace === first ? 'Value' : targets.includes(namespace) ? `Same as ${leafOf(first)}` : ''}
               value={values.get(namespace) ?? ''}
               onChange={(event) => setValues(new Map(values).set(namespace, event.target.value))}
               spellCheck={false}
@@ -82,19 +69,19 @@ export function NewKey({
         ))}
       </div>
       <div className="grid gap-3 sm:grid-cols-3">
-        <Field label={entryText.entry.typeLabel}>
+        <Field label="Type">
           {(control) => (
             <NativeSelect {...control} value={chosenType} onChange={(event) => setType(event.target.value as EntryType | '')}>
-              <option value="">{words.suggested(text.types[suggested])}</option>
+              <option value="">{TYPE_LABELS[suggested]} (suggested)</option>
               {ENTRY_TYPES.map((each) => (
                 <option key={each} value={each}>
-                  {text.types[each]}
+                  {TYPE_LABELS[each]}
                 </option>
               ))}
             </NativeSelect>
           )}
         </Field>
-        <Field label={words.description} className="sm:col-span-2">
+        <Field label="Description (optional)" className="sm:col-span-2">
           {(control) => (
             <TextInput {...control} value={description} maxLength={2000} onChange={(event) => setDescription(event.target.value)} />
           )}

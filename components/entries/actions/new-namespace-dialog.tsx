@@ -3,8 +3,6 @@
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
 import { namespaceFault } from '../../../lib/contract/names.ts';
-import { workText } from '../../catalogue/config-work.ts';
-import { text } from '../../catalogue.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { Field, fieldText, TextArea, TextInput } from '../../ui/field.tsx';
@@ -36,11 +34,11 @@ export function NewNamespaceDialog({ open, onOpenChange, pending, error, onSubmi
     if (wrong === null) onSubmit({ namespace, description: fieldText(form, 'description'), owner: fieldText(form, 'owner') });
   };
   return (
-    <Dialog open={open} onOpenChange={onOpenChange} initialFocus={path} title={workText.newNamespace.title}>
+    <Dialog open={open} onOpenChange={onOpenChange} initialFocus={path} title="New namespace">
       <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
         <DialogBody className="flex flex-col gap-4">
           {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
-          <Field label={workText.newNamespace.path} hint={workText.newNamespace.pathHint} error={fault}>
+          <Field label="Path" hint="Up to 8 segments, for example teams/payments/prod" error={fault}>
             {(control) => (
               <TextInput
                 {...control}
@@ -53,15 +51,17 @@ export function NewNamespaceDialog({ open, onOpenChange, pending, error, onSubmi
               />
             )}
           </Field>
-          <Field label={workText.newNamespace.description}>
+          <Field label="What is it for? (optional)">
             {(control) => <TextArea {...control} name="description" rows={2} maxLength={2000} />}
           </Field>
-          <Field label={workText.newNamespace.owner}>{(control) => <TextInput {...control} name="owner" maxLength={200} />}</Field>
+          <Field label="Who is responsible for it? (optional)">
+            {(control) => <TextInput {...control} name="owner" maxLength={200} />}
+          </Field>
         </DialogBody>
         <DialogFooter>
-          <Button onClick={() => onOpenChange(false)}>{text.cancel}</Button>
+          <Button onClick={() => onOpenChange(false)}>Cancel</Button>
           <Button type="submit" look="primary" disabled={pending}>
-            {workText.newNamespace.submit}
+            Create namespace
           </Button>
         </DialogFooter>
       </form>

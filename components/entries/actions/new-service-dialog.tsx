@@ -10,8 +10,6 @@ import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useImport } from '../import-export/use-import.ts';
-import { text } from '../../catalogue.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { ImportPreview } from '../import-export/import-preview.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { ImportSourceFields } from '../import-export/import-source.tsx';
@@ -22,8 +20,6 @@ import { namespaceFault } from '../../../lib/contract/names.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
 import { LATEST } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
-
-const words = serviceText.create;
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
 export function NewService({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }): ReactElement {
@@ -42,9 +38,13 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   );
   const production = environments.filter(isProduction);
   const taken = existing?.find(({ namespace }) => environments.includes(namespace));
-  const nameFault = namespaceFault(service) ?? (taken === undefined ? null : words.exists(taken.namespace));
+  const nameFault = namespaceFault(service) ?? (taken === undefined ? null : `${taken.namespace} already exists`);
   const listFault =
-    environments.length === 0 ? words.noEnvironment : nameFault === null ? (environments.map(namespaceFault).find(Boolean) ?? null) : null;
+    environments.length === 0
+      ? 'Name at least one environment'
+      : nameFault === null
+        ? (environments.map(namespaceFault).find(Boolean) ?? null)
+        : null;
   const valid = existing !== undefined && nameFault === null && listFault === null;
   const policies = usePolicies();
   const { separator } = preview;
@@ -66,12 +66,12 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
   return (
     <Review
       split
-      title={text.home.newService}
-      lead={words.lead}
+      title="New service"
+      lead="Paste a file to give every environment the same starting values, or start empty."
       edits={edits}
-      message={words.message}
-      submit={words.submit}
-      done={words.done(service)}
+      message="Initial configuration"
+      submit="Create service"
+      done={`${service} created`}
       ready={valid && !preview.comparing && preview.fault === null}
       undoable={false}
       prepare={prepare}
@@ -81,17 +81,17 @@ export function NewService({ parent, onClose }: { readonly parent: string; reado
       <div className="grid gap-3 sm:grid-cols-2">
         <NameField
           first
-          label={words.name}
+          label="Name"
           placeholder="payments"
           value={service}
           error={service === start ? null : nameFault}
           onChange={setService}
         />
-        <NameField label={serviceText.environments} hint={words.environmentsHint} value={listed} error={listFault} onChange={setListed} />
+        <NameField label="Environments" hint="Separated by commas" value={listed} error={listFault} onChange={setListed} />
       </div>
       {production.length === 0 ? null : (
         <CheckField checked={labelled} onChange={setLabelled}>
-          {words.production(production.map(leafOf).join(', '))}
+          Label {production.map(leafOf).join(', ')} as production, and protect it against deletions
         </CheckField>
       )}
       <ImportSourceFields source={source} onSource={setSource} />

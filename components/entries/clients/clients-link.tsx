@@ -5,7 +5,6 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useLiveEvents } from '../../shell/live/live-provider.tsx';
-import { readersText } from '../../catalogue/readers.ts';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { ReadersCount } from './readers-count.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -39,7 +38,11 @@ export function ClientsLink({ namespace, version, named = false }: ClientsLinkPr
   if (list === undefined || list.readers.length === 0) return null;
   return (
     <Link href={paths.clients(namespace)} className="py-1 pl-1.5 text-2xs text-ink-soft hover:underline">
-      {readersText.label(named ? leafOf(namespace) : null)} <ReadersCount list={list} />
+      {clientsLabel(named ? leafOf(namespace) : null)} <ReadersCount list={list} />
     </Link>
   );
+}
+
+function clientsLabel(environment: string | null): string {
+  return environment === null ? 'Clients:' : `Clients in ${environment}:`;
 }

@@ -5,10 +5,8 @@ import type { ReactElement } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
-import { text } from '../../catalogue.ts';
-import { historyText } from '../../catalogue/history.ts';
-import { readersText } from '../../catalogue/readers.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
+import { formatNumber } from '../../ui/format.ts';
 import { ReadersCount } from './readers-count.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
@@ -24,6 +22,7 @@ import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
 import { NamespaceHeader } from '../namespace-header.tsx';
 import { RequestsBar } from '../../change-requests/requests-bar.tsx';
+import { CLIENT_STATE_LABELS } from './strings.ts';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad' } as const;
 
@@ -47,7 +46,14 @@ export function ClientsPage({ namespace }: { readonly namespace: string }): Reac
           <SkeletonLines className="p-4" />
         )
       ) : list.readers.length + list.missing.length === 0 ? (
-        <EmptyState title={readersText.none} lead={key === undefined ? readersText.noneHint : readersText.noneForKey} />
+        <EmptyState
+          title="No clients"
+          lead={
+            key === undefined
+              ? 'Programs appear here while they watch this namespace, for example with confman run or confman render.'
+              : 'No client is watching this key.'
+          }
+        />
       ) : (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto">
           <div className="flex min-h-13 flex-wrap items-center gap-3 border-b px-4 py-2 text-sm">
@@ -55,16 +61,18 @@ export function ClientsPage({ namespace }: { readonly namespace: string }): Reac
             <ReadersCount list={list} />
             {key === undefined ? null : (
               <Link href={paths.clients(namespace)} className={cx(buttonStyle({ size: 'sm' }), 'ml-auto')}>
-                {readersText.allKeys}
+                Show all keys
               </Link>
             )}
           </div>
-          <Table label={text.namespaceTabs.clients} className="whitespace-nowrap">
+          <Table label="Clients" className="whitespace-nowrap">
             <thead>
               <tr>
-                {Object.values(readersText.columns).map((column) => (
-                  <Th key={column}>{column}</Th>
-                ))}
+                <Th>Client</Th>
+                <Th>Status</Th>
+                <Th>In use</Th>
+                <Th>Since</Th>
+                <Th>Last report</Th>
               </tr>
             </thead>
             <tbody>
@@ -87,17 +95,17 @@ function ClientRow({ row }: { readonly row: ReaderRow }): ReactElement {
     <tr className="tnum text-ink-soft">
       <Td className="font-mono text-[0.8125rem] text-ink">{name}</Td>
       <Td>
-        <Badge tone={TONES[state]}>{readersText.states[state]}</Badge> {connected ? null : <Badge>{readersText.disconnected}</Badge>}
+        <Badge tone={TONES[state]}>{CLIENT_STATE_LABELS[state]}</Badge> {connected ? null : <Badge>disconnected</Badge>}
       </Td>
       <Td>
         {revision !== null
-          ? historyText.revision(revision)
+          ? `Revision ${formatNumber(revision)}`
           : has === null
-            ? text.cluster.unknown
-            : text.freshness.version(formatBareToken(parseToken(has)))}
+            ? 'Unknown'
+            : `Version ${formatBareToken(parseToken(has))}`}
       </Td>
       <Td>{since === null ? null : <Ago time={since} />}</Td>
-      <Td>{reportedAt === null ? readersText.never : <Ago time={reportedAt} />}</Td>
+      <Td>{reportedAt === null ? 'Does not report' : <Ago time={reportedAt} />}</Td>
     </tr>
   );
 }

@@ -6,9 +6,6 @@ import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useMayAct } from '../../shell/use-may-act.ts';
-import { text } from '../../catalogue.ts';
-import { restrictedText } from '../../catalogue/restricted.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { usePolicies } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { snippetsOf } from './code-snippets.ts';
@@ -23,7 +20,13 @@ import { Tabs } from '../../ui/tabs.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 
-const words = serviceText.connect;
+const TAB_LABELS = { run: 'confman run', curl: 'curl', client: 'Node.js client' } as const;
+
+const TAB_HINTS = {
+  run: 'Replace env with your command. It gets the entries as environment variables, and restarts when they change.',
+  curl: 'Returns the entries as JSON.',
+  client: 'Install @confman/client (npm run package builds it), save this as app.mjs, and run node app.mjs.',
+} as const;
 
 /** Snippets that read an environment. Administrators can create a key for them on the spot. */
 export function ConnectDialog({
@@ -65,12 +68,12 @@ export function ConnectDialog({
     skipsRestricted: administers && reveals === false,
   });
   return (
-    <Dialog open onOpenChange={onClose} initialFocus={field} size="medium" title={words.title}>
+    <Dialog open onOpenChange={onClose} initialFocus={field} size="medium" title="Connect an application">
       <DialogBody className="flex flex-col gap-3">
-        <h3 className="font-semibold">{words.credentials}</h3>
+        <h3 className="font-semibold">1. Set the credentials</h3>
         <div className="flex flex-wrap gap-2">
           <NativeSelect
-            aria-label={words.environment}
+            aria-label="Environment"
             value={namespace}
             onChange={(event) => setNamespace(event.target.value)}
             className="w-auto max-w-full"
@@ -81,8 +84,8 @@ export function ConnectDialog({
           </NativeSelect>
           <TextInput
             ref={field}
-            aria-label={words.key}
-            placeholder={words.paste}
+            aria-label="API key"
+            placeholder="Paste an API key"
             value={key}
             spellCheck={false}
             onChange={(event) => setKey(event.target.value.trim())}
@@ -90,11 +93,11 @@ export function ConnectDialog({
           />
           {administers ? (
             <Button look="primary" disabled={create.isPending || key !== ''} onClick={() => create.mutate()}>
-              {words.createKey}
+              Create read-only key
             </Button>
           ) : session.actor.kind === 'person' ? (
             <Link href={paths.ownKeys} target="_blank" className={buttonStyle()}>
-              {words.personal}
+              Get a personal access token
             </Link>
           ) : null}
         </div>
@@ -107,9 +110,9 @@ export function ConnectDialog({
           />
         )}
         {create.error === null ? null : <Notice look="bad" live="assertive" title={create.error.message} />}
-        {create.data === key ? <Notice look="info" live="polite" title={words.once(reveals)} /> : null}
+        {create.data === key ? <Notice look="info" live="polite" title={newKeyHint(reveals)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} />
-        <h3 className="mt-2 -mb-2 font-semibold">{words.read}</h3>
+        <h3 className="mt-2 -mb-2 font-semibold">2. Read the configuration</h3>
         <Snippets snippets={snippets} />
       </DialogBody>
     </Dialog>
@@ -148,12 +151,14 @@ interface RevealOfferProps {
 
 function RevealOffer({ patterns, reveals, locked, onChange }: RevealOfferProps): ReactElement {
   return (
-    <Notice look="warn" title={words.restricted(patterns)}>
-      {onChange === null ? words.needsReveal : words.skipsRestricted}
+    <Notice look="warn" title={`Restricted here: ${patterns.join(', ')}`}>
+      {onChange === null
+        ? 'An application that reads these keys needs the reveal permission. Without it, reading the environment is refused.'
+        : 'An application that needs these keys has to have the reveal permission. Without it, the code below leaves them out.'}
       {onChange === null ? null : (
         <fieldset disabled={locked}>
           <CheckField checked={reveals} onChange={onChange}>
-            {restrictedText.permission}
+            May reveal restricted values
           </CheckField>
         </fieldset>
       )}
@@ -162,19 +167,19 @@ function RevealOffer({ patterns, reveals, locked, onChange }: RevealOfferProps):
 }
 
 function Snippets({ snippets }: { readonly snippets: ReturnType<typeof snippetsOf> }): ReactElement {
-  const [tab, setTab] = useState<keyof typeof words.tabs>('run');
+  const [tab, setTab] = useState<keyof typeof TAB_LABELS>('run');
   return (
     <Tabs
-      label={words.read}
+      label="2. Read the configuration"
       value={tab}
       onChange={setTab}
       tabs={(['run', 'curl', 'client'] as const).map((value) => ({
         value,
-        label: words.tabs[value],
+        label: TAB_LABELS[value],
         content: (
           <>
-            <CodeBlock name={words.tabs[value]} code={snippets[value]} />
-            <p className="mt-2 text-sm text-ink-soft">{words.hints[value]}</p>
+            <CodeBlock name={TAB_LABELS[value]} code={snippets[value]} />
+            <p className="mt-2 text-sm text-ink-soft">{TAB_HINTS[value]}</p>
           </>
         ),
       }))}
@@ -186,10 +191,16 @@ function CodeBlock({ name, code }: { readonly name: string; readonly code: strin
   return (
     <figure aria-label={name} className="flex items-start gap-2 rounded-md border bg-sunken p-2 pl-3">
       <pre className="min-w-0 flex-1 py-1 font-mono text-xs leading-5 break-words whitespace-pre-wrap select-all">{code}</pre>
-      <Button size="sm" aria-label={words.copy(name)} onClick={() => void copyText(code)}>
+      <Button size="sm" aria-label={`Copy ${name}`} onClick={() => void copyText(code)}>
         <Copy aria-hidden />
-        {text.copy}
+        Copy
       </Button>
     </figure>
   );
+}
+
+function newKeyHint(reveals: boolean | null): string {
+  return `This key is shown only once. It can read this environment${
+    reveals === null ? '' : `, ${reveals ? 'including' : 'except'} its restricted values`
+  }, and can be revoked under Access.`;
 }

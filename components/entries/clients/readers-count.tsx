@@ -1,9 +1,9 @@
 import type { ReactElement } from 'react';
 import { Fragment } from 'react';
 import type { ReaderList } from '../../../lib/contract/schemas/readers.ts';
-import { text } from '../../catalogue.ts';
-import { readersText } from '../../catalogue/readers.ts';
 import { cx } from '../../ui/cx.ts';
+import { formatNumber } from '../../ui/format.ts';
+import { CLIENT_STATE_LABELS } from './strings.ts';
 
 /** Most clients that are named per state. */
 const NAMED_MAX = 3;
@@ -28,14 +28,14 @@ export function ReadersCount({ list: { counts, stalled, readers, missing } }: { 
         <Fragment key={state}>
           {at === 0 ? null : ', '}
           <span className={cx(state === 'behind' && 'font-medium text-warn', state === 'stalled' && 'font-medium text-bad')}>
-            {text.number(total)} {readersText.states[state]}
+            {formatNumber(total)} {CLIENT_STATE_LABELS[state]}
             {names.length === 0
               ? null
-              : ` (${names.join(', ')}${total > names.length ? ` ${readersText.others(total - names.length)}` : ''})`}
+              : ` (${names.join(', ')}${total > names.length ? ` and ${formatNumber(total - names.length)} more` : ''})`}
           </span>
         </Fragment>
       ))}
-      {missing.length === 0 ? null : ` (${readersText.missing(missing)})`}
+      {missing.length === 0 ? null : ` (clients of ${missing.join(', ')} not counted)`}
     </span>
   );
 }

@@ -4,7 +4,6 @@ import { ArrowLeftRight } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { compareText } from '../../catalogue/compare.ts';
 import { placesOf } from './sides.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { EnvironmentLine } from '../../policies/environment.tsx';
@@ -29,13 +28,13 @@ export function ComparePage(): ReactElement {
       {to === null ? null : <EnvironmentLine namespace={to} />}
       <div className="flex flex-col gap-3 border-b px-4 py-3">
         <div>
-          <h1 className="text-lg font-semibold">{compareText.title}</h1>
-          <p className="text-sm text-ink-soft">{compareText.lead}</p>
+          <h1 className="text-lg font-semibold">Compare</h1>
+          <p className="text-sm text-ink-soft">See what differs between two namespaces, and promote changes.</p>
         </div>
         <Choices from={from} to={to} onChange={go} />
       </div>
       {from === null || to === null || from === to ? (
-        <EmptyState title={compareText.chooseTwo} lead={compareText.chooseTwoHint} />
+        <EmptyState title="Choose two namespaces" lead="For example staging and production of the same service." />
       ) : (
         <Comparison key={`${from} ${to}`} sides={placesOf(from, to)} at={null} view={address} onView={go} />
       )}
@@ -54,10 +53,10 @@ function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
   const names = useNamespaceNames();
   const choice = (side: 'from' | 'to', value: string | null): ReactElement => (
     <label className={cx('flex min-w-0 flex-1 items-center gap-2 text-sm sm:max-w-xs', side === 'from' && 'basis-full sm:basis-0')}>
-      <span className="w-10 shrink-0 text-ink-soft sm:w-auto">{compareText[side]}</span>
+      <span className="w-10 shrink-0 text-ink-soft sm:w-auto">{side === 'from' ? 'From' : 'To'}</span>
       <NativeSelect value={value ?? ''} onChange={(event) => onChange({ [side]: event.target.value, key: null })} className="font-mono">
         <option value="" disabled>
-          {compareText.choose}
+          Choose a namespace
         </option>
         {[...new Set([...(value === null ? [] : [value]), ...(names ?? [])])].map((name) => (
           <option key={name} value={name}>
@@ -75,8 +74,8 @@ function Choices({ from, to, onChange }: ChoicesProps): ReactElement {
         look="quiet"
         className="order-1 sm:order-none"
         disabled={from === null || to === null}
-        aria-label={compareText.swap}
-        title={compareText.swap}
+        aria-label="Swap sides"
+        title="Swap sides"
         onClick={() => onChange({ from: to, to: from, key: null })}
       >
         <ArrowLeftRight aria-hidden />

@@ -3,7 +3,6 @@
 import type { ReactElement } from 'react';
 import { useRef } from 'react';
 import type { Compared } from '../../../lib/changes/compare.ts';
-import { compareText } from '../../catalogue/compare.ts';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { PlainValue } from '../plain-value.tsx';
 import { MASK } from '../../policies/secret-masking.tsx';
@@ -15,6 +14,7 @@ import type { Sides } from './sides.ts';
 import { isMeantByAll, stateText } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
+import { renamedHint } from './strings.ts';
 
 const ROW_PX = 36;
 const HEAD_PX = 41;
@@ -65,17 +65,12 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
   return (
     <div ref={scroller} className="scroll-thin min-h-0 flex-1 overflow-auto">
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the buttons inside */}
-      <table
-        onKeyDown={onKeyDown}
-        aria-label={compareText.table}
-        aria-rowcount={rows.length + 1}
-        className={cx(tableStyle.table, 'table-fixed')}
-      >
+      <table onKeyDown={onKeyDown} aria-label="Comparison" aria-rowcount={rows.length + 1} className={cx(tableStyle.table, 'table-fixed')}>
         <thead>
           <tr aria-rowindex={1}>
             {chosen === null ? null : <ChooseAll sides={sides} rows={rows} chosen={chosen} onChoose={onChoose} />}
             <th scope="col" className={cx(head, 'max-md:w-auto md:w-[28%]')}>
-              {compareText.columns.key}
+              Key
             </th>
             {(['from', 'to'] as const).map((side) => (
               <th key={side} scope="col" className={cx(head, 'max-md:hidden')}>
@@ -88,7 +83,7 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
               </th>
             ))}
             <th scope="col" className={cx(head, 'w-44 max-md:w-36')}>
-              {compareText.columns.state}
+              Difference
             </th>
           </tr>
         </thead>
@@ -135,7 +130,7 @@ function ChooseAll({
     <th scope="col" className={cx(head, 'w-10')}>
       <input
         type="checkbox"
-        aria-label={compareText.selectAll}
+        aria-label="Select all differences shown"
         checked={every}
         disabled={all.length === 0}
         ref={(box) => {
@@ -177,7 +172,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
           <label className="relative z-1 flex h-9 cursor-pointer items-center pl-4">
             <input
               type="checkbox"
-              aria-label={compareText.select(row.key)}
+              aria-label={`Select ${row.key}`}
               checked={chosen}
               disabled={row.state === 'same'}
               tabIndex={tabIndex}
@@ -197,7 +192,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
           tabIndex={tabIndex}
           onFocus={onFocus}
           onClick={() => onOpen(row.key)}
-          aria-label={compareText.detail.open(row.key, stateText(row, sides))}
+          aria-label={`${row.key}: ${stateText(row, sides)}`}
           className="block max-w-full truncate text-left font-mono text-[0.8125rem] after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
         >
           {row.key}
@@ -209,7 +204,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
       <td className={cx(cell, 'max-md:hidden')}>
         <Value side={row.right} secret={row.secret} />
       </td>
-      <td className={cell} title={row.renamed === null ? undefined : compareText.renamed(row.renamed)}>
+      <td className={cell} title={row.renamed === null ? undefined : renamedHint(row.renamed)}>
         <StateTag row={row} sides={sides} />
       </td>
     </tr>
@@ -217,7 +212,7 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
 }
 
 function Value({ side, secret }: { readonly side: Compared | null; readonly secret: boolean }): ReactElement {
-  if (side === null) return <span className="text-xs text-ink-faint">{compareText.missing}</span>;
+  if (side === null) return <span className="text-xs text-ink-faint">missing</span>;
   if (side.restricted === true) return <RestrictedTag />;
   return secret ? <span className="text-xs text-ink-faint">{MASK}</span> : <PlainValue value={side.value} type={side.type} />;
 }

@@ -2,11 +2,10 @@
 
 import type { ReactElement } from 'react';
 import { Suspense, useDeferredValue, useMemo, useState } from 'react';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import { openReview } from '../review/proposal.ts';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { useMay } from '../../shell/permissions.ts';
-import { text } from '../../catalogue.ts';
-import { compareText } from '../../catalogue/compare.ts';
 import { CompareTable } from './compare-table.tsx';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
 import { countStates, isDifference } from '../../../lib/changes/promotion.ts';
@@ -19,7 +18,10 @@ import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { MissingKey } from '../missing-key.tsx';
 import { VersionLine } from '../version-line.tsx';
+import { promoteLabel } from './strings.ts';
 import { useComparison } from './use-comparison.tsx';
+
+const VIEW_LABELS = { differences: 'Differences', all: 'All keys' } as const;
 
 const DetailDialog = lazyPart(async () => (await import('./detail-dialog.tsx')).DetailDialog);
 
@@ -76,29 +78,33 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
           type="search"
           value={filter}
           onChange={(event) => setFilter(event.target.value)}
-          placeholder={compareText.filter}
-          aria-label={compareText.filter}
+          placeholder="Filter keys"
+          aria-label="Filter keys"
           className="w-56 max-sm:flex-1"
         />
         <NativeSelect
-          aria-label={compareText.show}
+          aria-label="Show"
           value={view.all ? 'all' : 'differences'}
           onChange={(event) => onView({ all: event.target.value === 'all' })}
           className="w-auto"
         >
           {(['differences', 'all'] as const).map((each) => (
             <option key={each} value={each}>
-              {compareText.shown[each]}
+              {VIEW_LABELS[each]}
             </option>
           ))}
         </NativeSelect>
         {rows === null ? null : <Summary rows={rows} chosen={times ? null : chosen} />}
         {writes ? (
           <Button look="primary" className="ml-auto max-sm:w-full" disabled={picked.length === 0} onClick={() => promote(picked)}>
-            {times ? compareText.times.restore(picked.length, whole) : compareText.promote(picked.length, sides.names.to)}
+            {times ? restoreLabel(picked.length, whole) : promoteLabel(picked.length, sides.names.to)}
           </Button>
         ) : (
-          <p className="ml-auto text-sm text-ink-soft">{times ? compareText.times.readOnly : compareText.readOnly(to)}</p>
+          <p className="ml-auto text-sm text-ink-soft">
+            {times
+              ? 'You can look back, but you do not have permission to change this namespace.'
+              : `You can compare, but you do not have permission to change ${to}.`}
+          </p>
         )}
       </div>
       {notices}
@@ -110,10 +116,16 @@ export function Comparison({ sides, at, view, onView }: ComparisonProps): ReactE
         <CompareTable sides={sides} rows={shown} chosen={writes ? chosen : null} onChoose={choose} onOpen={(key) => onView({ key })} />
       ) : (
         <EmptyState
-          title={wanted === '' ? (times ? compareText.times : compareText).same : compareText.noMatch(filter.trim())}
-          lead={wanted === '' ? (times ? compareText.times : compareText).sameHint : ''}
+          title={wanted === '' ? (times ? 'Nothing has changed since' : 'Both are the same') : `No difference matches “${filter.trim()}”`}
+          lead={
+            wanted === ''
+              ? times
+                ? 'Every key has the same value and type as it had then.'
+                : 'Every key has the same value and type in both namespaces.'
+              : ''
+          }
         >
-          {view.all ? null : <Button onClick={() => onView({ all: true })}>{compareText.showAll}</Button>}
+          {view.all ? null : <Button onClick={() => onView({ all: true })}>Show all keys</Button>}
         </EmptyState>
       )}
       <OpenKey
@@ -158,12 +170,23 @@ function Summary({ rows, chosen }: { readonly rows: readonly ComparedRow[]; read
   const { own } = countStates(rows);
   return (
     <output className="tnum text-xs text-ink-faint">
-      {compareText.summary(rows.filter(isDifference).length)}
-      {own === 0 ? null : ` · ${compareText.own(own)}`}
-      {` · ${text.entries(rows.length)}`}
+      {differencesText(rows.filter(isDifference).length)}
+      {own === 0 ? null : ` · ${formatNumber(own)} environment-specific`}
+      {` · ${pluralize(rows.length, 'entry', 'entries')}`}
       {secrets === 0 ? null : (
-        <span className="font-medium text-warn" title={compareText.secretsHint}>{` · ${compareText.secretsLeft(secrets)}`}</span>
+        <span
+          className="font-medium text-warn"
+          title="Select all skips secrets. Select each one that you want to promote."
+        >{` · ${pluralize(secrets, 'secret', 'secrets')} not selected`}</span>
       )}
     </output>
   );
+}
+
+function restoreLabel(n: number, all: boolean): string {
+  return all ? `Restore all ${pluralize(n, 'key', 'keys')}` : `Restore ${pluralize(n, 'key', 'keys')}`;
+}
+
+function differencesText(n: number): string {
+  return n === 0 ? 'No differences' : pluralize(n, 'difference', 'differences');
 }

@@ -3,9 +3,6 @@
 import type { ReactElement, ReactNode } from 'react';
 import { useRef, useState } from 'react';
 import type { Compared } from '../../../lib/changes/compare.ts';
-import { text } from '../../catalogue.ts';
-import { compareText } from '../../catalogue/compare.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { InlineDiff } from '../review/edit-list.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { MaskedDiff } from '../../policies/masked-diff.tsx';
@@ -16,11 +13,11 @@ import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
 import { Link } from '../../ui/link.tsx';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
+import { TYPE_LABELS } from '../strings.ts';
 import type { Sides } from './sides.ts';
 import { StateTag } from './state-tag.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
-
-const words = compareText.detail;
+import { renamedHint } from './strings.ts';
 
 export interface DetailDialogProps {
   readonly sides: Sides;
@@ -54,11 +51,13 @@ export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: De
       <DialogBody className="flex flex-col gap-3">
         <div className="grid gap-3 sm:grid-cols-2">
           <Side name={toName} namespace={to} entryKey={key} side={right} missing={renderMissing(to)} />
-          <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? compareText.missing : renderMissing(from)} />
+          <Side name={fromName} namespace={from} entryKey={key} side={left} missing={times ? 'missing' : renderMissing(from)} />
         </div>
-        {row.renamed === null ? null : <p className="text-sm text-ink-soft">{compareText.renamed(row.renamed)}</p>}
+        {row.renamed === null ? null : <p className="text-sm text-ink-soft">{renamedHint(row.renamed)}</p>}
         {left !== null && right !== null && left.type !== right.type ? (
-          <p className="text-sm">{entryText.review.typeChange(text.types[right.type], text.types[left.type])}</p>
+          <p className="text-sm">
+            Type: {TYPE_LABELS[right.type]} → {TYPE_LABELS[left.type]}
+          </p>
         ) : null}
         {left?.restricted === true || right?.restricted === true ? (
           <RestrictedTag />
@@ -76,19 +75,23 @@ export function DetailDialog({ sides, row, renderMissing, onBring, onClose }: De
         ) : (
           <>
             {row.byFields ? <MaskedDiff namespace={to} entryKey={key} before={right} after={left} /> : null}
-            <Button onClick={() => setShown(true)}>{text.table.reveal(key)}</Button>
+            <Button onClick={() => setShown(true)}>Show the value of {key}</Button>
           </>
         )}
       </DialogBody>
       <DialogFooter>
         <Button ref={close} onClick={onClose}>
-          {text.close}
+          Close
         </Button>
         {onBring === null ? null : (
           <Button look={left === null ? 'danger' : 'primary'} onClick={onBring}>
             {times
-              ? compareText.times[left === null ? 'deleteThis' : 'restoreThis']
-              : words[left === null ? 'deleteThis' : 'bringThis'](names.to)}
+              ? left === null
+                ? 'Delete this key'
+                : 'Restore this value'
+              : left === null
+                ? `Delete in ${names.to}`
+                : `Promote to ${names.to}`}
           </Button>
         )}
       </DialogFooter>
@@ -120,14 +123,14 @@ function Side({
       ) : (
         <>
           <span className="text-ink-soft">
-            {words.changed(side.updatedBy)} <Ago time={side.updatedAt} />
+            changed by {side.updatedBy} <Ago time={side.updatedAt} />
           </span>
           <span className="flex gap-2">
             <Link href={paths.entry(namespace, entryKey)} className={buttonStyle({ size: 'sm' })}>
-              {words.openEntry}
+              Open entry
             </Link>
             <Link href={paths.history(namespace, entryKey)} className={buttonStyle({ size: 'sm', look: 'quiet' })}>
-              {words.history}
+              History
             </Link>
           </span>
         </>

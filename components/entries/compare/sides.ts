@@ -1,7 +1,28 @@
-import { compareText } from '../../catalogue/compare.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
 import { promotionEdits, skipReason } from '../../../lib/changes/promotion.ts';
+import { pluralize } from '../../ui/format.ts';
+import { promoteLabel } from './strings.ts';
+
+const PAST_STATE_LABELS = {
+  same: 'Same',
+  value: 'Changed since',
+  unknown: 'Written since',
+  type: 'Type changed since',
+  'only-left': 'Deleted since',
+  'only-right': 'Added since',
+  own: 'Changed since',
+} as const;
+
+const STATE_LABELS = {
+  same: 'Same',
+  value: 'Different',
+  unknown: 'Not compared',
+  type: 'Different type',
+  'only-left': (to: string) => `Missing in ${to}`,
+  'only-right': (to: string) => `Only in ${to}`,
+  own: 'Environment-specific',
+} as const;
 
 /** The two sides of a comparison. Copying selected values makes the second side equal to the first. */
 export interface Sides {
@@ -27,19 +48,25 @@ export function placesOf(from: string, to: string): Sides {
     to,
     names: a === b ? { from, to } : { from: a, to: b },
     moment: null,
-    message: compareText.message(from),
+    message: `Promoted from ${from}`,
   };
 }
 
 /** @param moment time of the earlier state, in a short form and in an exact one with its time zone */
 export function timesOf(namespace: string, { short, exact }: { readonly short: string; readonly exact: string }): Sides {
-  const { before, now, message } = compareText.times;
-  return { kind: 'times', from: namespace, to: namespace, names: { from: before, to: now }, moment: short, message: message(exact) };
+  return {
+    kind: 'times',
+    from: namespace,
+    to: namespace,
+    names: { from: 'Then', to: 'Now' },
+    moment: short,
+    message: `Restored as of ${exact}`,
+  };
 }
 
 /** Describes in words how a key differs between the sides. */
 export function stateText({ state, own }: Pick<ComparedRow, 'state' | 'own'>, { kind, names }: Sides): string {
-  const words = (kind === 'times' ? compareText.times : compareText).states[own ? 'own' : state];
+  const words = (kind === 'times' ? PAST_STATE_LABELS : STATE_LABELS)[own ? 'own' : state];
   return typeof words === 'string' ? words : words(names.to);
 }
 
@@ -54,8 +81,8 @@ export function promotionOf(
   rows: readonly ComparedRow[],
 ): { readonly title: string; readonly lead: string; readonly message: string; readonly edits: readonly Edit[] } {
   return {
-    title: moment === null ? compareText.promote(rows.length, names.to) : compareText.times.title(rows.length, to),
-    lead: moment === null ? compareText.source(from) : compareText.times.lead(moment),
+    title: moment === null ? promoteLabel(rows.length, names.to) : `Restore ${pluralize(rows.length, 'key', 'keys')} of ${to}`,
+    lead: moment === null ? `From ${from}.` : `As of ${moment}.`,
     message,
     edits: promotionEdits(to, rows),
   };

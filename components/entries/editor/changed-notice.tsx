@@ -2,13 +2,12 @@
 
 import type { ReactElement } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { text } from '../../catalogue.ts';
 import { Secret } from '../../policies/secret-masking.tsx';
 import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
+import { TYPE_LABELS } from '../strings.ts';
 import type { Seen } from './changed-since.ts';
 
 export interface ChangedNoticeProps {
@@ -29,21 +28,21 @@ export function ChangedNotice({ seen, entry, onSeen }: ChangedNoticeProps): Reac
         live="polite"
         title={
           <>
-            {entryText.entry.changedBy(updatedBy)} <Ago time={updatedAt} />
+            {updatedBy} changed this entry <Ago time={updatedAt} />
           </>
         }
         actions={
           <Button size="sm" onClick={onSeen}>
-            {text.dismiss}
+            Dismiss
           </Button>
         }
       >
         {message === '' ? null : `“${message}”`}
-        {type === seen.type ? null : ` ${entryText.review.typeChange(text.types[seen.type], text.types[type])}`}
+        {type === seen.type ? null : ` Type: ${TYPE_LABELS[seen.type]} → ${TYPE_LABELS[type]}`}
       </Notice>
       {value === seen.value ? null : (
         <Secret namespace={entry.namespace} entryKey={entry.key} values={[seen.value, value]}>
-          <DiffView before={seen.value} after={value} beforeLabel={entryText.entry.asSeen} afterLabel={entryText.entry.asNow} type={type} />
+          <DiffView before={seen.value} after={value} beforeLabel="As you last saw it" afterLabel="As it is now" type={type} />
         </Secret>
       )}
     </div>

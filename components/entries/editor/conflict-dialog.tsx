@@ -3,7 +3,7 @@
 import type { KeyboardEvent, ReactElement, SubmitEvent } from 'react';
 import { useRef } from 'react';
 import type { Entry, EntryType } from '../../../lib/contract/model.ts';
-import { entryText } from '../../catalogue/entry.ts';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import { Ago } from '../../ui/time.tsx';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { Secret } from '../../policies/secret-masking.tsx';
@@ -65,11 +65,11 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       where={<ChangesIn namespace={props.namespace} />}
       initialFocus={start}
       size="wide"
-      title={draft.base === null ? entryText.conflict.exists : entryText.conflict.title}
+      title={draft.base === null ? 'An entry with this key already exists' : 'Somebody else has saved this entry'}
       description={
         <>
-          {entryText.conflict.who(theirs.updatedBy)} <Ago time={theirs.updatedAt} />
-          {theirs.message === '' ? null : `: “${theirs.message}”`}. {entryText.conflict.kept}
+          {theirs.updatedBy} saved this entry <Ago time={theirs.updatedAt} />
+          {theirs.message === '' ? null : `: “${theirs.message}”`}. Nothing was overwritten, and your text is safe.
         </>
       }
     >
@@ -77,7 +77,11 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       <form ref={form} className="flex min-h-0 flex-1 flex-col" onSubmit={submit} onKeyDown={(event) => saveByKey(event, form.current)}>
         <DialogBody className="flex flex-col gap-4">
           <div ref={start} tabIndex={-1} className="flex flex-col gap-3 outline-none">
-            {same ? <Notice look="ok" live="polite" title={entryText.conflict.same} /> : <HowFar conflicts={merge.conflicts.length} />}
+            {same ? (
+              <Notice look="ok" live="polite" title="They saved exactly what you typed. There is nothing left to do." />
+            ) : (
+              <HowFar conflicts={merge.conflicts.length} />
+            )}
           </div>
           {same ? null : (
             <>
@@ -100,15 +104,15 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
         </DialogBody>
         <DialogFooter>
           {merge.open > 0 && !same ? (
-            <output className="mr-auto text-sm font-medium text-warn">{entryText.conflict.openChoices(merge.open)}</output>
+            <output className="mr-auto text-sm font-medium text-warn">{pluralize(merge.open, 'choice', 'choices')} left</output>
           ) : null}
-          <Button onClick={props.onTakeTheirs}>{entryText.conflict.takeTheirs}</Button>
+          <Button onClick={props.onTakeTheirs}>Take theirs</Button>
           {same ? null : (
             <>
-              <Button onClick={() => props.onEdit(merge.result, merge.type)}>{entryText.conflict.edit}</Button>
+              <Button onClick={() => props.onEdit(merge.result, merge.type)}>Keep editing</Button>
               <Button type="submit" look="primary" disabled={merge.open > 0} aria-keyshortcuts="Control+Enter">
-                {entryText.conflict.save}
-                <Kbd>{entryText.review.saveShortcut}</Kbd>
+                Save result
+                <Kbd>Ctrl ⏎</Kbd>
               </Button>
             </>
           )}
@@ -127,12 +131,16 @@ function saveByKey(event: KeyboardEvent, form: HTMLFormElement | null): void {
 
 function HowFar({ conflicts }: { readonly conflicts: number }): ReactElement {
   return conflicts === 0 ? (
-    <Notice look="ok" live="polite" title={entryText.conflict.merged}>
-      {entryText.conflict.mergedHint}
+    <Notice look="ok" live="polite" title="The changes do not overlap, so both have been merged.">
+      Check the result, then save it.
     </Notice>
   ) : (
-    <Notice look="warn" live="polite" title={entryText.conflict.toChoose(conflicts)}>
-      {entryText.conflict.toChooseHint}
+    <Notice
+      look="warn"
+      live="polite"
+      title={conflicts === 1 ? 'You both changed the same place' : `You both changed the same ${formatNumber(conflicts)} places`}
+    >
+      Choose which version to keep. Everything else has already been merged.
     </Notice>
   );
 }
@@ -147,17 +155,17 @@ function GoneDialog({ namespace, draft, message, onMessage, onClose, onSave, onT
       }}
       where={<ChangesIn namespace={namespace} />}
       initialFocus={again}
-      title={entryText.conflict.titleGone}
-      description={entryText.conflict.goneLead}
+      title="This entry was deleted before you saved"
+      description="Nothing was saved, and your text is safe. Recreate the entry with your text, keep editing, or discard it."
     >
       <DialogBody className="flex flex-col gap-4">
         <MessageField value={message} onChange={onMessage} />
       </DialogBody>
       <DialogFooter>
-        <Button onClick={onTakeTheirs}>{entryText.conflict.drop}</Button>
-        <Button onClick={onClose}>{entryText.conflict.edit}</Button>
+        <Button onClick={onTakeTheirs}>Discard my text</Button>
+        <Button onClick={onClose}>Keep editing</Button>
         <Button ref={again} look="primary" onClick={() => onSave(draft.value, draft.type)}>
-          {entryText.conflict.createAgain}
+          Recreate with my text
         </Button>
       </DialogFooter>
     </Dialog>

@@ -1,11 +1,13 @@
 import type { ReactElement } from 'react';
 import { useId } from 'react';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { text } from '../../catalogue.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
+import { formatNumber } from '../../ui/format.ts';
+import { TYPE_LABELS } from '../strings.ts';
 import type { ConflictPart, MergeChoice } from './merge.ts';
+
+const SIDE_LABELS = { theirs: 'Theirs', mine: 'Mine' } as const;
 
 export interface ConflictPartsProps {
   readonly conflicts: readonly ConflictPart[];
@@ -34,9 +36,9 @@ export function ConflictParts({
     <div className="flex flex-col gap-3">
       {types === null ? null : (
         <fieldset className="flex flex-wrap items-center gap-x-4 gap-y-1 rounded-lg border px-3 py-2 text-sm">
-          <legend className="sr-only">{entryText.conflict.typeTitle}</legend>
+          <legend className="sr-only">You both changed the type</legend>
           <span aria-hidden className="font-medium">
-            {entryText.conflict.typeTitle}
+            You both changed the type
           </span>
           {(['theirs', 'mine'] as const).map((side) => (
             <label key={side} className="flex cursor-pointer items-center gap-1.5">
@@ -47,17 +49,17 @@ export function ConflictParts({
                 checked={type === types[side]}
                 onChange={() => onType(types[side])}
               />
-              {entryText.conflict[side]}: {text.types[types[side]]}
+              {SIDE_LABELS[side]}: {TYPE_LABELS[types[side]]}
             </label>
           ))}
         </fieldset>
       )}
       {conflicts.length > 1 ? (
         <div className="flex flex-wrap items-center gap-2 text-sm text-ink-soft">
-          {entryText.conflict.all}
+          For all places:
           {(['theirs', 'mine'] as const).map((choice) => (
             <Button key={choice} size="sm" disabled={disabled} onClick={() => onChooseAll(choice)}>
-              {entryText.conflict[choice]}
+              {SIDE_LABELS[choice]}
             </Button>
           ))}
         </div>
@@ -65,7 +67,7 @@ export function ConflictParts({
       {conflicts.map((conflict, at) => (
         <Place
           key={at}
-          title={entryText.conflict.place(at + 1, conflicts.length)}
+          title={conflicts.length === 1 ? 'Changed by both' : `Place ${formatNumber(at + 1)} of ${formatNumber(conflicts.length)}`}
           conflict={conflict}
           choice={choices[at] ?? null}
           disabled={disabled}
@@ -104,16 +106,12 @@ function Place({ title, conflict, choice, disabled, onChoose }: PlaceProps): Rea
     <fieldset className="min-w-0 overflow-hidden rounded-lg border" aria-label={title}>
       <div className="flex flex-wrap items-center justify-between gap-x-4 gap-y-1 border-b bg-sunken px-3 py-1.5">
         <span className="text-xs font-medium text-ink-soft">{title}</span>
-        {radio('both', entryText.conflict.both)}
+        {radio('both', 'Both, theirs first')}
       </div>
       <div className="grid divide-y md:grid-cols-3 md:divide-x md:divide-y-0">
-        <Side content={conflict.base} head={<span className="text-sm text-ink-soft">{entryText.conflict.base}</span>} />
-        <Side
-          content={conflict.theirs}
-          chosen={choice === 'theirs' || choice === 'both'}
-          head={radio('theirs', entryText.conflict.theirs)}
-        />
-        <Side content={conflict.mine} chosen={choice === 'mine' || choice === 'both'} head={radio('mine', entryText.conflict.mine)} />
+        <Side content={conflict.base} head={<span className="text-sm text-ink-soft">Original</span>} />
+        <Side content={conflict.theirs} chosen={choice === 'theirs' || choice === 'both'} head={radio('theirs', 'Theirs')} />
+        <Side content={conflict.mine} chosen={choice === 'mine' || choice === 'both'} head={radio('mine', 'Mine')} />
       </div>
     </fieldset>
   );
@@ -132,7 +130,7 @@ function Side({
     <div className={cx('min-w-0 px-3 py-2', chosen && 'bg-accent-wash')}>
       {head}
       {content === '' ? (
-        <p className="mt-1 text-xs text-ink-faint">{entryText.conflict.nothing}</p>
+        <p className="mt-1 text-xs text-ink-faint">nothing</p>
       ) : (
         <pre className="mt-1 max-h-40 overflow-auto font-mono text-xs leading-5 break-words whitespace-pre-wrap">{content}</pre>
       )}

@@ -2,7 +2,6 @@
 
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { entryText } from '../../catalogue/entry.ts';
 import { appliedOn } from '../../shell/live/cluster-summary.ts';
 import { ChangedNotice } from './changed-notice.tsx';
 import type { Seen } from './changed-since.ts';
@@ -57,15 +56,20 @@ export function DraftNotices({
 }: DraftNoticesProps): ReactElement {
   return (
     <>
-      {readOnly ? <Notice look="info" title={isNew ? entryText.entry.mayNotCreate : entryText.entry.readOnly} /> : null}
+      {readOnly ? (
+        <Notice
+          look="info"
+          title={isNew ? 'You do not have permission to create entries here.' : 'As a viewer, you can read this entry but not change it.'}
+        />
+      ) : null}
       {restored ? (
         <Notice
           look="info"
           live="polite"
-          title={entryText.entry.draftRestored}
+          title="Your unsaved changes have been restored."
           actions={
             <Button size="sm" onClick={onDiscard}>
-              {entryText.entry.discard}
+              Discard changes
             </Button>
           }
         />
@@ -74,10 +78,10 @@ export function DraftNotices({
         <Notice
           look="info"
           live="polite"
-          title={entryText.entry.otherDraft}
+          title="This browser keeps another draft of this entry, from another tab."
           actions={
             <Button size="sm" onClick={onOther}>
-              {entryText.entry.showOther}
+              Show the other draft
             </Button>
           }
         />
@@ -88,26 +92,26 @@ export function DraftNotices({
           live="polite"
           title={
             <>
-              {entryText.entry.changedMeanwhile(entry.updatedBy)} <Ago time={entry.updatedAt} />
+              While you were editing, {entry.updatedBy} changed this entry <Ago time={entry.updatedAt} />
             </>
           }
           actions={
             <>
               <Button size="sm" onClick={onDiscard}>
-                {entryText.entry.takeTheirs}
+                Use theirs, discard mine
               </Button>
               <Button size="sm" look="primary" onClick={onMerge}>
-                {entryText.conflict.review}
+                Compare and merge
               </Button>
             </>
           }
         >
-          {entryText.entry.newerBody}
+          Your text is safe. Compare the two versions and keep what you need from each.
         </Notice>
       )}
       {gone ? (
-        <Notice look="warn" live="polite" title={entryText.conflict.goneNotice}>
-          {readOnly ? null : entryText.conflict.goneNoticeBody}
+        <Notice look="warn" live="polite" title="This entry has been deleted">
+          {readOnly ? null : 'You still see its last value below. If you save it, the entry is created again.'}
         </Notice>
       ) : null}
       {since === null || entry === null ? null : <ChangedNotice seen={since} entry={entry} onSeen={onSeen} />}

@@ -4,8 +4,8 @@ import { Check, TriangleAlert, WandSparkles } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useEffect, useRef, useState } from 'react';
 import type { ValueFault } from '../../../lib/values/fault.ts';
-import { text } from '../../catalogue.ts';
-import { entryText } from '../../catalogue/entry.ts';
+import { problemAtLine } from '../review/strings.ts';
+import { TYPE_LABELS } from '../strings.ts';
 import { AllowedSelect } from './allowed-values.tsx';
 import { Button } from '../../ui/button.tsx';
 import { TextInput } from '../../ui/field.tsx';
@@ -76,7 +76,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
           value={draft.value}
           type={draft.type}
           readOnly={readOnly}
-          label={entryText.entry.valueLabel}
+          label="Value"
           takesFocus={takesFocus}
           onChange={onChange}
           onFault={(found) => {
@@ -92,25 +92,23 @@ export function EditorCard(props: EditorCardProps): ReactElement {
       <div className="flex flex-wrap items-center gap-2 border-t bg-sunken px-3 py-2">
         <Validity
           fault={(draft.type === 'text' ? null : fault) ?? props.schemaFault}
-          type={text.types[draft.type]}
+          type={TYPE_LABELS[draft.type]}
           plain={draft.type === 'text'}
           refused={refused}
           onGo={(found) => editor.current?.goTo(found.line, found.column)}
         />
         {readOnly ? null : (
           <div className="ml-auto flex flex-wrap items-center gap-2">
-            <output className="text-xs text-ink-faint">
-              {dirty ? entryText.entry.changedNow : draft.base === null ? null : entryText.entry.unchanged}
-            </output>
+            <output className="text-xs text-ink-faint">{dirty ? 'Unsaved changes' : draft.base === null ? null : 'No changes'}</output>
             {formats ? (
               <Button size="sm" look="quiet" onClick={() => void format()}>
                 <WandSparkles aria-hidden />
-                {entryText.entry.format}
+                Format
               </Button>
             ) : null}
             {dirty && draft.base !== null ? (
               <Button size="sm" onClick={onDiscard}>
-                {entryText.entry.discard}
+                Discard changes
               </Button>
             ) : null}
             <Button
@@ -120,7 +118,7 @@ export function EditorCard(props: EditorCardProps): ReactElement {
               onClick={() => void review()}
               aria-keyshortcuts="Control+S"
             >
-              {entryText.entry.review}
+              Review
               <Kbd>Ctrl S</Kbd>
             </Button>
           </div>
@@ -147,25 +145,19 @@ function PlainValue({ draft: { value, type }, allowed, readOnly, takesFocus, onC
   return (
     <div ref={place} className="flex flex-1 items-start p-4">
       {type === 'boolean' && (value === 'true' || value === 'false') ? (
-        <Switch
-          label={entryText.entry.valueLabel}
-          checked={value === 'true'}
-          disabled={readOnly}
-          words={value}
-          onChange={(on) => onChange(String(on))}
-        />
+        <Switch label="Value" checked={value === 'true'} disabled={readOnly} words={value} onChange={(on) => onChange(String(on))} />
       ) : allowed !== null ? (
         <AllowedSelect
           allowed={allowed}
           value={value}
-          aria-label={entryText.entry.valueLabel}
+          aria-label="Value"
           disabled={readOnly}
           onChange={(event) => onChange(event.target.value)}
           className="max-w-xs font-mono"
         />
       ) : (
         <TextInput
-          aria-label={entryText.entry.valueLabel}
+          aria-label="Value"
           value={value}
           readOnly={readOnly}
           inputMode={type === 'number' ? 'decimal' : undefined}
@@ -196,12 +188,13 @@ function Validity({
   readonly refused: boolean;
   readonly onGo: (fault: ValueFault) => void;
 }): ReactElement | null {
-  if (plain && fault === null) return <span className="text-xs text-ink-faint max-sm:hidden">{entryText.entry.editorHelp}</span>;
+  if (plain && fault === null)
+    return <span className="text-xs text-ink-faint max-sm:hidden">To leave the editor, press Escape, then Tab.</span>;
   if (fault === null) {
     return (
       <span className="inline-flex items-center gap-1 text-xs text-ok">
         <Check className="size-3.5" aria-hidden />
-        {entryText.entry.valid(type)}
+        Valid {type}
       </span>
     );
   }
@@ -214,8 +207,8 @@ function Validity({
       >
         <TriangleAlert className="size-3.5 shrink-0" aria-hidden />
         <span>
-          {refused ? `${entryText.entry.notYet} ` : null}
-          {entryText.entry.firstProblem(fault.line, fault.detail)}
+          {refused ? 'This cannot be saved yet. ' : null}
+          {problemAtLine(fault.line, fault.detail)}
         </span>
       </button>
     </span>

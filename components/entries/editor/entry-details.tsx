@@ -9,11 +9,6 @@ import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useMay } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { text } from '../../catalogue.ts';
-import { changeText } from '../../catalogue/change.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { readersText } from '../../catalogue/readers.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/changes/stages.ts';
@@ -33,7 +28,6 @@ import { entryQuery } from '../queries/entries.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { useClients } from '../clients/clients-link.tsx';
 
-const words = serviceText.entry;
 const ROWS_MAX = 5;
 const ROW = 'flex min-h-9 items-center gap-3 px-4 py-1.5 text-sm -outline-offset-2 hover:bg-ink/4';
 
@@ -59,8 +53,8 @@ export function EntryDetails({ entry }: Props): ReactElement {
 
 function ViewAll({ href, of }: { readonly href: string; readonly of: string }): ReactElement {
   return (
-    <Link href={href} aria-label={`${words.all}: ${of}`} className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), '-mr-2')}>
-      {words.all}
+    <Link href={href} aria-label={`View all: ${of}`} className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), '-mr-2')}>
+      View all
     </Link>
   );
 }
@@ -87,44 +81,38 @@ function DescriptionPanel({ entry }: Props): ReactElement {
   });
   return (
     <Panel
-      title={words.description}
+      title="Description"
       actions={
         writes ? (
-          <Button
-            look="quiet"
-            size="sm"
-            className="-mr-2"
-            aria-label={words.editDescription}
-            onClick={() => setTyped(typed ?? description)}
-          >
-            {words.edit}
+          <Button look="quiet" size="sm" className="-mr-2" aria-label="Edit description" onClick={() => setTyped(typed ?? description)}>
+            Edit
           </Button>
         ) : null
       }
     >
       {typed === null ? (
         <p className={cx('text-sm break-words whitespace-pre-wrap', description === '' && 'text-ink-faint')}>
-          {description || words.noDescription}
+          {description || 'No description yet.'}
         </p>
       ) : (
         <div className="flex flex-wrap items-center gap-2">
           <TextArea
             // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has asked for this field
             autoFocus
-            aria-label={words.description}
+            aria-label="Description"
             rows={3}
             maxLength={2000}
             value={typed}
             onChange={(event) => setTyped(event.target.value)}
           />
           <output className={cx('flex-1 text-xs', save.isError ? 'text-bad' : 'text-ink-faint')}>
-            {save.error?.message ?? words.quiet}
+            {save.error?.message ?? 'Changing a description restarts no client.'}
           </output>
           <Button size="sm" onClick={() => setTyped(null)}>
-            {text.cancel}
+            Cancel
           </Button>
           <Button size="sm" look="primary" disabled={save.isPending} onClick={() => (needsApproval ? propose(typed) : save.mutate(typed))}>
-            {needsApproval ? changeText.propose : entryText.review.save}
+            {needsApproval ? 'Propose' : 'Save'}
           </Button>
         </div>
       )}
@@ -139,8 +127,8 @@ function OtherEnvironments({ entry }: Props): ReactElement | null {
   return (
     <Panel
       flush
-      title={words.others}
-      actions={<ViewAll of={words.others} href={`${paths.service(service)}?filter=${encodeURIComponent(entry.key)}`} />}
+      title="Other environments"
+      actions={<ViewAll of="Other environments" href={`${paths.service(service)}?filter=${encodeURIComponent(entry.key)}`} />}
     >
       <ul className="divide-y">
         {others.slice(-ROWS_MAX).map((namespace) => (
@@ -159,11 +147,7 @@ function OtherValue({ namespace, entryKey }: { readonly namespace: string; reado
       <Link href={paths.entry(namespace, entryKey)} className={ROW}>
         <span className="w-24 shrink-0 truncate font-medium">{leafOf(namespace)}</span>
         <span className="min-w-0 flex-1">
-          {isConfmanError(error, 'entry-not-found') ? (
-            <Badge tone="warn">{text.table.missingValue}</Badge>
-          ) : (
-            data && <RevisionValue revision={data.data} />
-          )}
+          {isConfmanError(error, 'entry-not-found') ? <Badge tone="warn">Missing</Badge> : data && <RevisionValue revision={data.data} />}
         </span>
         <EnvironmentBadge namespace={namespace} />
       </Link>
@@ -178,7 +162,7 @@ function RecentHistory({ entry: { namespace, key } }: Props): ReactElement {
     queryFn: async ({ signal }) => reader.client.config.history(namespace, key, { ...reader.options(1), limit: ROWS_MAX, signal }).page(),
   });
   return (
-    <Panel flush title={words.history} actions={<ViewAll of={words.history} href={paths.history(namespace, key)} />}>
+    <Panel flush title="Recent history" actions={<ViewAll of="Recent history" href={paths.history(namespace, key)} />}>
       <ul className="min-h-9 divide-y">
         {data?.data.items.map((revision) => (
           <li key={revision.revision}>
@@ -201,12 +185,12 @@ function RecentHistory({ entry: { namespace, key } }: Props): ReactElement {
 function EntryClients({ entry: { namespace, key, version } }: Props): ReactElement {
   const list = useClients(namespace, key, version).data?.data;
   return (
-    <Panel title={text.namespaceTabs.clients} actions={<ViewAll of={text.namespaceTabs.clients} href={paths.clients(namespace, key)} />}>
+    <Panel title="Clients" actions={<ViewAll of="Clients" href={paths.clients(namespace, key)} />}>
       <p className="min-h-5 text-sm text-ink-faint">
         {list?.version !== version ? (
-          readersText.checking
+          'Checking clients'
         ) : list.readers.length + list.missing.length === 0 ? (
-          readersText.noneForKey
+          'No client is watching this key.'
         ) : (
           <ReadersCount list={list} />
         )}

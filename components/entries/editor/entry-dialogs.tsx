@@ -5,7 +5,6 @@ import type { ReactElement } from 'react';
 import { Suspense, useEffect, useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import type { Saved, Saving } from './use-save.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import type { Base, Draft, DraftAction } from './draft.ts';
 import { SaveFailure } from '../review/save-failure.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -94,17 +93,17 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
     noticeNewer();
     close();
     if (theirs === null) router.push(paths.namespace(namespace));
-    else toast({ title: entryText.conflict.dropped, detail: entryText.conflict.droppedHint });
+    else toast({ title: 'Your text was replaced', detail: 'Press Ctrl+Z in the editor to bring it back.' });
   };
 
   return (
     <Suspense>
       {merging === null && open === 'review' ? (
         <ReviewDialog
-          title={draft.base === null ? entryText.review.titleCreate : entryText.review.title}
+          title={draft.base === null ? 'Review new entry' : 'Review changes'}
           edits={[{ namespace, key: entryKey, before: draft.base, after: draft }]}
           notices={failed ? <SaveFailure outcome={outcome} type={draft.type} role={session.role} onRetry={saveDraft} /> : null}
-          submit={entryText.review.save}
+          submit="Save"
           ready
           rollouts={rollouts}
           saving={outcome.kind === 'saving'}

@@ -2,6 +2,7 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import { useMemo, useState } from 'react';
+import { TYPE_LABELS } from '../strings.ts';
 import { useSchemaFault } from './schema-hint.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useValueFocus } from './focus-value.ts';
@@ -9,8 +10,6 @@ import { useDraft } from './use-draft.ts';
 import { useMay } from '../../shell/permissions.ts';
 import type { Saved } from './use-save.ts';
 import { useSave } from './use-save.ts';
-import { text } from '../../catalogue.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { Secret } from '../../policies/secret-masking.tsx';
 import type { Draft } from './draft.ts';
 import { isDirty } from './draft.ts';
@@ -165,11 +164,11 @@ interface TypeChoiceProps {
 function TypeChoice({ type, readOnly, onChange }: TypeChoiceProps): ReactElement {
   return (
     <label className="flex items-center gap-2 text-sm">
-      <span className="text-ink-soft">{entryText.entry.typeLabel}</span>
+      <span className="text-ink-soft">Type</span>
       <NativeSelect value={type} disabled={readOnly} onChange={(event) => onChange(event.target.value as EntryType)} className="w-auto">
         {ENTRY_TYPES.map((each) => (
           <option key={each} value={each}>
-            {text.types[each]}
+            {TYPE_LABELS[each]}
           </option>
         ))}
       </NativeSelect>

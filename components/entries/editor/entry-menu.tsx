@@ -2,8 +2,6 @@
 
 import { Copy, Ellipsis, PencilLine, Trash2 } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { text } from '../../catalogue.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { Button } from '../../ui/button.tsx';
 import { Menu } from '../../ui/menu.tsx';
 
@@ -18,13 +16,13 @@ export function EntryMenu({ onCopy, onRename, onDelete }: EntryMenuProps): React
   return (
     <Menu
       parts={[
-        { kind: 'action', label: text.select.copy, Icon: Copy, onChoose: onCopy },
-        { kind: 'action', label: text.select.rename, Icon: PencilLine, onChoose: onRename },
+        { kind: 'action', label: 'Duplicate', Icon: Copy, onChoose: onCopy },
+        { kind: 'action', label: 'Rename', Icon: PencilLine, onChoose: onRename },
         { kind: 'line' },
-        { kind: 'action', label: text.select.delete, Icon: Trash2, onChoose: onDelete },
+        { kind: 'action', label: 'Delete', Icon: Trash2, onChoose: onDelete },
       ]}
       trigger={
-        <Button size="icon" aria-label={entryText.entry.more} title={entryText.entry.more}>
+        <Button size="icon" aria-label="More actions" title="More actions">
           <Ellipsis aria-hidden />
         </Button>
       }

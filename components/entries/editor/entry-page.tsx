@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
+import { formatNumber } from '../../ui/format.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
 import { EntryTabs } from '../entry-tabs.tsx';
 import { EntryEditor } from './entry-editor.tsx';
@@ -13,7 +14,6 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
@@ -88,15 +88,15 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
           context={missing ? null : <EntryDetails entry={entry} />}
         />
       ) : missing ? (
-        <EmptyState title={entryText.entry.notFound} lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
+        <EmptyState title="Entry not found" lead={<MissingKey namespace={namespace} entryKey={entryKey} />}>
           <div className="flex flex-wrap justify-center gap-2">
             {!writes ? null : (
               <Link href={paths.newEntry(namespace, entryKey)} className={buttonStyle({ look: 'primary' })}>
-                {entryText.entry.createIt}
+                Create entry
               </Link>
             )}
             <Link href={paths.history(namespace, entryKey)} className={buttonStyle()}>
-              {entryText.entry.seeHistory}
+              Look in its history
             </Link>
           </div>
         </EmptyState>
@@ -128,7 +128,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
 function About({ entry }: { readonly entry: Entry }): ReactElement {
   return (
     <span className="tnum text-sm text-ink-soft">
-      {entryText.entry.revision(entry.revision)} · {entryText.entry.changed(entry.updatedBy)} <Ago time={entry.updatedAt} />
+      revision {formatNumber(entry.revision)} · changed by {entry.updatedBy} <Ago time={entry.updatedAt} />
       {entry.message === '' ? null : <span className="text-ink-faint"> “{entry.message}”</span>}
     </span>
   );

@@ -3,12 +3,12 @@
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { Button } from '../../ui/button.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import type { ValueFault } from '../../../lib/values/fault.ts';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
+import { problemAtLine } from '../review/strings.ts';
 import type { Draft } from './draft.ts';
 import type { Merge } from './use-merge.ts';
 
@@ -24,17 +24,17 @@ export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): R
   const [view, setView] = useState<'result' | 'theirs' | 'mine'>('result');
   const [fault, setFault] = useState<ValueFault | null>(null);
   const compared = (before: string, beforeLabel: string): ReactElement => (
-    <DiffView before={before} after={merge.result} beforeLabel={beforeLabel} afterLabel={entryText.conflict.result} type={merge.type} />
+    <DiffView before={before} after={merge.result} beforeLabel={beforeLabel} afterLabel="Result" type={merge.type} />
   );
   return (
     <Tabs
-      label={entryText.conflict.views}
+      label="Views of the merge"
       value={view}
       onChange={setView}
       tabs={[
         {
           value: 'result',
-          label: entryText.conflict.result,
+          label: 'Result',
           content: (
             <div className="flex flex-col gap-2">
               <div className="flex h-56 flex-col overflow-hidden rounded-md border focus-within:border-accent">
@@ -42,18 +42,18 @@ export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): R
                   value={merge.result}
                   type={merge.type}
                   readOnly={false}
-                  label={entryText.conflict.resultLabel}
+                  label="Result of the merge"
                   onChange={merge.edit}
                   onFault={setFault}
                   onSave={onSave}
                 />
               </div>
-              {fault === null ? null : <p className="text-xs text-bad">{entryText.entry.firstProblem(fault.line, fault.detail)}</p>}
+              {fault === null ? null : <p className="text-xs text-bad">{problemAtLine(fault.line, fault.detail)}</p>}
               {merge.byHand && merge.conflicts.length > 0 ? (
                 <p className="flex flex-wrap items-center gap-2 text-xs text-ink-soft">
-                  {entryText.conflict.byHand}
+                  You have edited the result, so your choices above no longer affect it.
                   <Button size="sm" look="quiet" onClick={merge.startAgain}>
-                    {entryText.conflict.fromChoices}
+                    Start over from the choices
                   </Button>
                 </p>
               ) : null}
@@ -62,10 +62,10 @@ export function MergeViews({ draft, theirs, merge, onSave }: MergeViewsProps): R
         },
         {
           value: 'theirs',
-          label: entryText.conflict.againstTheirs,
-          content: compared(theirs.value ?? '', entryText.conflict.theirs),
+          label: 'Compared with theirs',
+          content: compared(theirs.value ?? '', 'Theirs'),
         },
-        { value: 'mine', label: entryText.conflict.againstMine, content: compared(draft.value, entryText.conflict.mine) },
+        { value: 'mine', label: 'Compared with mine', content: compared(draft.value, 'Mine') },
       ]}
     />
   );

@@ -3,7 +3,6 @@
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
-import { entryText } from '../../catalogue/entry.ts';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { useFocusAtStart } from '../../ui/focus.ts';
@@ -30,7 +29,7 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
   return (
     <>
       <Breadcrumbs namespace={namespace}>
-        <h1 className="text-base font-semibold">{entryText.entry.new}</h1>
+        <h1 className="text-base font-semibold">New entry</h1>
       </Breadcrumbs>
       <EntryEditor
         namespace={namespace}
@@ -40,7 +39,7 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
         notices={<NewNamespaceNote namespace={namespace} hrefOf={(other) => paths.newEntry(other, key === '' ? undefined : key)} />}
         onSaved={() => router.replace(paths.entry(namespace, key))}
         about={
-          <Field label={entryText.entry.keyLabel} hint={entryText.entry.keyHint} error={fault} className="order-first w-full max-w-xl">
+          <Field label="Key" hint="For example db/url" error={fault} className="order-first w-full max-w-xl">
             {(control) => (
               <TextInput
                 {...control}

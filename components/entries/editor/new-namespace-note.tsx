@@ -3,7 +3,6 @@
 import { Link } from '../../ui/link.tsx';
 import type { ReactElement } from 'react';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { nearNames } from '../near-names.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
@@ -23,14 +22,14 @@ export function NewNamespaceNote({ namespace, hrefOf }: NewNamespaceNoteProps): 
     <Notice
       look="warn"
       live="polite"
-      title={workText.unknownNamespace.title(namespace)}
+      title={`${namespace} is a new namespace`}
       actions={near.map((name) => (
         <Link key={name} href={hrefOf(name)} className={buttonStyle({ size: 'sm' })}>
-          {workText.unknownNamespace.use(name)}
+          Use {name}
         </Link>
       ))}
     >
-      {near.length === 0 ? workText.unknownNamespace.body : workText.unknownNamespace.bodyNear}
+      {near.length === 0 ? 'It will be created when you save.' : 'It will be created when you save. Did you mean one of these?'}
     </Notice>
   );
 }

@@ -4,8 +4,6 @@ import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { RestrictedValue } from '../../restricted/restricted-value.tsx';
 import { openReview } from '../review/proposal.ts';
-import { text } from '../../catalogue.ts';
-import { restrictedText as words } from '../../catalogue/restricted.ts';
 import type { StoredContent } from '../../../lib/changes/edit.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
 import { Button } from '../../ui/button.tsx';
@@ -30,13 +28,13 @@ export function RestrictedEntry({ entry, writes }: { readonly entry: Entry; read
       <RestrictedValue key={entry.revision} of={entry}>
         {writes && before === null ? (
           <Button disabled={!hydrated} onClick={() => setBefore(storedOf(entry))}>
-            {words.replace}
+            Replace
           </Button>
         ) : null}
       </RestrictedValue>
       {before === null ? null : (
         <div className="flex shrink-0 flex-col gap-3 rounded-lg border bg-surface p-4">
-          <Field label={words.newValue} hint={words.newValueHint}>
+          <Field label="New value" hint="No draft is kept.">
             {(control) => (
               <TextArea
                 {...control}
@@ -53,9 +51,9 @@ export function RestrictedEntry({ entry, writes }: { readonly entry: Entry; read
             )}
           </Field>
           <div className="flex justify-end gap-2">
-            <Button onClick={close}>{text.cancel}</Button>
+            <Button onClick={close}>Cancel</Button>
             <Button look="primary" disabled={value === ''} onClick={review}>
-              {words.review}
+              Review
             </Button>
           </div>
         </div>

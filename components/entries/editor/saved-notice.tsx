@@ -1,5 +1,4 @@
 import type { ReactElement } from 'react';
-import { entryText } from '../../catalogue/entry.ts';
 import { Notice } from '../../ui/notice.tsx';
 
 export interface SavedNoticeProps {
@@ -15,8 +14,12 @@ export interface SavedNoticeProps {
 export function SavedNotice({ version, replayed, restored, spread }: SavedNoticeProps): ReactElement {
   if (restored)
     return (
-      <Notice look="warn" live="polite" title={<span className="tnum">{entryText.saved.restored(version)}</span>}>
-        {entryText.saved.restoredBody}
+      <Notice
+        look="warn"
+        live="polite"
+        title={<span className="tnum">Saved as version {version}, but the cluster has been restored since</span>}
+      >
+        Check whether your change is still there, and save it again if it is missing.
       </Notice>
     );
   return (
@@ -24,13 +27,13 @@ export function SavedNotice({ version, replayed, restored, spread }: SavedNotice
       look="ok"
       live="polite"
       title={
-        <span className="tnum" data-testid="saved" title={entryText.saved.version(version)}>
-          {entryText.saved.title}
-          {spread === null || spread.of === 0 ? null : `, ${entryText.saved.applied(spread.applied, spread.of)}`}
+        <span className="tnum" data-testid="saved" title={`Version ${version}`}>
+          Saved
+          {spread === null || spread.of === 0 ? null : `, on ${spread.applied} of ${spread.of} nodes`}
         </span>
       }
     >
-      {replayed ? entryText.saved.replayed : undefined}
+      {replayed ? 'The first attempt had already saved it.' : undefined}
     </Notice>
   );
 }

@@ -3,14 +3,13 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Undo2 } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { pluralize } from '../../ui/format.ts';
 import { openReview } from '../review/proposal.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { actionText } from '../../audit/describe.ts';
-import { changeText } from '../../catalogue/change.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { EditList } from '../review/edit-list.tsx';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { changesNothing, storedOf } from '../../../lib/changes/edit.ts';
@@ -25,7 +24,7 @@ import { toast } from '../../ui/toast.ts';
 import type { PastChange } from '../queries/change.ts';
 import { currentEntries, pastChangeQuery } from '../queries/change.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
-import { purgeText } from '../../catalogue/purge.ts';
+import { changedSinceText, DELETED_SINCE, revertMessage } from '../review/strings.ts';
 
 export interface ChangeViewProps {
   readonly namespace: string;
@@ -45,7 +44,8 @@ export function ChangeView({ namespace, version, time, isLatest, onRestore }: Ch
   const query = useQuery(options);
   const revert = useMutation({ mutationFn: async (change: PastChange) => reviewRevert(reader, change) });
   const change = query.data;
-  if (change === null) return <EmptyState title={changeText.notFound} lead={changeText.notFoundHint} />;
+  if (change === null)
+    return <EmptyState title="Change not found" lead="It is not a change of this namespace, or it is older than the history retention." />;
   if (change === undefined)
     return (
       <div className="flex flex-col gap-3 p-4">
@@ -56,34 +56,41 @@ export function ChangeView({ namespace, version, time, isLatest, onRestore }: Ch
   const { event, edits, expired } = change;
   const purged = edits.filter(({ before }) => before?.purged === true).map(({ key }) => key);
   return (
-    <section aria-label={changeText.detail} className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground p-4">
+    <section aria-label="Change" className="scroll-thin relative flex min-h-0 flex-1 flex-col gap-3 overflow-auto bg-ground p-4">
       <div className="flex flex-wrap items-start gap-2">
         <div className="min-w-56 flex-1">
           <h2 className="text-base font-semibold break-words">
-            {event.message || (edits.length > 1 ? historyText.namespace.together(edits.length) : actionText(event.action))}
+            {event.message ||
+              (edits.length > 1 ? `${pluralize(edits.length, 'entry', 'entries')} changed together` : actionText(event.action))}
           </h2>
           <p className="text-sm text-ink-soft">
             {event.actor} · <Ago time={event.time} /> ·{' '}
             <Link href={paths.change(namespace, version)} className="underline decoration-line-strong underline-offset-2">
-              {historyText.namespace.version(version)}
+              Version {version}
             </Link>
           </p>
         </div>
         {event.action === 'namespace.deleted' ? (
-          <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>{changeText.stateBefore}</Button>
+          <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>
+            Show the entries before the deletion
+          </Button>
         ) : isLatest ? null : (
-          <Button onClick={() => onRestore(version)}>{writes ? changeText.restoreHere : changeText.compareWithNow}</Button>
+          <Button onClick={() => onRestore(version)}>{writes ? 'Restore to this point' : 'Compare with now'}</Button>
         )}
         {writes && edits.length > purged.length ? (
           <Button look="primary" disabled={revert.isPending} onClick={() => revert.mutate(change)}>
             <Undo2 aria-hidden />
-            {changeText.revert}
+            Revert
           </Button>
         ) : null}
       </div>
       {revert.error === null ? null : <Notice look="bad" live="assertive" title={revert.error.message} />}
-      {expired.length === 0 ? null : <Notice look="warn" title={changeText.expired(expired)} />}
-      {purged.length === 0 ? null : <Notice look="info" title={purgeText.notReverted(purged)} />}
+      {expired.length === 0 ? null : (
+        <Notice look="warn" title={`Past the history retention, and neither shown nor reverted: ${expired.join(', ')}`} />
+      )}
+      {purged.length === 0 ? null : (
+        <Notice look="info" title={`The previous value was purged, so these keys cannot be reverted: ${purged.join(', ')}`} />
+      )}
       {edits.length === 0 ? null : <EditList namespace={namespace} edits={edits} />}
     </section>
   );
@@ -98,17 +105,17 @@ async function reviewRevert(reader: Reader, change: PastChange): Promise<void> {
       const warning = changesNothing({ before: current, after })
         ? undefined
         : entry === null
-          ? changeText.deletedSince
-          : changeText.changedBy(entry.updatedBy);
+          ? DELETED_SINCE
+          : changedSinceText(entry.updatedBy);
       return { namespace, key, before: current, after: before, warning };
     })
     .filter((edit) => edit.after?.purged !== true && !changesNothing(edit));
   const { message, version } = change.event;
-  if (edits.length === 0) toast({ title: changeText.reverted });
+  if (edits.length === 0) toast({ title: 'Already reverted: these keys have their earlier values' });
   else
     openReview({
       edits,
-      title: changeText.revertTitle(edits.length),
-      message: changeText.revertMessage(message === '' ? version : `“${message}”`),
+      title: `Revert ${pluralize(edits.length, 'change', 'changes')}`,
+      message: revertMessage(message === '' ? version : `“${message}”`),
     });
 }

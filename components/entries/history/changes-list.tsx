@@ -1,16 +1,15 @@
 'use client';
 
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import { Link } from '../../ui/link.tsx';
 import type { MouseEvent, ReactElement } from 'react';
 import { actionText } from '../../audit/describe.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { arrowsBetweenLinks } from './arrow-keys.ts';
 import type { NamespaceChange } from './changes.ts';
 
-const said = historyText.namespace;
 /** Maximum number of keys that are named. All others are only counted. */
 const NAMED = 3;
 
@@ -45,11 +44,11 @@ export function ChangesList({ changes, chosen, hrefOf, onChoose, onOlder, loadin
         ))}
       </ol>
       {onOlder === null ? (
-        <p className="px-4 py-3 text-xs text-ink-faint">{said.end}</p>
+        <p className="px-4 py-3 text-xs text-ink-faint">Older changes are no longer kept, or there are none.</p>
       ) : (
         <div className="p-3">
           <Button size="sm" className="w-full" onClick={onOlder} disabled={loading}>
-            {said.older}
+            Show older changes
           </Button>
         </div>
       )}
@@ -85,10 +84,10 @@ function Line({ change: { version, first, keys }, isChosen, href, onChoose }: Li
           href={href}
           onClick={choose}
           aria-current={isChosen ? 'true' : undefined}
-          title={said.version(version)}
+          title={`Version ${version}`}
           className="text-sm font-medium after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
         >
-          {keys.length > 1 ? said.together(keys.length) : actionText(first.action)}
+          {keys.length > 1 ? `${pluralize(keys.length, 'entry', 'entries')} changed together` : actionText(first.action)}
         </Link>
         {keys.length === 0 ? null : (
           <p className="font-mono text-[0.8125rem] break-words">
@@ -97,12 +96,12 @@ function Line({ change: { version, first, keys }, isChosen, href, onChoose }: Li
                 {key}
               </span>
             ))}
-            {keys.length > NAMED ? <span className="font-sans text-ink-soft"> {said.more(keys.length - NAMED)}</span> : null}
+            {keys.length > NAMED ? <span className="font-sans text-ink-soft"> and {formatNumber(keys.length - NAMED)} more</span> : null}
           </p>
         )}
         {first.message === '' ? null : <p className="text-sm break-words">“{first.message}”</p>}
         <p className="text-xs text-ink-soft">
-          {historyText.by(first.actor)} · <Ago time={first.time} />
+          by {first.actor} · <Ago time={first.time} />
         </p>
       </div>
     </li>

@@ -9,8 +9,8 @@ import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import { DeletedTable } from './deleted-table.tsx';
 import { Button } from '../../ui/button.tsx';
 import { TextInput } from '../../ui/field.tsx';
@@ -20,8 +20,6 @@ import { deletedQuery } from '../queries/history.ts';
 import { NamespaceHeader } from '../namespace-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { LastValue, RestoreLast } from './last-value.tsx';
-
-const said = historyText.deletedKeys;
 
 /** Page with the deleted keys of a namespace: their last values, a button that restores them, and links to their histories. */
 export function DeletedPage({ namespace, failure }: { readonly namespace: string; readonly failure: FirstFailure | null }): ReactElement {
@@ -45,12 +43,12 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
           type="search"
           value={filter}
           onChange={(event) => setFilter(event.target.value)}
-          placeholder={said.filter}
-          aria-label={said.filter}
+          placeholder="Filter deleted keys"
+          aria-label="Filter deleted keys"
           className="w-64 max-sm:flex-1"
         />
         <output className="tnum text-xs text-ink-faint">
-          {list.data === undefined ? null : said.shown(shown.length, loaded.length, list.hasNextPage)}
+          {list.data === undefined ? null : countText(shown.length, loaded.length, list.hasNextPage)}
         </output>
       </div>
       <ReadNotices state={state} queryKey={options.queryKey} data={list.data} className="px-4 py-3" />
@@ -59,11 +57,11 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
           <SkeletonLines lines={6} className="p-4" />
         ) : null
       ) : loaded.length === 0 && !list.hasNextPage ? (
-        <EmptyState title={said.empty} lead={said.emptyHint} />
+        <EmptyState title="No deleted keys" lead="Deleted keys are listed here for as long as their history is kept." />
       ) : (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto">
           {shown.length === 0 && wanted !== '' ? (
-            <p className="p-4 text-sm text-ink-soft">{said.noMatch(filter.trim())}</p>
+            <p className="p-4 text-sm text-ink-soft">No deleted key matches “{filter.trim()}”.</p>
           ) : (
             <DeletedTable
               namespace={namespace}
@@ -75,7 +73,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
           {more.load === null ? null : (
             <div className="p-3">
               <Button size="sm" disabled={more.isLoading} onClick={more.load}>
-                {said.more}
+                Show more
               </Button>
             </div>
           )}
@@ -85,4 +83,10 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
       {restoring === null ? null : <RestoreLast deletion={restoring} onClose={() => setRestoring(null)} />}
     </>
   );
+}
+
+function countText(shown: number, all: number, more: boolean): string {
+  return shown === all
+    ? `${pluralize(all, 'deleted key', 'deleted keys')}${more ? ' so far' : ''}`
+    : `${formatNumber(shown)} of ${pluralize(all, 'deleted key', 'deleted keys')}`;
 }

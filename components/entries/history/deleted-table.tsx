@@ -1,15 +1,12 @@
 import { Link } from '../../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
 import type { Revision } from '../../../lib/contract/model.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { TypeTag } from '../type-tag.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Table, tableStyle, Td, Th } from '../../ui/table.tsx';
-
-const { columns, label } = historyText.deletedKeys;
 
 export interface DeletedTableProps {
   readonly namespace: string;
@@ -23,17 +20,17 @@ export interface DeletedTableProps {
 /** Table of deleted keys with their last values, and links to their histories. */
 export function DeletedTable({ namespace, deletions, renderValue, onRestore }: DeletedTableProps): ReactElement {
   return (
-    <Table label={label(namespace)} className="table-fixed">
+    <Table label={`Deleted keys of ${namespace}`} className="table-fixed">
       <thead>
         <tr>
-          <Th>{columns.key}</Th>
-          <Th className="max-sm:hidden">{columns.value}</Th>
-          <Th className="w-24 max-sm:hidden">{columns.type}</Th>
-          <Th className="w-28">{columns.time}</Th>
-          <Th className="w-36 max-md:hidden">{columns.author}</Th>
-          <Th className="max-xl:hidden">{columns.message}</Th>
+          <Th>Key</Th>
+          <Th className="max-sm:hidden">Last value</Th>
+          <Th className="w-24 max-sm:hidden">Type</Th>
+          <Th className="w-28">Deleted</Th>
+          <Th className="w-36 max-md:hidden">By</Th>
+          <Th className="max-xl:hidden">Message</Th>
           <Th className="w-24">
-            <span className="sr-only">{columns.restore}</span>
+            <span className="sr-only">Restore</span>
           </Th>
         </tr>
       </thead>
@@ -64,13 +61,8 @@ export function DeletedTable({ namespace, deletions, renderValue, onRestore }: D
             </Td>
             <Td className="text-right">
               {onRestore === null || deletion.revision < 2 ? null : (
-                <Button
-                  size="sm"
-                  className="relative z-1"
-                  aria-label={historyText.deletedKeys.restore(deletion.key)}
-                  onClick={() => onRestore(deletion)}
-                >
-                  {historyText.restore}
+                <Button size="sm" className="relative z-1" aria-label={`Restore ${deletion.key}`} onClick={() => onRestore(deletion)}>
+                  Restore
                 </Button>
               )}
             </Td>

@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
 import { isKey, isNamespace } from '../../../lib/contract/names.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { paths } from '../../shell/paths.ts';
 import { Link } from '../../ui/link.tsx';
 
@@ -22,7 +21,7 @@ export function EarlierHistory({ namespace, entryKey, messages }: EarlierHistory
     : [key, paths.history(namespace, key)];
   return (
     <Link href={href} className="block px-4 pb-3 text-sm break-words text-accent hover:underline">
-      {serviceText.entry.renamedFrom(name)}
+      Earlier history under {name}
     </Link>
   );
 }

@@ -12,7 +12,6 @@ import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import type { Side } from './revision-comparison.tsx';
 import { Comparison } from './revision-comparison.tsx';
@@ -70,7 +69,7 @@ export function HistoryPage({ namespace, entryKey, failure }: HistoryPageProps):
           loading={more.isLoading}
         />
       ) : state.failure?.code === 'entry-not-found' ? (
-        <EmptyState title={historyText.never} lead={historyText.neverBody(entryKey, namespace)} />
+        <EmptyState title="This entry has never existed" lead={`${namespace} has never had a key ${entryKey}.`} />
       ) : (
         <div className="flex min-h-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4">
           <ReadNotices state={state} queryKey={options.queryKey} data={undefined} />
@@ -120,7 +119,7 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
   return (
     <div className="scroll-thin flex min-h-0 flex-1 flex-col overflow-auto bg-ground lg:flex-row lg:overflow-hidden">
       <section
-        aria-label={historyText.revisions}
+        aria-label="Revisions"
         className="scroll-thin shrink-0 border-b bg-surface max-lg:max-h-72 max-lg:overflow-auto lg:w-88 lg:overflow-auto lg:border-r lg:border-b-0"
       >
         <Timeline
@@ -139,11 +138,11 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
       <div className="scroll-thin flex min-w-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4 lg:overflow-auto">
         {notices}
         {newest.deleted ? (
-          <Notice look="info" title={historyText.isDeletedTitle(newest.author)}>
-            {writes ? historyText.isDeleted : null}
+          <Notice look="info" title={`This key was deleted by ${newest.author}`}>
+            {writes ? 'To bring the key back, choose a revision and restore it.' : null}
           </Notice>
         ) : null}
-        {writes ? null : <Notice look="info" title={historyText.viewer} />}
+        {writes ? null : <Notice look="info" title="As a viewer, you can compare revisions but not restore them." />}
         <Comparison
           renderRestricted={(revision) => <RestrictedValue key={revision.version} of={revision} />}
           pair={pair}

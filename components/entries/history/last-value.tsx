@@ -4,7 +4,6 @@ import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useEffect, useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { historyText } from '../../catalogue/history.ts';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { PlainValue } from '../plain-value.tsx';
@@ -31,7 +30,7 @@ export function LastValue({ deletion }: { readonly deletion: Revision }): ReactE
       {error === null ? null : isConfmanError(error, 'revision-purged') ? (
         <PurgedTag />
       ) : (
-        <span className="text-xs text-ink-faint">{historyText.deletedKeys.notKept}</span>
+        <span className="text-xs text-ink-faint">no longer kept</span>
       )}
       {last?.restricted === true ? <RestrictedTag /> : value !== null && isSecret ? <SecretLine entryKey={key}>{value}</SecretLine> : value}
     </span>
@@ -43,7 +42,7 @@ export function RestoreLast({ deletion, onClose }: { readonly deletion: Revision
   const { data, error } = useLast(deletion, true);
   if (error !== null)
     return (
-      <InfoDialog onClose={onClose} title={historyText.deletedKeys.restore(deletion.key)}>
+      <InfoDialog onClose={onClose} title={`Restore ${deletion.key}`}>
         {isConfmanError(error, 'revision-purged') ? <PurgedNotice revision={deletion.revision - 1} /> : error.message}
       </InfoDialog>
     );

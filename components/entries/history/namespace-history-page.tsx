@@ -10,7 +10,6 @@ import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
 import { fromFieldTime, toFieldTime } from '../../audit/describe.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { timesOf } from '../compare/sides.ts';
 import { ChangesList } from './changes-list.tsx';
 import { changesOf } from './changes.ts';
@@ -26,8 +25,6 @@ import { Comparison } from '../compare/comparison.tsx';
 import { ChangeView } from './change-view.tsx';
 import type { PastAddress } from './past-address.ts';
 import { pastAddress, pastFrom } from './past-address.ts';
-
-const said = historyText.namespace;
 
 export interface NamespaceHistoryPageProps {
   readonly namespace: string;
@@ -64,11 +61,11 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
       <NamespaceHeader namespace={namespace} current="history" />
       <div className="flex min-h-0 flex-1 flex-col lg:flex-row">
         <section
-          aria-label={said.changes}
+          aria-label="Changes"
           className="scroll-thin shrink-0 overflow-auto border-b max-lg:max-h-56 lg:w-88 lg:border-r lg:border-b-0"
         >
           <label className="flex flex-wrap items-center gap-2 border-b px-4 py-2 text-sm">
-            <span className="text-ink-soft">{said.at}</span>
+            <span className="text-ink-soft">As it was on</span>
             <TextInput
               type="datetime-local"
               step={1}

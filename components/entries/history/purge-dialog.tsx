@@ -5,7 +5,7 @@ import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { purgeText as words } from '../../catalogue/purge.ts';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
 import { paths } from '../../shell/paths.ts';
 import { ConfirmDialog } from '../../ui/confirm-dialog.tsx';
@@ -31,8 +31,8 @@ export function PurgeDialog(props: PurgeDialogProps): ReactElement {
   const { newest, revision, onClose } = props;
   if (revision !== newest.revision) return <PurgeForm {...props} />;
   return (
-    <InfoDialog onClose={onClose} title={words.current(revision)}>
-      {words.currentHint}
+    <InfoDialog onClose={onClose} title={`Revision ${formatNumber(revision)} is the current value`}>
+      Clients still read it. Replace the value or delete the key first, then purge this revision.
     </InfoDialog>
   );
 }
@@ -56,15 +56,18 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
     onSuccess: ({ pending }) => {
       dropPurged(queries);
       if (pending.length > 0) return;
-      toast({ title: words.done(revisions.length), detail: words.doneHint });
+      toast({
+        title: `${pluralize(revisions.length, 'revision', 'revisions')} purged`,
+        detail: 'The nodes now scrub their files. The cluster page shows the progress.',
+      });
       onClose();
     },
   });
   if (purge.data !== undefined && purge.data.pending.length > 0)
     return (
-      <InfoDialog onClose={onClose} title={words.title(key)}>
-        <Notice look="wait" live="assertive" title={words.pending(purge.data.pending)}>
-          {words.pendingHint}
+      <InfoDialog onClose={onClose} title={`Purge old values of ${key}`}>
+        <Notice look="wait" live="assertive" title={`The purge has not reached these groups yet: ${purge.data.pending.join(', ')}`}>
+          They keep the value until they respond. The cluster retries by itself, and the cluster page shows the progress.
         </Notice>
       </InfoDialog>
     );
@@ -86,44 +89,54 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
   return (
     <ConfirmDialog
       danger
-      title={words.title(key)}
-      submit={words.submit(revisions.length)}
-      submitting={words.submitting}
+      title={`Purge old values of ${key}`}
+      submit={`Purge ${pluralize(revisions.length, 'revision', 'revisions')}`}
+      submitting="Purging…"
       pending={purge.isPending}
       disabled={plan === undefined || typed.trim() !== namespace}
-      error={purge.error && { title: words.failed, body: purge.error.message }}
+      error={purge.error && { title: 'The purge was not confirmed', body: purge.error.message }}
       onSubmit={() => purge.mutate()}
       onClose={onClose}
     >
-      <p>{words.lead(revision)}</p>
+      <p>Erases the value of revision {formatNumber(revision)} on every node. Author, time and message stay. This cannot be undone.</p>
       <div className="flex flex-col gap-3 text-sm text-ink">
-        <Notice look="warn" title={words.leaked}>
-          {words.leakedHint}
+        <Notice look="warn" title="Change a leaked credential first">
+          Older backups, clients and everybody who has read the value still have it.
         </Notice>
         {plan === undefined ? (
           notice
         ) : (
           <>
-            {plan.sameValue === null ? <p>{words.equalUnknown}</p> : null}
-            {plan.sameValue?.includes(newest.revision) === true ? <Notice look="warn" title={words.equalCurrent} /> : null}
+            {plan.sameValue === null ? (
+              <p>You cannot read the values of this key, so other revisions were not checked for the same value.</p>
+            ) : null}
+            {plan.sameValue?.includes(newest.revision) === true ? (
+              <Notice look="warn" title="The current revision has the same value, and keeps it." />
+            ) : null}
             {equal.length === 0 ? null : (
               <CheckField checked={addsEqual} onChange={setAddsEqual}>
-                {words.addEqual(addable)}
+                Also purge the same value in {addable.length === 1 ? 'revision' : 'revisions'} {addable.join(', ')}
               </CheckField>
             )}
-            {equal.length > addable.length ? <p>{words.equalLeft(equal.length - addable.length)}</p> : null}
+            {equal.length > addable.length ? (
+              <p>
+                That is the limit of one purge. It leaves {pluralize(equal.length - addable.length, 'revision', 'revisions')} with this
+                value.
+              </p>
+            ) : null}
             {drafts.length === 0 ? null : (
               <CheckField checked={discardDrafts} onChange={setDiscardDrafts}>
-                {words.discardDrafts(drafts)}
+                Also close these private drafts, and erase their values of this key:{' '}
+                {drafts.map((draft) => `#${draft.number} of ${draft.author}`).join(', ')}
               </CheckField>
             )}
             {requests(
-              words.openRequests,
+              'Open change requests keep their values of this key, unless you close them first:',
               plan.openRequests.filter((number) => !drafts.some((draft) => draft.number === number)),
             )}
-            {requests(words.finishedRequests, plan.finishedRequests)}
+            {requests('Closed and published change requests lose all their values of this key:', plan.finishedRequests)}
             <MessageField value={message} onChange={setMessage} />
-            <TypedName label={words.confirm(namespace)} value={typed} onChange={setTyped} />
+            <TypedName label={`Type ${namespace} to confirm`} value={typed} onChange={setTyped} />
           </>
         )}
       </div>

@@ -2,10 +2,10 @@
 
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
-import { text } from '../../catalogue.ts';
-import { historyText } from '../../catalogue/history.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
+import { formatNumber } from '../../ui/format.ts';
+import { TYPE_LABELS } from '../strings.ts';
 import { planRestore } from './restore-plan.ts';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
@@ -28,7 +28,6 @@ export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): 
   const { namespace, key } = current;
   const plan = planRestore(newest, chosen);
   if (plan === null) return null;
-  const words = historyText.restoring;
   const edit: Edit = {
     namespace,
     key,
@@ -40,14 +39,16 @@ export function Restore({ newest, chosen, onClose, onRestored }: RestoreProps): 
     <Suspense>
       <Review
         edits={[edit]}
-        title={words.title(plan.revision, key)}
+        title={`Restore revision ${formatNumber(plan.revision)} of ${key}`}
         lead={
           plan.same
-            ? words.same
-            : (plan.bringsBack ? words.sentenceBack : words.sentence)(plan.revision, plan.becomes, text.types[plan.type])
+            ? 'This is already the current value. Restoring it adds a revision with your message.'
+            : plan.bringsBack
+              ? `The key comes back with the value of revision ${formatNumber(plan.revision)}, as revision ${formatNumber(plan.becomes)} (${TYPE_LABELS[plan.type]}).`
+              : `The value of revision ${formatNumber(plan.revision)} becomes revision ${formatNumber(plan.becomes)} (${TYPE_LABELS[plan.type]}). All revisions stay in the history.`
         }
-        submit={words.submit}
-        done={historyText.restoredFrom(plan.revision)}
+        submit="Restore"
+        done={`Restored from revision ${formatNumber(plan.revision)}`}
         onDone={onRestored}
         onClose={onClose}
       />

@@ -3,18 +3,17 @@
 import { ArrowRight, Eraser, RotateCcw } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { Revision } from '../../../lib/contract/model.ts';
-import { text } from '../../catalogue.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { MaskedDiff } from '../../policies/masked-diff.tsx';
 import { Secret } from '../../policies/secret-masking.tsx';
 import { DiffView } from '../../ui/editor/diff-view.tsx';
 import { Button } from '../../ui/button.tsx';
 import { NativeSelect } from '../../ui/field.tsx';
+import { formatNumber } from '../../ui/format.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
+import { TYPE_LABELS } from '../strings.ts';
 import type { Pair } from './restore-plan.ts';
 import { PurgedNotice } from '../../restricted/purged.tsx';
-import { purgeText } from '../../catalogue/purge.ts';
 
 /** One side of a comparison; null for the time before the first revision. */
 export type Side =
@@ -48,22 +47,22 @@ export function Comparison({ pair, before, after, choices, renderRestricted, onP
   );
   const offered = [...new Set([...choices, pair.from, pair.to])].filter((revision) => revision > 0).toSorted((a, b) => b - a);
   return (
-    <section aria-label={historyText.comparison} className="flex min-h-0 min-w-0 flex-1 flex-col gap-3">
+    <section aria-label="Comparison" className="flex min-h-0 min-w-0 flex-1 flex-col gap-3">
       <div className="flex flex-wrap items-center gap-2">
-        <Choice label={historyText.from} value={pair.from} offered={[...offered, 0]} onChange={(from) => onPair({ from })} />
+        <Choice label="Compare" value={pair.from} offered={[...offered, 0]} onChange={(from) => onPair({ from })} />
         <ArrowRight className="size-4 text-ink-faint" aria-hidden />
-        <Choice label={historyText.to} value={pair.to} offered={offered} onChange={(to) => onPair({ to })} />
+        <Choice label="with" value={pair.to} offered={offered} onChange={(to) => onPair({ to })} />
         <span className="ml-auto" />
         {onPurge === null ? null : (
-          <Button className="max-sm:w-full" aria-label={purgeText.action(pair.to)} onClick={onPurge}>
+          <Button className="max-sm:w-full" aria-label={`Purge revision ${formatNumber(pair.to)}`} onClick={onPurge}>
             <Eraser aria-hidden />
-            {purgeText.purge}
+            Purge
           </Button>
         )}
         {onRestore === null ? null : (
           <Button look="primary" className="max-sm:w-full" onClick={onRestore}>
             <RotateCcw aria-hidden />
-            {historyText.restoreThis(pair.to)}
+            Restore revision {formatNumber(pair.to)}
           </Button>
         )}
       </div>
@@ -86,7 +85,7 @@ function Choice({ label, value, offered, onChange }: ChoiceProps): ReactElement 
     <NativeSelect aria-label={label} value={value} onChange={(event) => onChange(Number(event.target.value))} className="w-36!">
       {offered.map((revision) => (
         <option key={revision} value={revision}>
-          {revision === 0 ? historyText.nothing : historyText.revision(revision)}
+          {revision === 0 ? 'nothing' : `Revision ${formatNumber(revision)}`}
         </option>
       ))}
     </NativeSelect>
@@ -98,8 +97,8 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
   if (before.kind === 'gone' || after.kind === 'gone') {
     const gone = before.kind === 'gone' ? pair.from : pair.to;
     return (
-      <Notice look="info" title={historyText.gone(gone)}>
-        {historyText.goneHint}
+      <Notice look="info" title={`Revision ${formatNumber(gone)} is no longer kept`}>
+        It was removed by the retention policy. Choose another one.
       </Notice>
     );
   }
@@ -114,7 +113,7 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
     const { namespace, key, value, revision, deleted } = after.revision;
     return (
       <>
-        <p className="text-sm font-medium">{historyText.side(revision, deleted)}</p>
+        <p className="text-sm font-medium">{revisionLabel(revision, deleted)}</p>
         {deleted ? null : (
           <Secret namespace={namespace} entryKey={key} values={[value]}>
             <pre className="rounded-md border bg-surface p-3 font-mono text-xs break-all whitespace-pre-wrap">{value}</pre>
@@ -137,8 +136,8 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
           fill
           before={left?.value ?? ''}
           after={right.value ?? ''}
-          beforeLabel={left === null ? historyText.beforeFirst : historyText.side(left.revision, left.deleted)}
-          afterLabel={historyText.side(right.revision, right.deleted)}
+          beforeLabel={left === null ? 'Before it existed' : revisionLabel(left.revision, left.deleted)}
+          afterLabel={revisionLabel(right.revision, right.deleted)}
           type={right.deleted ? (left?.type ?? right.type) : right.type}
         />
       </Secret>
@@ -149,8 +148,16 @@ function Difference({ pair, before, after }: Pick<ComparisonProps, 'pair' | 'bef
 /** Differences that the comparison of the texts does not show. */
 function What({ left, right }: { readonly left: Revision | null; readonly right: Revision }): ReactElement | null {
   if (left === null) return null;
-  if (left.value === null && right.value === null) return <p className="text-sm text-ink-soft">{historyText.bothGone}</p>;
+  if (left.value === null && right.value === null) return <p className="text-sm text-ink-soft">Neither revision has a value.</p>;
   if (!left.deleted && !right.deleted && left.type !== right.type)
-    return <p className="text-sm">{historyText.typeChanged(text.types[left.type], text.types[right.type])}</p>;
-  return left.value === right.value ? <p className="text-sm text-ink-soft">{historyText.same}</p> : null;
+    return (
+      <p className="text-sm">
+        The type changed from {TYPE_LABELS[left.type]} to {TYPE_LABELS[right.type]}.
+      </p>
+    );
+  return left.value === right.value ? <p className="text-sm text-ink-soft">The values are identical.</p> : null;
+}
+
+function revisionLabel(n: number, deleted: boolean): string {
+  return deleted ? `Revision ${formatNumber(n)}, deleted` : `Revision ${formatNumber(n)}`;
 }

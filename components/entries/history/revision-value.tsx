@@ -1,6 +1,5 @@
 import type { ReactElement } from 'react';
 import type { Revision } from '../../../lib/contract/model.ts';
-import { historyText } from '../../catalogue/history.ts';
 import { PlainValue } from '../plain-value.tsx';
 import { MASK, useMasking } from '../../policies/secret-masking.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
@@ -15,6 +14,6 @@ export function RevisionValue({
   const { masked } = useMasking(namespace, key, [value]);
   if (purged === true) return <PurgedTag />;
   if (restricted === true) return <RestrictedTag />;
-  if (value === null || masked) return <span className="text-xs text-ink-soft">{value === null ? historyText.deleted : MASK}</span>;
+  if (value === null || masked) return <span className="text-xs text-ink-soft">{value === null ? 'deleted' : MASK}</span>;
   return <PlainValue value={value} type={type} />;
 }

@@ -3,7 +3,7 @@
 import { Trash2 } from 'lucide-react';
 import type { MouseEvent, ReactElement } from 'react';
 import type { Revision } from '../../../lib/contract/model.ts';
-import { historyText } from '../../catalogue/history.ts';
+import { formatNumber } from '../../ui/format.ts';
 import { TypeTag } from '../type-tag.tsx';
 import { Ago } from '../../ui/time.tsx';
 import { Badge } from '../../ui/badge.tsx';
@@ -13,6 +13,8 @@ import { Link } from '../../ui/link.tsx';
 import { arrowsBetweenLinks } from './arrow-keys.ts';
 import type { Pair, Source } from './restore-plan.ts';
 import { RevisionValue } from './revision-value.tsx';
+
+const SOURCE_LABELS = { console: 'console', cli: 'command line', sdk: 'client library', api: 'the API' } as const;
 
 export interface TimelineProps {
   /** Revisions, the newest first. */
@@ -62,11 +64,13 @@ export function Timeline({
         ))}
       </ol>
       {onOlder === null ? (
-        <p className="px-4 py-3 text-xs text-ink-faint">{floor > 1 ? historyText.floor(floor) : historyText.complete}</p>
+        <p className="px-4 py-3 text-xs text-ink-faint">
+          {floor > 1 ? `Older revisions are no longer kept. The oldest one is ${formatNumber(floor)}.` : 'This is the complete history.'}
+        </p>
       ) : (
         <div className="p-3">
           <Button size="sm" className="w-full" onClick={onOlder} disabled={loading}>
-            {historyText.older}
+            Show older revisions
           </Button>
         </div>
       )}
@@ -105,17 +109,17 @@ function Line({ revision, current, role, source, href, onChoose }: LineProps): R
           <Link
             href={href}
             onClick={choose}
-            title={historyText.namespace.version(revision.version)}
+            title={`Version ${revision.version}`}
             aria-current={role === 'to' ? 'true' : undefined}
             className="text-sm font-medium after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
           >
-            {historyText.revision(revision.revision)}
+            Revision {formatNumber(revision.revision)}
           </Link>
-          {current ? <Badge tone="ok">{historyText.current}</Badge> : null}
+          {current ? <Badge tone="ok">current</Badge> : null}
           {revision.deleted ? (
             <Badge tone="bad">
               <Trash2 aria-hidden />
-              {historyText.deleted}
+              deleted
             </Badge>
           ) : (
             <TypeTag type={revision.type} />
@@ -123,11 +127,11 @@ function Line({ revision, current, role, source, href, onChoose }: LineProps): R
         </div>
         {revision.deleted ? null : <RevisionValue revision={revision} />}
         <p className={cx('text-sm break-words', revision.message === '' ? 'text-ink-faint' : 'text-ink')}>
-          {revision.message === '' ? historyText.noMessage : revision.message}
+          {revision.message === '' ? 'No message' : revision.message}
         </p>
         <p className="text-xs text-ink-soft">
-          {historyText.by(revision.author)} · <Ago time={revision.time} />
-          {source === null ? null : <> · {historyText.source(historyText.sources[source])}</>}
+          by {revision.author} · <Ago time={revision.time} />
+          {source === null ? null : <> · via {SOURCE_LABELS[source]}</>}
         </p>
       </div>
     </li>

@@ -7,10 +7,10 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { actionText } from '../../audit/describe.ts';
-import { text } from '../../catalogue.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
+import { pluralize } from '../../ui/format.ts';
 import { ServiceCards } from '../service/service-cards.tsx';
 import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
@@ -22,6 +22,7 @@ import type { LatestChange } from '../queries/latest-changes.ts';
 import { latestQuery } from '../queries/latest-changes.ts';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
+import { NOTHING_READABLE } from '../strings.ts';
 
 /** First page of the configuration: the services and their latest changes, or the way to the first service. */
 export function ConfigHome(): ReactElement {
@@ -31,12 +32,11 @@ export function ConfigHome(): ReactElement {
   const latest = useQuery(options);
   const [open, dialog] = useActionDialog('');
   const hydrated = useHydrated();
-  const words = text.home;
   const create =
     session.role === 'admin' ? (
       <Button look="primary" disabled={!hydrated} onClick={() => open({ kind: 'new-service' })}>
         <Plus aria-hidden />
-        {words.newService}
+        New service
       </Button>
     ) : null;
   return (
@@ -45,12 +45,12 @@ export function ConfigHome(): ReactElement {
         <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4 sm:p-6">
           <div className="mx-auto max-w-6xl">
             <div className="mb-4 flex items-center justify-between gap-3">
-              <h1 className="text-xl font-semibold">{words.title}</h1>
+              <h1 className="text-xl font-semibold">Configuration</h1>
               {create}
             </div>
             <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} className="mb-3" />
             <ServiceCards namespaces={namespaces ?? []} />
-            <Panel title={words.lead} flush className="mt-6">
+            <Panel title="Latest changes" flush className="mt-6">
               {latest.data === undefined ? (
                 <SkeletonLines className="p-4" />
               ) : (
@@ -64,11 +64,15 @@ export function ConfigHome(): ReactElement {
           </div>
         </div>
       ) : create === null ? (
-        <EmptyState heading="h1" title={words.nothingTitle} lead={words.nothingLead} />
+        <EmptyState heading="h1" title="No namespaces yet" lead={NOTHING_READABLE} />
       ) : (
-        <EmptyState heading="h1" title={words.firstTitle} lead={words.firstLead}>
+        <EmptyState
+          heading="h1"
+          title="Create your first service"
+          lead="A service has environments such as dev, staging and prod. Start from a .env, YAML or JSON file, or from scratch."
+        >
           {create}
-          <p className="mt-6 mb-1 text-sm text-ink-soft">{words.orCli}</p>
+          <p className="mt-6 mb-1 text-sm text-ink-soft">Or from a terminal:</p>
           <pre className="rounded-md border bg-sunken px-3 py-2 text-left font-mono text-xs whitespace-pre-wrap">
             {command} put payments/dev greeting hello
           </pre>
@@ -92,7 +96,7 @@ function ChangeLine({ change: { namespace, event, entries } }: { readonly change
         </span>
         <span className="truncate text-ink-soft">
           {entries > 1 ? (
-            text.home.changedTogether(entries)
+            `${pluralize(entries, 'entry', 'entries')} changed`
           ) : (
             <>
               {actionText(event.action)} <span className="font-mono text-[0.8125rem] text-ink">{event.key}</span>

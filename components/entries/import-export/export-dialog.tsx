@@ -2,13 +2,20 @@
 
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
-import { text } from '../../catalogue.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
+import { pluralize } from '../../ui/format.ts';
 import { Notice } from '../../ui/notice.tsx';
 import type { TransferFormat } from './parse-import.ts';
 import { TRANSFER_FORMATS } from './parse-import.ts';
+import { IMPORT_FORMAT_LABELS } from './strings.ts';
+
+const FORMAT_HINTS = {
+  json: 'Re-imports exactly',
+  yaml: 'Re-imports exactly, and is easy to read',
+  env: 'For shells and containers. Names are adapted where necessary, and a comment keeps the original key',
+  properties: 'For Java and Spring',
+} as const;
 
 export interface ExportDialogProps {
   readonly namespace: string;
@@ -30,13 +37,13 @@ export function ExportDialog({ namespace, count, pending, error, onSubmit, onClo
         if (!open) onClose();
       }}
       initialFocus={first}
-      title={workText.export.title}
-      description={workText.export.lead(count, namespace)}
+      title="Export entries"
+      description={`${pluralize(count, 'entry', 'entries')} from ${namespace}, with values and types.`}
     >
       <DialogBody className="flex flex-col gap-3">
         {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
         <fieldset className="flex flex-col gap-2">
-          <legend className="sr-only">{workText.import.format}</legend>
+          <legend className="sr-only">Format</legend>
           {TRANSFER_FORMATS.map((each) => (
             <label
               key={each}
@@ -50,17 +57,17 @@ export function ExportDialog({ namespace, count, pending, error, onSubmit, onClo
                 checked={format === each}
                 onChange={() => setFormat(each)}
               />
-              <span className="text-sm font-medium">{workText.import.formats[each]}</span>
-              <span className="text-sm text-ink-soft">{workText.export.hints[each]}</span>
+              <span className="text-sm font-medium">{IMPORT_FORMAT_LABELS[each]}</span>
+              <span className="text-sm text-ink-soft">{FORMAT_HINTS[each]}</span>
             </label>
           ))}
         </fieldset>
-        <p className="text-sm text-ink-soft">{workText.export.secrets}</p>
+        <p className="text-sm text-ink-soft">The file holds every value as plain text, passwords and other secrets included.</p>
       </DialogBody>
       <DialogFooter>
-        <Button onClick={onClose}>{text.cancel}</Button>
+        <Button onClick={onClose}>Cancel</Button>
         <Button look="primary" disabled={pending} onClick={() => onSubmit(format)}>
-          {pending ? workText.export.reading : workText.export.submit}
+          {pending ? 'Loading values' : 'Download'}
         </Button>
       </DialogFooter>
     </Dialog>

@@ -1,10 +1,13 @@
 import type { ReactElement } from 'react';
 import { INI_DIALECTS, LIST_STYLES } from '../../../lib/values/shape.ts';
 import type { IniDialect, ListStyle, Shape } from '../../../lib/values/shape.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { NativeSelect, TextInput } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import type { ImportFormat } from './parse-import.ts';
+
+const LIST_LABELS = { label: 'Lists', none: 'One entry', index: 'hosts/0', brackets: 'hosts[0]' } as const;
+
+const DIALECT_LABELS = { label: 'Dialect', none: 'Common syntax', python: 'Python', git: 'git', mysql: 'MySQL', php: 'PHP' } as const;
 
 /** A document, and the choices that decide which keys it has. */
 export interface ShapedDocument {
@@ -34,13 +37,12 @@ export interface ImportShapeFieldsProps {
 
 /** The choices that apply to a document's format. Spring's profiles bring their own form of keys. */
 export function ImportShapeFields({ source, onChange }: ImportShapeFieldsProps): ReactElement {
-  const words = workText.import;
   const nests = ['json', 'yaml', 'toml'].includes(source.format) && shapeOf(source).springProfiles === undefined;
   return (
     <>
       {isSpring(source) ? (
         <label className="flex items-center gap-2 text-sm">
-          <span className="text-ink-soft">{words.springProfiles}</span>
+          <span className="text-ink-soft">Spring profiles</span>
           <TextInput
             value={source.springProfiles ?? ''}
             spellCheck={false}
@@ -51,14 +53,14 @@ export function ImportShapeFields({ source, onChange }: ImportShapeFieldsProps):
       ) : null}
       {nests ? (
         <CheckField checked={source.flatten} onChange={(flatten) => onChange({ flatten })}>
-          {words.flatten}
+          Flatten nested keys
         </CheckField>
       ) : null}
       {nests && source.flatten ? (
-        <Choice words={words.lists} choices={LIST_STYLES} value={source.lists} onChange={(lists) => onChange({ lists })} />
+        <Choice words={LIST_LABELS} choices={LIST_STYLES} value={source.lists} onChange={(lists) => onChange({ lists })} />
       ) : null}
       {source.format === 'ini' ? (
-        <Choice words={words.dialect} choices={INI_DIALECTS} value={source.dialect} onChange={(dialect) => onChange({ dialect })} />
+        <Choice words={DIALECT_LABELS} choices={INI_DIALECTS} value={source.dialect} onChange={(dialect) => onChange({ dialect })} />
       ) : null}
     </>
   );

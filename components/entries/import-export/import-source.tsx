@@ -4,17 +4,18 @@ import { FileUp, FolderUp } from 'lucide-react';
 import type { DragEvent, ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { dialectOfName } from '../../../lib/values/shape.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Field, NativeSelect, TextArea } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
+import { pluralize } from '../../ui/format.ts';
 import type { TextFile } from './file-entries.ts';
 import { readTextFile } from './file-entries.ts';
 import type { ImportFormat } from './parse-import.ts';
 import { formatOfName, formatOfText, IMPORT_FORMATS } from './parse-import.ts';
 import type { ShapedDocument } from './import-shape.tsx';
 import { ImportShapeFields } from './import-shape.tsx';
+import { IMPORT_FORMAT_LABELS } from './strings.ts';
 
 /** Source of an import: a document with many entries, or files with one entry each. */
 export interface ImportSource extends ShapedDocument {
@@ -91,19 +92,19 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
       >
         <Button onClick={() => file.current?.click()}>
           <FileUp aria-hidden />
-          {workText.import.file}
+          Choose a file
         </Button>
         <Button onClick={() => folder.current?.click()}>
           <FolderUp aria-hidden />
-          {workText.import.folder}
+          Choose a folder
         </Button>
-        <span>{over ? workText.import.dropNow : workText.import.drop}</span>
+        <span>{over ? 'Drop the files here' : 'or drop files here, or paste below'}</span>
         <input
           ref={file}
           type="file"
           multiple
           hidden
-          aria-label={workText.import.file}
+          aria-label="Choose a file"
           onChange={(event) => void take([...(event.target.files ?? [])])}
         />
         <input
@@ -113,14 +114,14 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
           hidden
           // React does not know this attribute, but all supported browsers do.
           {...{ webkitdirectory: '' }}
-          aria-label={workText.import.folder}
+          aria-label="Choose a folder"
           onChange={(event) => void take([...(event.target.files ?? [])])}
         />
       </div>
       {source.files.length > 0 ? (
         <fieldset className="flex flex-wrap items-center gap-x-4 gap-y-1 text-sm">
-          <legend className="sr-only">{workText.import.format}</legend>
-          <span className="tnum text-ink-soft">{workText.import.source(source.files.length)}:</span>
+          <legend className="sr-only">Format</legend>
+          <span className="tnum text-ink-soft">{pluralize(source.files.length, 'file', 'files')}:</span>
           {(source.files.length === 1 ? (['document', 'files'] as const) : (['files'] as const)).map((kind) => (
             <label key={kind} className="flex cursor-pointer items-center gap-1.5">
               <input
@@ -130,7 +131,7 @@ export function ImportSourceFields({ source, onSource }: ImportSourceFieldsProps
                 checked={source.kind === kind}
                 onChange={() => onSource({ ...source, kind, document: source.files[0]?.text ?? '' })}
               />
-              {kind === 'document' ? workText.import.asDocument : workText.import.asFiles}
+              {kind === 'document' ? 'One entry per key in this file' : 'One entry per file'}
             </label>
           ))}
         </fieldset>
@@ -147,7 +148,7 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
     isChosen || source.files.length > 0 ? source.format : (formatOfText(document) ?? emptySource.format);
   return (
     <>
-      <Field label={workText.import.paste} hint={workText.import.pasteHint}>
+      <Field label="Document (.env, YAML, JSON, TOML, INI or properties)" hint="A map of keys to values, or a file exported from Confman.">
         {(control) => (
           <TextArea
             {...control}
@@ -162,7 +163,7 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
       </Field>
       <div className="flex flex-wrap items-center gap-x-5 gap-y-2">
         <label className="flex items-center gap-2 text-sm">
-          <span className="text-ink-soft">{workText.import.format}</span>
+          <span className="text-ink-soft">Format</span>
           <NativeSelect
             value={source.format}
             onChange={(event) => {
@@ -173,13 +174,13 @@ function DocumentFields({ source, onSource }: Pick<ImportSourceFieldsProps, 'sou
           >
             {IMPORT_FORMATS.map((each) => (
               <option key={each} value={each}>
-                {workText.import.formats[each]}
+                {IMPORT_FORMAT_LABELS[each]}
               </option>
             ))}
           </NativeSelect>
         </label>
         <CheckField checked={source.inferTypes} onChange={(inferTypes) => onSource({ ...source, inferTypes })}>
-          {workText.import.inferTypes}
+          Use suggested types
         </CheckField>
         <ImportShapeFields source={source} onChange={(change) => onSource({ ...source, ...change })} />
       </div>

@@ -1,7 +1,7 @@
 'use client';
 
 import { useEffect, useEffectEvent, useState } from 'react';
-import { workText } from '../../catalogue/config-work.ts';
+import { formatNumber } from '../../ui/format.ts';
 import { shapeOf } from './import-shape.tsx';
 import type { ImportSource } from './import-source.tsx';
 import { emptySource, SOURCE_MIB_MAX } from './import-source.tsx';
@@ -13,6 +13,7 @@ import type { Shape } from '../../../lib/values/shape.ts';
 import type { ImportRow } from '../../../lib/changes/plan-import.ts';
 import { planImport } from '../../../lib/changes/plan-import.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
+import { IMPORT_FORMAT_LABELS } from './strings.ts';
 
 /** Pause after typing before a pasted document is read. */
 const REST_MS = 400;
@@ -35,7 +36,10 @@ export function useImport(namespace: string | null): Importing {
 
   const setSource = (next: ImportSource): void => {
     setSourceState(next);
-    setResult({ plan: null, fault: next.tooLarge ? workText.import.tooLarge(SOURCE_MIB_MAX) : null });
+    setResult({
+      plan: null,
+      fault: next.tooLarge ? `These files are larger than ${formatNumber(SOURCE_MIB_MAX)} MiB in total. Import them in parts.` : null,
+    });
     setComparing(!isEmpty(next));
   };
 
@@ -47,7 +51,7 @@ export function useImport(namespace: string | null): Importing {
           : await parseDocument(from.format, from.document, shapeOf(from));
       if (signal.aborted) return;
       if (parsed.kind === 'fault') {
-        setResult({ plan: null, fault: `${workText.import.unreadable(workText.import.formats[from.format])}: ${parsed.message}` });
+        setResult({ plan: null, fault: `This is not valid ${IMPORT_FORMAT_LABELS[from.format]}: ${parsed.message}` });
         return;
       }
       const plan = await planImport(parsed.entries, await existing(signal), { inferTypes: from.inferTypes && from.kind === 'document' });

@@ -3,10 +3,8 @@
 import { Eye } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { useMemo, useState } from 'react';
-import { text } from '../../catalogue.ts';
-import { changeText } from '../../catalogue/change.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
+import { formatNumber } from '../../ui/format.ts';
 import { BlankValue } from '../plain-value.tsx';
 import { MaskedDiff } from '../../policies/masked-diff.tsx';
 import { MASK, SecretsAmong, useMasking } from '../../policies/secret-masking.tsx';
@@ -16,10 +14,13 @@ import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Notice } from '../../ui/notice.tsx';
 import type { Content, Edit, EditBatch } from '../../../lib/changes/edit.ts';
+import { TYPE_LABELS } from '../strings.ts';
 import type { Excerpt } from './excerpt.ts';
 import { excerptsOf } from './excerpt.ts';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { PurgedTag } from '../../restricted/purged.tsx';
+
+const KIND_LABELS = { added: 'Added', changed: 'Changed', deleted: 'Deleted' } as const;
 
 /** Rows that are rendered at a time. */
 const PAGE = 100;
@@ -47,7 +48,7 @@ export function EditList({ namespace, edits, onSkip, renderActions }: EditListPr
   return (
     <div className="shrink-0 overflow-hidden rounded-md border bg-surface">
       <ChangesIn namespace={namespace} />
-      <ul aria-label={changeText.list(namespace)} className="divide-y">
+      <ul aria-label={`Changes in ${namespace}`} className="divide-y">
         <SecretsAmong entries={listed}>
           {sorted.slice(0, shown).map((edit) => (
             <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} renderActions={renderActions} />
@@ -56,7 +57,7 @@ export function EditList({ namespace, edits, onSkip, renderActions }: EditListPr
       </ul>
       {edits.length > shown ? (
         <Button size="sm" className="m-2" onClick={() => setShown(shown + PAGE)}>
-          {changeText.more(edits.length - shown)}
+          Show more ({formatNumber(edits.length - shown)} hidden)
         </Button>
       ) : null}
     </div>
@@ -82,13 +83,13 @@ function EditRow({
       <div className="grid items-baseline gap-x-4 gap-y-1 md:grid-cols-[minmax(0,4fr)_minmax(0,5fr)]">
         <span className="flex items-baseline gap-2">
           <Badge tone={TONES[kind]} className="w-16 justify-center">
-            {changeText.kinds[kind]}
+            {KIND_LABELS[kind]}
           </Badge>
           <span className="min-w-0 font-mono text-[0.8125rem] font-medium break-words">{key}</span>
         </span>
         <span className="flex flex-wrap items-baseline gap-x-3 gap-y-1 text-xs">
           {masked && [before, after].some((side) => side !== null && !isWithheld(side)) ? (
-            <Button size="sm" look="quiet" className="-my-1 -ml-2" aria-label={text.table.reveal(key)} onClick={reveal}>
+            <Button size="sm" look="quiet" className="-my-1 -ml-2" aria-label={`Show the value of ${key}`} onClick={reveal}>
               {MASK}
               <Eye aria-hidden />
             </Button>
@@ -98,7 +99,7 @@ function EditRow({
           <TypeChange before={before} after={after} />
           {long ? (
             <Button size="sm" look="quiet" className="-my-1 ml-auto" aria-expanded={open} onClick={() => setOpen(!open)}>
-              {changeText.diff}
+              Full diff
             </Button>
           ) : null}
           {renderActions?.(edit)}
@@ -112,7 +113,7 @@ function EditRow({
           actions={
             onSkip && (
               <Button size="sm" onClick={() => onSkip(edit)}>
-                {changeText.skip}
+                Skip this key
               </Button>
             )
           }
@@ -141,21 +142,19 @@ function FullDiff({ before, after }: SidesProps): ReactElement {
     <>
       {/* The line-by-line diff does not draw whitespace. */}
       {old.replaceAll(/\s/g, '') === young.replaceAll(/\s/g, '') ? <InlineDiff before={before} after={after} /> : null}
-      <DiffView
-        before={old}
-        after={young}
-        beforeLabel={changeText.sides.before}
-        afterLabel={changeText.sides.after}
-        type={(after ?? before)?.type ?? 'text'}
-      />
+      <DiffView before={old} after={young} beforeLabel="Before" afterLabel="After" type={(after ?? before)?.type ?? 'text'} />
     </>
   );
 }
 
 function TypeChange({ before, after }: SidesProps): ReactElement | null {
   if (after === null || before?.type === after.type || before?.purged === true || after.purged === true) return null;
-  if (before === null) return <span className="text-ink-faint">{text.types[after.type]}</span>;
-  return <Badge tone="warn">{entryText.review.typeChange(text.types[before.type], text.types[after.type])}</Badge>;
+  if (before === null) return <span className="text-ink-faint">{TYPE_LABELS[after.type]}</span>;
+  return (
+    <Badge tone="warn">
+      Type: {TYPE_LABELS[before.type]} → {TYPE_LABELS[after.type]}
+    </Badge>
+  );
 }
 
 /** Old and new value on one line, cut to the part that differs. */

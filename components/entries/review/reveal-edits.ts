@@ -1,4 +1,3 @@
-import { restrictedText } from '../../catalogue/restricted.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 
@@ -12,7 +11,7 @@ export async function revealEdits({ config }: ConfmanClient, edits: readonly Edi
     }
     const { source, type } = edit.after;
     const value = source === undefined ? null : (await config.getRevision(source.namespace, source.key, source.revision)).data.value;
-    if (value === null) throw new Error(restrictedText.notCopied(edit.key));
+    if (value === null) throw new Error(`The value of ${edit.key} is restricted: replace it on its own page.`);
     revealed.push({ ...edit, secret: true, after: { value, type } });
   }
   return revealed;

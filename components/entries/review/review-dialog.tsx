@@ -2,10 +2,10 @@
 
 import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
 import { useMemo, useRef, useState } from 'react';
-import { text } from '../../catalogue.ts';
-import { changeText } from '../../catalogue/change.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { useIsProtected, useNeedsApproval } from '../../policies/environment.tsx';
+import { planText } from '../../policies/strings.ts';
+import { audienceText } from '../../rollouts/strings.ts';
+import { formatNumber } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -17,8 +17,8 @@ import { TypedName } from '../../ui/typed-name.tsx';
 import { EditList } from './edit-list.tsx';
 import type { Edit, EditBatch } from '../../../lib/changes/edit.ts';
 import { batchesOf, byNamespace } from '../../../lib/changes/edit.ts';
-import { rolloutsText } from '../../catalogue/rollouts.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
+import { confirmDeletionLabel } from './strings.ts';
 
 /** What the user has chosen in a review, besides the message. */
 export interface ReviewChoices {
@@ -69,8 +69,8 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const [draft, setDraft] = useState(false);
   const proposed = groups.filter((group) => needsApproval(group.namespace, group.edits)).map(({ namespace }) => namespace);
   const { audience, isOptional, isRequired } = rolloutOffer(props, batches);
-  const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? changeText.propose : changeText.saveAndPropose;
-  const label = isRequired ? rolloutsText.start : direct;
+  const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? 'Propose' : 'Save and propose';
+  const label = isRequired ? 'Roll out gradually' : direct;
   const chosen = useRef(false);
   const ready = props.ready && !saving && guarded.every((namespace) => typed[namespace] === namespace);
   const submit = (event: SyntheticEvent, gradually = false): void => {
@@ -105,9 +105,12 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
         <div className="flex flex-col gap-3 border-t px-4 py-3">
           {proposed.length === 0 ? null : (
-            <Notice look="info" title={changeText.needsApproval(proposed)}>
+            <Notice
+              look="info"
+              title={`Changes to ${proposed.join(', ')} need approval, so they become a change request. Your message is its title.`}
+            >
               <CheckField checked={draft} onChange={locked ? () => undefined : setDraft}>
-                {changeText.asDraft}
+                Keep it as a draft that only I can see
               </CheckField>
             </Notice>
           )}
@@ -116,7 +119,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
           {guarded.map((namespace) => (
             <TypedName
               key={namespace}
-              label={changeText.confirm(namespace)}
+              label={confirmDeletionLabel(namespace)}
               value={Object.hasOwn(typed, namespace) ? (typed[namespace] ?? '') : ''}
               onChange={(name) => setTyped({ ...typed, [namespace]: name.trim() })}
             />
@@ -125,19 +128,23 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         <DialogFooter>
           {edits.length < 2 ? null : (
             <p className="mr-auto text-xs text-ink-soft max-sm:basis-full">
-              {batches > groups.length ? changeText.inBatches(batches) : batches > 1 ? changeText.perNamespace : changeText.atomic}
+              {batches > groups.length
+                ? `Saved in ${formatNumber(batches)} batches of up to 128 keys. Each batch is atomic.`
+                : batches > 1
+                  ? 'Each environment is saved atomically, in this order.'
+                  : 'Saved together, or not at all.'}
             </p>
           )}
           {saving && batches > 1 ? (
-            <Button onClick={onStop}>{changeText.stop}</Button>
+            <Button onClick={onStop}>Stop</Button>
           ) : (
             <Button disabled={saving} onClick={onClose}>
-              {text.cancel}
+              Cancel
             </Button>
           )}
           {isOptional ? (
             <Button aria-disabled={!ready} onClick={(event) => submit(event, true)}>
-              {rolloutsText.start}
+              Roll out gradually
             </Button>
           ) : null}
           <Button
@@ -146,9 +153,9 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
             aria-disabled={!ready}
             aria-keyshortcuts="Control+Enter"
           >
-            {saving ? entryText.review.saving : label}
+            {saving ? 'Saving' : label}
             <span aria-hidden className="contents">
-              <Kbd>{entryText.review.saveShortcut}</Kbd>
+              <Kbd>Ctrl ⏎</Kbd>
             </span>
           </Button>
         </DialogFooter>
@@ -167,7 +174,7 @@ function rolloutOffer(
     return { audience: null, isOptional: false, isRequired: false };
   const { required, instances, otherReaders, plan } = preview;
   return {
-    audience: `${required ? rolloutsText.required : ''} ${rolloutsText.audience(instances, otherReaders)} ${rolloutsText.plan(plan.stages, plan.bake)}`,
+    audience: `${required ? 'A policy requires a rollout for this namespace.' : ''} ${audienceText(instances, otherReaders)} ${planText(plan.stages, plan.bake)}`,
     isOptional: !required && !locked,
     isRequired: required,
   };
@@ -199,7 +206,9 @@ function ReviewBody({
           <EditList key={group.namespace} {...group} onSkip={onSkip} />
         ))}
         {split && groups.length === 0 ? (
-          <p className="grid flex-1 place-items-center rounded-md bg-sunken p-4 text-sm text-ink-soft">{changeText.nothingYet}</p>
+          <p className="grid flex-1 place-items-center rounded-md bg-sunken p-4 text-sm text-ink-soft">
+            New and changed entries appear here.
+          </p>
         ) : null}
       </div>
     </div>

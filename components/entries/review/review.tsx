@@ -3,10 +3,9 @@
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useMemo, useState } from 'react';
-import { text } from '../../catalogue.ts';
-import { changeText } from '../../catalogue/change.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { byNamespace, editId } from '../../../lib/changes/edit.ts';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import type { ReviewChoices, ReviewDialogProps } from './review-dialog.tsx';
 import { ReviewDialog } from './review-dialog.tsx';
 import { SaveFailure } from './save-failure.tsx';
@@ -21,6 +20,8 @@ import type { ChangeRun } from './use-change-run.ts';
 import { useChangeRun } from './use-change-run.ts';
 import { useValidation } from './use-validation.ts';
 import { useRolloutPreviews } from '../../rollouts/use-rollout-previews.ts';
+
+const CONFLICT_HINT = 'Their change was not overwritten. The list shows the latest values: check them, then save again.';
 
 export interface ReviewProps extends Proposal, Pick<ReviewDialogProps, 'children' | 'split'> {
   readonly onClose: () => void;
@@ -60,7 +61,7 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
   };
   return (
     <ReviewDialog
-      title={proposal.title ?? changeText.title(remaining.length)}
+      title={proposal.title ?? `Review ${pluralize(remaining.length, 'change', 'changes')}`}
       lead={proposal.lead}
       edits={shown}
       rollouts={rollouts}
@@ -69,13 +70,21 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
       notices={
         <>
           <RunFailure run={run} indivisible={proposal.indivisible === true} onRetry={() => void save(choices)} />
-          {invalid === kept ? null : <Notice look="bad" live="polite" title={changeText.invalid(invalid - kept)} />}
-          {kept === 0 ? null : <Notice look="bad" live="polite" title={changeText.keepsRequired(kept)} />}
+          {invalid === kept ? null : (
+            <Notice
+              look="bad"
+              live="polite"
+              title={`${pluralize(invalid - kept, 'value is', 'values are')} invalid. The reasons are in the list.`}
+            />
+          )}
+          {kept === 0 ? null : (
+            <Notice look="bad" live="polite" title={`${pluralize(kept, 'required key', 'required keys')} cannot be deleted.`} />
+          )}
           <RunProgress run={run} />
         </>
       }
       message={message}
-      submit={proposal.submit ?? changeText.submit(remaining.length)}
+      submit={proposal.submit ?? (remaining.length === 0 ? 'Save' : `Save ${pluralize(remaining.length, 'change', 'changes')}`)}
       ready={invalid === 0 && (proposal.ready ?? remaining.length + saved.length > 0)}
       saving={outcome.kind === 'saving'}
       locked={inFlight || saved.length > 0}
@@ -112,13 +121,13 @@ function RunFailure({
   if (outcome.kind === 'conflict') {
     if (culprit?.before === null)
       return (
-        <Notice look="warn" live="assertive" title={changeText.exists(culprit.key)}>
-          {indivisible ? null : changeText.conflictBody}
+        <Notice look="warn" live="assertive" title={`The key ${culprit.key} already exists`}>
+          {indivisible ? null : CONFLICT_HINT}
         </Notice>
       );
     return (
-      <Notice look="warn" live="assertive" title={changeText.conflict(culprit?.key ?? text.select.policy)}>
-        {indivisible ? changeText.conflictRestart : changeText.conflictBody}
+      <Notice look="warn" live="assertive" title={`Somebody else has just changed ${culprit?.key ?? 'Settings'}`}>
+        {indivisible ? 'Their change was not overwritten. Close this dialog and start again.' : CONFLICT_HINT}
       </Notice>
     );
   }
@@ -128,7 +137,7 @@ function RunFailure({
       <SaveFailure outcome={outcome} type={culprit?.after?.type ?? 'text'} role={session.role} onRetry={onRetry} />
       {culprit === null || indivisible ? null : (
         <Button size="sm" className="self-start" onClick={() => skip(culprit)}>
-          {changeText.skip}: {culprit.key}
+          Skip this key: {culprit.key}
         </Button>
       )}
     </>
@@ -141,21 +150,25 @@ function RunProgress({ run: { saved, remaining, outcome } }: { readonly run: Cha
   const done = saved.flatMap(({ edits }) => edits);
   const list = (all: readonly Edit[]): string =>
     byNamespace(all)
-      .map(({ namespace, edits }) => `${namespace} (${changeText.changes(edits.length)})`)
+      .map(({ namespace, edits }) => `${namespace} (${pluralize(edits.length, 'change', 'changes')})`)
       .join(', ');
-  const rest = outcome.kind === 'unknown' ? changeText.unconfirmedIn : changeText.unsavedIn;
+  const rest = outcome.kind === 'unknown' ? 'Not confirmed' : 'Not saved';
   const parts = [
-    [changeText.savedIn, saved.flatMap(({ edits, request }) => (request ? [] : edits))],
-    [changeText.proposedIn, saved.flatMap(({ edits, request }) => (request ? edits : []))],
+    ['Saved', saved.flatMap(({ edits, request }) => (request ? [] : edits))],
+    ['Proposed', saved.flatMap(({ edits, request }) => (request ? edits : []))],
     [rest, remaining],
   ] as const;
   return (
-    <Notice look="info" live="polite" title={changeText.progress(done.length, done.length + remaining.length)}>
+    <Notice
+      look="info"
+      live="polite"
+      title={`${formatNumber(done.length)} of ${pluralize(done.length + remaining.length, 'change', 'changes')} saved`}
+    >
       {outcome.kind === 'saving'
         ? null
         : parts
             .filter(([, edits]) => edits.length > 0)
-            .map(([say, edits]) => say(list(edits)))
+            .map(([label, edits]) => `${label}: ${list(edits)}.`)
             .join(' ')}
     </Notice>
   );

@@ -1,11 +1,12 @@
 import type { ReactElement, ReactNode } from 'react';
 import type { EntryType, Role } from '../../../lib/contract/model.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { text } from '../../catalogue.ts';
+import { ROLE_LABELS } from '../../shell/strings.ts';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
+import { TYPE_LABELS } from '../strings.ts';
 import type { SaveOutcome } from './save-outcome.ts';
 import { canRetry } from './save-outcome.ts';
+import { problemAtLine } from './strings.ts';
 
 export interface SaveFailureProps {
   readonly outcome: Extract<SaveOutcome, { kind: 'refused' | 'unknown' }>;
@@ -17,7 +18,12 @@ export interface SaveFailureProps {
 /** Notice that a save has failed, or may have failed: what happened, and what helps. */
 export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps): ReactElement {
   const { title, body } =
-    outcome.kind === 'unknown' ? { title: entryText.failure.unknownTitle, body: entryText.failure.unknown } : refusal(outcome, type, role);
+    outcome.kind === 'unknown'
+      ? {
+          title: 'This may or may not have been saved',
+          body: 'The response was lost. Check again: the same request is never carried out twice.',
+        }
+      : refusal(outcome, type, role);
   return (
     <Notice
       look={outcome.kind === 'unknown' ? 'warn' : 'bad'}
@@ -26,7 +32,7 @@ export function SaveFailure({ outcome, type, role, onRetry }: SaveFailureProps):
       actions={
         canRetry(outcome) ? (
           <Button size="sm" onClick={onRetry}>
-            {outcome.kind === 'unknown' ? entryText.failure.askAgain : text.tryAgain}
+            {outcome.kind === 'unknown' ? 'Check again' : 'Try again'}
           </Button>
         ) : undefined
       }
@@ -43,27 +49,36 @@ function refusal(
 ): { readonly title: string; readonly body: ReactNode } {
   switch (code) {
     case 'no-leader':
-      return { title: entryText.failure.noLeaderTitle, body: entryText.failure.noLeader };
+      return {
+        title: 'Not saved: the cluster has no leader right now',
+        body: 'Electing a new leader takes a second or two. Your text is safe, so try again.',
+      };
     case 'forbidden':
-      return { title: entryText.failure.forbiddenTitle, body: `${entryText.failure.forbidden(text.account.roles[role])} ${message}` };
+      return {
+        title: 'Not saved: you do not have permission',
+        body: `You are signed in as ${ROLE_LABELS[role]}. Your text is safe. ${message}`,
+      };
     case 'invalid-value': {
       const faults = problem?.errors ?? [];
       return {
-        title: entryText.failure.invalidTitle(text.types[type]),
+        title: `Not saved: this is not valid ${TYPE_LABELS[type]}`,
         body:
           faults.length === 0
             ? message
-            : faults.map(({ line, detail }) => (line === undefined ? detail : entryText.entry.firstProblem(line, detail))).join(' '),
+            : faults.map(({ line, detail }) => (line === undefined ? detail : problemAtLine(line, detail))).join(' '),
       };
     }
     case 'schema-mismatch':
-      return { title: entryText.failure.schemaTitle, body: message };
+      return { title: 'Not saved: the value does not match its schema', body: message };
     case 'value-too-large':
     case 'body-too-large':
-      return { title: entryText.failure.tooLargeTitle, body: message };
+      return { title: 'Not saved: the value is too large', body: message };
     case 'storage-full':
-      return { title: entryText.failure.fullTitle, body: entryText.failure.full };
+      return {
+        title: 'Not saved: storage is nearly full',
+        body: 'You can still read and delete entries. Your text is safe until there is space again.',
+      };
     default:
-      return { title: text.failure.otherTitle, body: message };
+      return { title: 'Something went wrong', body: message };
   }
 }

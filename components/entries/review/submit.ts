@@ -20,7 +20,6 @@ import type { SavedRevision } from '../queries/own-writes.ts';
 import { entryOf } from '../queries/own-writes.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { useOwnWrite } from './use-own-write.ts';
-import { rolloutsText } from '../../catalogue/rollouts.ts';
 import { toast } from '../../ui/toast.ts';
 
 /** Time limit for one batch. It is longer than an election. */
@@ -58,7 +57,10 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
       sent.current = null;
       // The request stays open, because its page offers the rollout again.
       if (failure !== undefined)
-        toast({ title: rolloutsText.notStarted, detail: failure.cause instanceof Error ? failure.cause.message : String(failure.cause) });
+        toast({
+          title: 'The rollout has not started',
+          detail: failure.cause instanceof Error ? failure.cause.message : String(failure.cause),
+        });
       return { namespace, edits, request: receipt, version: receipt.version, revision: 0, replayed };
     }
     const { data, meta } = await write(client, submission, options);

@@ -2,7 +2,6 @@
 
 import { useQueryClient } from '@tanstack/react-query';
 import { useMemo, useRef, useState } from 'react';
-import { changeText } from '../../catalogue/change.ts';
 import type { Edit, SavedBatch } from '../../../lib/changes/edit.ts';
 import { batchesOf, editId, storedOf } from '../../../lib/changes/edit.ts';
 import type { ReviewChoices } from './review-dialog.tsx';
@@ -14,6 +13,7 @@ import { currentEntries } from '../queries/change.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { outcomeOf } from '../editor/use-save.ts';
 import type { Proposal } from './proposal.ts';
+import { changedSinceText, DELETED_SINCE } from './strings.ts';
 import { refreshAfterWrite, useSubmit } from './submit.ts';
 import { revealEdits } from './reveal-edits.ts';
 
@@ -59,7 +59,7 @@ export function useChangeRun(proposal: Proposal): ChangeRun {
       if (entry?.version !== edit.before?.version)
         next.set(editId(edit), {
           before: entry && storedOf(entry),
-          warning: entry === null ? changeText.deletedSince : changeText.changedBy(entry.updatedBy),
+          warning: entry === null ? DELETED_SINCE : changedSinceText(entry.updatedBy),
         });
     }
     setRebased(next);

@@ -1,7 +1,6 @@
 'use client';
 
 import { useEffect, useMemo, useState } from 'react';
-import { changeText } from '../../catalogue/change.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { byNamespace, editId } from '../../../lib/changes/edit.ts';
 import { usePolicies } from '../../policies/environment.tsx';
@@ -45,7 +44,9 @@ export function useValidation(edits: readonly Edit[], enabled: boolean): Readonl
   return useMemo(() => {
     const required = edits.flatMap((edit) => {
       const path = edit.after === null ? requiredBy(edit.namespace, (from) => policies.get(from), edit.key) : null;
-      return path === null ? [] : [[editId(edit), changeText.required(path)] as const];
+      return path === null
+        ? []
+        : [[editId(edit), `The settings of ${path || 'the cluster'} require this key, so it cannot be deleted or renamed.`] as const];
     });
     return new Map([...(result.edits === edits ? result.refusals : NONE), ...required]);
   }, [edits, result, policies]);

@@ -4,9 +4,8 @@ import { Search } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef } from 'react';
-import { text } from '../../catalogue.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import { SearchResults } from './search-results.tsx';
 import { FreshnessBadge } from '../../shell/reads/freshness-badge.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -20,6 +19,8 @@ import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { SearchProgress } from './search-progress.tsx';
 import { useSearch } from './use-search.ts';
+
+const SCOPE_LABELS = { both: 'Keys and values', key: 'Keys', value: 'Values' } as const;
 
 export interface SearchPageProps {
   readonly query: string;
@@ -47,10 +48,10 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
     <>
       <div className="border-b px-4 py-3">
         <div className="flex min-h-6 flex-wrap items-center gap-x-3 gap-y-1">
-          <h1 className="text-lg font-semibold">{workText.search.title}</h1>
+          <h1 className="text-lg font-semibold">Search</h1>
           {read === undefined ? null : <FreshnessBadge read={read} />}
         </div>
-        <p className="mb-3 text-sm text-ink-soft">{workText.search.lead}</p>
+        <p className="mb-3 text-sm text-ink-soft">Searches keys and values in every namespace you can read.</p>
         <search>
           <form onSubmit={submit} className="flex flex-wrap gap-2" action="/search">
             <TextInput
@@ -58,21 +59,21 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
               name="q"
               type="search"
               defaultValue={query}
-              aria-label={workText.search.label}
-              placeholder={workText.search.label}
+              aria-label="Search keys and values"
+              placeholder="Search keys and values"
               maxLength={500}
               className="max-w-xl min-w-48 flex-1 max-sm:basis-full"
             />
-            <NativeSelect name="in" defaultValue={where} aria-label={workText.search.inLabel} className="w-auto">
+            <NativeSelect name="in" defaultValue={where} aria-label="Where" className="w-auto">
               {(['both', 'key', 'value'] as const).map((each) => (
                 <option key={each} value={each}>
-                  {workText.search.in[each]}
+                  {SCOPE_LABELS[each]}
                 </option>
               ))}
             </NativeSelect>
             <Button type="submit" look="primary">
               <Search aria-hidden />
-              {workText.search.title}
+              Search
             </Button>
           </form>
         </search>
@@ -80,25 +81,25 @@ export function SearchPage({ query, where, failure }: SearchPageProps): ReactEle
       <ReadNotices state={state} queryKey={queryKey} data={list.data} className="px-4 pt-3" />
       {unfinished === null ? null : <SearchProgress {...unfinished} />}
       {query === '' ? (
-        <EmptyState title={workText.search.empty} lead={workText.search.emptyHint} />
+        <EmptyState title="What are you looking for?" lead="Enter part of a key or value. Upper and lower case do not matter." />
       ) : found === undefined ? (
         state.failure === null ? (
           <SkeletonLines lines={8} className="p-4" />
         ) : null
       ) : found.length === 0 ? (
         list.hasNextPage ? null : (
-          <EmptyState title={workText.search.noMatch(query)} lead={workText.search.noMatchHint} />
+          <EmptyState title={`No results for “${query}”`} lead="Try a shorter text, or search both keys and values." />
         )
       ) : (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto">
           <output className="tnum block px-4 pt-3 pb-2 text-xs text-ink-faint">
-            {workText.search.found(found.length, list.hasNextPage)}
+            {list.hasNextPage ? `First ${formatNumber(found.length)} results` : pluralize(found.length, 'entry', 'entries')}
           </output>
           <SearchResults entries={found} query={query} />
           {more.load === null ? null : (
             <div className="p-4">
               <Button disabled={more.isLoading} onClick={more.load}>
-                {more.isLoading ? text.loading : workText.search.more}
+                {more.isLoading ? 'Loading' : 'Show more'}
               </Button>
             </div>
           )}

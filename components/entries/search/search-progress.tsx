@@ -1,10 +1,7 @@
 import type { ReactElement } from 'react';
 import type { SearchPage } from '../../../lib/contract/schemas/entries.ts';
-import { text } from '../../catalogue.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { Button } from '../../ui/button.tsx';
-
-const words = workText.search;
+import { formatNumber, pluralize } from '../../ui/format.ts';
 
 export interface SearchProgressProps {
   readonly progress: SearchPage['progress'];
@@ -18,18 +15,20 @@ export function SearchProgress({ progress, isCancelled, onToggle }: SearchProgre
   return (
     <div className="flex flex-wrap items-center gap-3 border-b px-4 py-2 text-sm">
       <Button size="sm" className="w-20" onClick={onToggle}>
-        {isCancelled ? words.resume : text.cancel}
+        {isCancelled ? 'Continue' : 'Cancel'}
       </Button>
-      <output className="font-medium">{isCancelled ? words.cancelled : words.running}</output>
+      <output className="font-medium">{isCancelled ? 'Search cancelled' : 'Searching…'}</output>
       {progress === undefined ? null : (
         <>
           <progress
-            aria-label={words.progress}
+            aria-label="Search progress"
             value={progress.scanned}
             max={progress.total}
             className="h-1.5 w-48 overflow-hidden rounded-full bg-line [&::-moz-progress-bar]:bg-accent [&::-webkit-progress-bar]:bg-line [&::-webkit-progress-value]:bg-accent"
           />
-          <span className="tnum text-ink-soft">{words.scanned(progress.scanned, progress.total)}</span>
+          <span className="tnum text-ink-soft">
+            {formatNumber(progress.scanned)} of {pluralize(progress.total, 'entry', 'entries')} searched
+          </span>
         </>
       )}
     </div>

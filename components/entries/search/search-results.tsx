@@ -1,7 +1,6 @@
 import type { ReactElement } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
-import { workText } from '../../catalogue/config-work.ts';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -19,7 +18,7 @@ export interface SearchResultsProps {
 /** Results of a search: the entries, each with the place where the text was found. */
 export function SearchResults({ entries, query }: SearchResultsProps): ReactElement {
   return (
-    <ul aria-label={workText.search.results} className="divide-y border-y">
+    <ul aria-label="Search results" className="divide-y border-y">
       {entries.map((entry) => (
         <li key={`${entry.namespace} ${entry.key}`} className="relative px-4 py-2.5 focus-within:bg-ink/5 hover:bg-ink/4">
           <div className="flex flex-wrap items-baseline gap-x-3 gap-y-0.5">

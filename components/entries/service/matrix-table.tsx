@@ -6,11 +6,9 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { ComparedRow } from '../../../lib/contract/schemas/compare.ts';
 import type { Matrix } from '../queries/matrix.ts';
 import { MATRIX_STEP } from '../queries/matrix.ts';
-import { text } from '../../catalogue.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { EnvironmentBadge, useNeedsApproval } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
+import { TYPE_LABELS } from '../strings.ts';
 import type { CellEditing, CellValue } from '../table/value-cell.tsx';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { ValueCell } from '../table/value-cell.tsx';
@@ -104,14 +102,14 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the cells */}
       <table
         onKeyDown={onKeyDown}
-        aria-label={serviceText.table(service)}
+        aria-label={`Keys of ${service}`}
         aria-rowcount={total + 1}
         className={cx(tableStyle.table, 'table-fixed', WIDTHS[namespaces.length])}
       >
         <thead>
           <tr aria-rowindex={1}>
             <th scope="col" className={cx(HEAD, 'left-0 z-20 w-44 pl-4 lg:w-72')}>
-              {text.table.columns.key}
+              Key
             </th>
             {namespaces.map((namespace, at) => (
               <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} writes={writes} />
@@ -157,7 +155,7 @@ function ColumnHead({
   writes,
 }: Pick<MatrixTableProps, 'writes'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
   const needsApproval = useNeedsApproval()(namespace);
-  const promote = serviceText.promote(leafOf(namespace), leafOf(next ?? ''));
+  const promote = `Promote ${leafOf(namespace)} to ${leafOf(next ?? '')}`;
   return (
     <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1')}>
       <span className="flex @container items-center gap-2">
@@ -165,8 +163,8 @@ function ColumnHead({
           {leafOf(namespace)}
         </Link>
         <EnvironmentBadge namespace={namespace} />
-        {needsApproval ? <Sign Icon={GitPullRequest} label={serviceText.needsApproval} /> : null}
-        {writes(namespace) ? null : <Sign Icon={Lock} label={serviceText.readOnly} />}
+        {needsApproval ? <Sign Icon={GitPullRequest} label="Changes need approval" /> : null}
+        {writes(namespace) ? null : <Sign Icon={Lock} label="Read-only" />}
         {next === undefined || !writes(next) ? null : (
           <Link
             href={paths.compare(namespace, next)}
@@ -174,7 +172,7 @@ function ColumnHead({
             title={promote}
             className={cx(buttonStyle({ look: 'quiet', size: 'sm' }), 'ml-auto')}
           >
-            <span className="@max-[13rem]:hidden">{serviceText.promoteShort}</span>
+            <span className="@max-[13rem]:hidden">Promote</span>
             <ArrowRight aria-hidden />
           </Link>
         )}
@@ -241,36 +239,36 @@ function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabInde
             {description === undefined ? null : <span className="block truncate text-2xs text-ink-faint max-lg:hidden">{description}</span>}
           </Link>
           {state === 'type' ? (
-            <Sign Icon={TriangleAlert} label={serviceText.states.type} warns />
+            <Sign Icon={TriangleAlert} label="Types differ" warns />
           ) : own ? (
-            <Sign Icon={Pin} label={serviceText.states.own} />
+            <Sign Icon={Pin} label="Environment-specific" />
           ) : state === 'different' ? (
-            <Sign Icon={EqualNot} label={serviceText.states.different} />
+            <Sign Icon={EqualNot} label="Values differ" />
           ) : null}
           {renderActions(key, cells, tabIndex)}
         </span>
       </th>
       {cells.map((cell, at) => {
-        const name = serviceText.cell(key, leafOf(cell.namespace));
+        const name = `${key} in ${leafOf(cell.namespace)}`;
         const { changedBy = null, renamed = null } = row.cells[at] ?? {};
         const why =
           cell.stored !== null
             ? undefined
             : renamed !== null
-              ? serviceText.renamed(renamed)
+              ? `Same value as ${renamed}`
               : changedBy === null
                 ? undefined
-                : entryText.entry.deletedBy(changedBy);
+                : `Deleted by ${changedBy}`;
         return (
           <td key={cell.namespace} onFocus={() => onFocus(at + 1)} title={why} className="group border-b border-l border-line/60 pr-1 pl-3">
             <span className="flex items-center gap-2">
               <ValueCell cell={cell} name={name} tabIndex={tabIndex} editing={writes(cell.namespace) ? editing : undefined} />
-              {state === 'type' ? <span className="text-2xs text-warn">{text.types[cell.type]}</span> : null}
+              {state === 'type' ? <span className="text-2xs text-warn">{TYPE_LABELS[cell.type]}</span> : null}
               <Link
                 href={paths.entry(cell.namespace, key)}
                 tabIndex={tabIndex}
-                aria-label={serviceText.open(name)}
-                title={serviceText.open(name)}
+                aria-label={`Open ${name}`}
+                title={`Open ${name}`}
                 className={cx(
                   buttonStyle({ look: 'quiet', size: 'icon-xs' }),
                   'opacity-0 group-focus-within:opacity-100 group-hover:opacity-100 pointer-coarse:opacity-100',

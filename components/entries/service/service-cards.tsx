@@ -1,11 +1,11 @@
 import type { ReactElement } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { text } from '../../catalogue.ts';
 import { EnvironmentDot } from '../../policies/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
+import { formatNumber } from '../../ui/format.ts';
 import { Link } from '../../ui/link.tsx';
 
 const SERVICES_MAX = 12;
@@ -51,7 +51,7 @@ export function ServiceCards({ namespaces }: { readonly namespaces: readonly Nam
         })}
       </ul>
       {services.length > SERVICES_MAX ? (
-        <p className="mt-2 text-xs text-ink-soft">{text.home.moreServices(services.length - SERVICES_MAX)}</p>
+        <p className="mt-2 text-xs text-ink-soft">and {formatNumber(services.length - SERVICES_MAX)} more in the namespace tree</p>
       ) : null}
     </>
   );

@@ -10,11 +10,10 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useDebouncedAddress } from '../../shell/navigation/use-debounced-address.ts';
 import { useMayIn } from '../../shell/permissions.ts';
-import { text } from '../../catalogue.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import { MatrixTable } from './matrix-table.tsx';
 import { Button } from '../../ui/button.tsx';
 import { TextInput } from '../../ui/field.tsx';
@@ -91,13 +90,13 @@ export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixPr
           value={filter}
           maxLength={256}
           onChange={(event) => setFilter(event.target.value)}
-          placeholder={text.table.filter}
-          aria-label={text.table.filter}
+          placeholder="Filter keys"
+          aria-label="Filter keys"
           aria-keyshortcuts="/"
           className="w-56 max-sm:basis-full"
         />
         <CheckField checked={differences} onChange={(on) => set('show', on ? 'differences' : '')}>
-          {serviceText.differences}
+          Only differences
         </CheckField>
         {matrix === undefined ? null : <Counts counts={matrix.data.counts} />}
         <span className="ml-auto flex gap-2">
@@ -105,7 +104,7 @@ export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixPr
           {writable.length === 0 ? null : (
             <Button look="primary" onClick={newKey} aria-keyshortcuts="n">
               <Plus aria-hidden />
-              {serviceText.newKey.title}
+              New key
             </Button>
           )}
         </span>
@@ -124,9 +123,9 @@ export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixPr
           renderActions={(key, cells, tabIndex) => <RowMenu path={service} entryKey={key} cells={cells} tabIndex={tabIndex} />}
         />
       ) : search !== '' || differences ? (
-        <EmptyState title={serviceText.noMatch} lead="" />
+        <EmptyState title="No matching keys" lead="" />
       ) : (
-        <EmptyState title={serviceText.empty} lead={serviceText.emptyHint} />
+        <EmptyState title="No keys yet" lead="Add a key to every environment at once with New key." />
       )}
       <RequestsBar namespaces={environments} />
       {controls}
@@ -148,12 +147,12 @@ function Counts({
 }): ReactElement {
   return (
     <output className="tnum text-xs text-ink-faint max-sm:order-last max-sm:basis-full">
-      {serviceText.keys(missing + type + different + same + own + unknown)}
-      {type + different === 0 ? null : ` · ${serviceText.differing(type + different)}`}
+      {pluralize(missing + type + different + same + own + unknown, 'key', 'keys')}
+      {type + different === 0 ? null : ` · ${formatNumber(type + different)} different`}
       {missing === 0 ? null : (
         <>
           {' '}
-          · <span className="font-medium text-warn">{serviceText.incomplete(missing)}</span>
+          · <span className="font-medium text-warn">{formatNumber(missing)} with missing values</span>
         </>
       )}
     </output>
@@ -175,14 +174,14 @@ function ColumnsMenu({
     checked: columns.includes(namespace),
     onToggle: (on) => onChange(on ? [...columns, namespace].slice(-COLUMNS_MAX) : columns.filter((each) => each !== namespace)),
   }));
-  if (environments.length > COLUMNS_MAX) parts.unshift({ kind: 'note', title: serviceText.upTo(COLUMNS_MAX), lines: [] });
+  if (environments.length > COLUMNS_MAX) parts.unshift({ kind: 'note', title: `Up to ${COLUMNS_MAX} at a time`, lines: [] });
   return (
     <Menu
       parts={parts}
       trigger={
         <Button look="quiet">
           <Columns3 aria-hidden />
-          <span className="max-sm:sr-only">{serviceText.environments}</span>
+          <span className="max-sm:sr-only">Environments</span>
           {columns.length < environments.length ? ` ${columns.length}/${environments.length}` : null}
         </Button>
       }

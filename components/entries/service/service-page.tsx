@@ -10,11 +10,11 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { text } from '../../catalogue.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { environmentsOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
+import { NOTHING_READABLE } from '../strings.ts';
 import { ServiceCards } from './service-cards.tsx';
 import { Button } from '../../ui/button.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
@@ -48,17 +48,17 @@ export function ServicePage({ service }: { readonly service: string }): ReactEle
         {environments.length > 0 ? (
           <Button onClick={() => open({ kind: 'connect', environments })}>
             <Plug aria-hidden />
-            <span className="max-sm:sr-only">{text.table.connect}</span>
+            <span className="max-sm:sr-only">Connect</span>
           </Button>
         ) : administers ? (
           <Button look="primary" onClick={() => open({ kind: 'new-service' })}>
-            {text.home.newService}
+            New service
           </Button>
         ) : null}
         {administers ? (
           <Button onClick={() => open({ kind: 'policy' })}>
             <Settings aria-hidden />
-            <span className="max-sm:sr-only">{text.select.policy}</span>
+            <span className="max-sm:sr-only">Settings</span>
           </Button>
         ) : null}
       </div>
@@ -74,7 +74,7 @@ export function ServicePage({ service }: { readonly service: string }): ReactEle
           <ServiceCards namespaces={below} />
         </div>
       ) : (
-        <EmptyState title={text.home.nothingTitle} lead={text.home.nothingLead} />
+        <EmptyState title="No namespaces yet" lead={NOTHING_READABLE} />
       )}
       {dialog}
       <Suspense>

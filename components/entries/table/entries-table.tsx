@@ -5,8 +5,8 @@ import { useRouter } from 'next/navigation';
 import type { ComponentProps, ReactElement, ReactNode } from 'react';
 import { memo, useCallback, useEffect, useMemo, useRef } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
+import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
-import { text } from '../../catalogue.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
@@ -17,6 +17,7 @@ import { nextSorting, sortEntries } from './sort-entries.ts';
 import type { OptionalColumn } from './table-view.ts';
 import { TypeTag } from '../type-tag.tsx';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
+import { COLUMN_LABELS } from './table-view.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
 import { ValueCell } from './value-cell.tsx';
 
@@ -116,7 +117,7 @@ export function EntriesTable({
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the links inside */}
       <table
         onKeyDown={onKeyDown}
-        aria-label={text.table.label(namespace)}
+        aria-label={`Entries of ${namespace}`}
         aria-rowcount={rows.length + 1}
         className="w-full table-fixed border-separate border-spacing-0 text-sm"
       >
@@ -127,7 +128,7 @@ export function EntriesTable({
               <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
             ))}
             <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken">
-              <span className="sr-only">{text.table.actions}</span>
+              <span className="sr-only">Actions</span>
             </th>
           </tr>
         </thead>
@@ -192,7 +193,7 @@ function HeaderCell({
           column === 'revision' && 'flex-row-reverse',
         )}
       >
-        {text.table.columns[column]}
+        {COLUMN_LABELS[column]}
         <Arrow className={cx('size-3', !sorted && 'invisible')} aria-hidden />
       </button>
     </th>
@@ -207,7 +208,7 @@ function ChooseAll({ rows, selection }: { readonly rows: readonly Entry[]; reado
     <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken pl-4 text-left">
       <input
         type="checkbox"
-        aria-label={text.select.all}
+        aria-label="Select all shown"
         checked={all}
         ref={(box) => {
           if (box !== null) box.indeterminate = some && !all;
@@ -269,7 +270,7 @@ const EntryLine = memo(function EntryLine({
           <label className="relative z-1 flex h-9 cursor-pointer items-center pl-4">
             <input
               type="checkbox"
-              aria-label={text.select.row(entry.key)}
+              aria-label={`Select ${entry.key}`}
               checked={chosen}
               tabIndex={tabbable ? 0 : -1}
               onFocus={() => onFocus(index)}
@@ -316,7 +317,7 @@ const EntryLine = memo(function EntryLine({
           {entry.updatedBy}
         </td>
       ) : null}
-      {has('revision') ? <td className={cx(cell, 'tnum text-ink-soft', cellStyles.revision)}>{text.number(entry.revision)}</td> : null}
+      {has('revision') ? <td className={cx(cell, 'tnum text-ink-soft', cellStyles.revision)}>{formatNumber(entry.revision)}</td> : null}
       <td className="border-b border-line/60">{renderActions(value, tabbable ? 0 : -1)}</td>
     </tr>
   );

@@ -11,12 +11,12 @@ import type { FirstFailure } from '../../shell/reads/read-state.ts';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
-import { text } from '../../catalogue.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import type { EntriesTableProps, Selection } from './entries-table.tsx';
 import { EntriesTable, EntriesTableSkeleton } from './entries-table.tsx';
 import type { TableView } from './table-view.ts';
-import { OPTIONAL_COLUMNS } from './table-view.ts';
+import { COLUMN_LABELS, OPTIONAL_COLUMNS } from './table-view.ts';
 import type { CellValue } from './value-cell.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
@@ -97,16 +97,22 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
           type="search"
           value={filter}
           onChange={(event) => change({ filter: event.target.value })}
-          placeholder={text.table.filter}
-          aria-label={text.table.filter}
+          placeholder="Filter keys"
+          aria-label="Filter keys"
           aria-keyshortcuts="/"
-          title={text.table.filterHint}
+          title="Press / to filter"
           className={cx('w-64 max-sm:basis-full', first !== undefined && 'max-sm:hidden')}
         />
         {first === undefined ? (
           <Counted
             namespace={namespace}
-            said={list.data === undefined ? null : deferredFilter === '' ? text.entries(total) : text.table.shown(entries.length, total)}
+            said={
+              list.data === undefined
+                ? null
+                : deferredFilter === ''
+                  ? pluralize(total, 'entry', 'entries')
+                  : countText(entries.length, total)
+            }
             loading={deferredFilter !== '' && hasNextPage ? loaded.length : null}
             view={view}
             onView={change}
@@ -171,20 +177,20 @@ function Counted({ namespace, said, loading, writes, view: { columns }, onView }
     <>
       <output className="tnum text-xs text-ink-faint">
         {said}
-        {loading === null ? null : ` · ${text.table.loaded(loading)}`}
+        {loading === null ? null : ` · ${formatNumber(loading)} loaded so far`}
       </output>
       <span className="ml-auto" />
       <Menu
         parts={OPTIONAL_COLUMNS.map((column) => ({
           kind: 'toggle',
-          label: text.table.columns[column],
+          label: COLUMN_LABELS[column],
           checked: columns.includes(column),
           onToggle: (on) => onView({ columns: OPTIONAL_COLUMNS.filter((each) => (each === column ? on : columns.includes(each))) }),
         }))}
         trigger={
           <Button look="quiet" className="max-sm:hidden">
             <Columns3 aria-hidden />
-            {text.table.chooseColumns}
+            Columns
           </Button>
         }
       />
@@ -227,22 +233,22 @@ function Entries(props: EntriesProps): ReactElement {
   }
   if (filter !== '') {
     return (
-      <EmptyState title={text.table.noMatch(filter)} lead="">
+      <EmptyState title={`No key matches “${filter}”.`} lead="">
         <div className="flex flex-wrap justify-center gap-2">
-          <Button onClick={onClear}>{text.table.clearFilter}</Button>
+          <Button onClick={onClear}>Clear the filter</Button>
           <Link href={paths.search(filter)} className={buttonStyle()}>
-            {text.select.searchValues}
+            Search values in all namespaces
           </Link>
         </div>
       </EmptyState>
     );
   }
   return (
-    <EmptyState title={text.table.empty} lead={text.table.emptyHint}>
+    <EmptyState title="No entries yet" lead="An entry is a key with a value: text, JSON, YAML, a number or a boolean.">
       {writes ? (
         <div className="flex flex-wrap justify-center gap-2">
           <NewEntryLink namespace={namespace} />
-          <Button onClick={onImport}>{text.select.import}</Button>
+          <Button onClick={onImport}>Import</Button>
         </div>
       ) : null}
     </EmptyState>
@@ -253,7 +259,7 @@ function NewEntryLink({ namespace }: { readonly namespace: string }): ReactEleme
   return (
     <Link href={paths.newEntry(namespace)} className={buttonStyle({ look: 'primary' })} aria-keyshortcuts="n">
       <Plus aria-hidden />
-      {text.table.create}
+      New entry
     </Link>
   );
 }
@@ -266,9 +272,12 @@ function MissingNamespace({ namespace }: { readonly namespace: string }): ReactE
     if (isService) router.replace(paths.service(namespace));
   }, [isService, router, namespace]);
   return (
-    <EmptyState title={text.table.missing} lead={text.table.missingHint(namespace)}>
+    <EmptyState
+      title="Namespace not found"
+      lead={`${namespace} does not exist. It may have been deleted. Creating an entry in it creates the namespace, too.`}
+    >
       <Link href={paths.home} className={buttonStyle()}>
-        {text.failure.backHome}
+        Back to configuration
       </Link>
     </EmptyState>
   );
@@ -289,4 +298,8 @@ function useShortcuts(namespace: string, writes: boolean): RefObject<HTMLInputEl
     }
   });
   return filter;
+}
+
+function countText(shown: number, total: number): string {
+  return shown === total ? pluralize(total, 'entry', 'entries') : `${formatNumber(shown)} of ${pluralize(total, 'entry', 'entries')}`;
 }

@@ -4,13 +4,11 @@ import { useQueryClient } from '@tanstack/react-query';
 import type { LucideIcon } from 'lucide-react';
 import { Clipboard, Copy, Eye, EyeOff, Link2, PencilLine, Pin, Trash2 } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/strings.ts';
 import { openReview } from '../review/proposal.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern, updatePolicy } from '../../policies/policy-writes.ts';
 import { useMayIn } from '../../shell/permissions.ts';
-import { text } from '../../catalogue.ts';
-import { workText } from '../../catalogue/config-work.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
@@ -26,8 +24,6 @@ import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { currentEntries } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { RowMenuProps } from './row-menu.tsx';
-
-const words = serviceText.row;
 
 function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void): MenuPart {
   const attempt = async (): Promise<void> => {
@@ -52,17 +48,16 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     const edits = (await currentEntries(reader, writable)).flatMap((entry) =>
       entry === null ? [] : [{ namespace: entry.namespace, key, before: storedOf(entry), after: null }],
     );
-    const { title, lead, submit } = workText.bulkDelete;
-    openReview({ edits, title: title([key]), lead, submit: submit(edits.length) });
+    openReview({ edits, title: deleteTitle([key]), lead: DELETE_LEAD, submit: deleteLabel(edits.length) });
   };
   const parts: MenuPart[] = [
-    action(words.copyKey, Clipboard, async () => copyText(key)),
-    action(words.copyLink, Link2, async () => copyText(location.origin + link)),
+    action('Copy key', Clipboard, async () => copyText(key)),
+    action('Copy link', Link2, async () => copyText(location.origin + link)),
     ...marks,
   ];
   if (single !== undefined)
     parts.unshift(
-      action(words.copyValue, Clipboard, async () =>
+      action('Copy value', Clipboard, async () =>
         copyText(
           single.truncated || single.stored?.restricted === true
             ? (await reader.client.config.get(path, key)).data.value
@@ -74,12 +69,12 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     parts.push({ kind: 'line' });
     if (onWork !== undefined)
       parts.push(
-        action(text.select.copy, Copy, () => onWork({ kind: 'copy', key })),
-        action(text.select.rename, PencilLine, () => onWork({ kind: 'rename', key })),
+        action('Duplicate', Copy, () => onWork({ kind: 'copy', key })),
+        action('Rename', PencilLine, () => onWork({ kind: 'rename', key })),
       );
     parts.push(
       action(
-        single === undefined ? words.deleteIn(writable.map(({ namespace }) => leafOf(namespace)).join(', ')) : text.select.delete,
+        single === undefined ? `Delete in ${writable.map(({ namespace }) => leafOf(namespace)).join(', ')}` : 'Delete',
         Trash2,
         remove,
       ),
@@ -98,7 +93,7 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
   if (!may('admin', path) || /^!|\*/.test(key)) return [];
   const saved = async (at: string): Promise<void> => {
     await Promise.all([keys.policies(), ['matrix']].map(async (queryKey) => queries.invalidateQueries({ queryKey })));
-    toast({ title: words.marked(at) });
+    toast({ title: `Settings of ${at} saved` });
   };
   const secret = cells.every(({ namespace, stored }) => stored === null || isSecretKey(policyOf(namespace), key, stored.value));
   const markSecret = async (): Promise<void> => {
@@ -107,7 +102,7 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
       .flatMap(({ namespace }) => policyOf(namespace).secret)
       .filter(({ from, value }) => isWithin(from, path) && matchesPattern(value.replace(/^!/, ''), key));
     const exemption = nearer.find(({ value }) => value.startsWith('!') && value !== `!${key}`);
-    if (!secret && exemption !== undefined) throw new Error(`${key} is unmasked ${words.byPattern(exemption.value, exemption.from)}`);
+    if (!secret && exemption !== undefined) throw new Error(`${key} is unmasked ${patternHint(exemption.value, exemption.from)}`);
     for (const at of new Set([path, ...nearer.map(({ from }) => from)])) await addPattern(reader, at, 'secret', secret ? `!${key}` : key);
     await saved(path);
   };
@@ -121,9 +116,13 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
   };
   return [
     { kind: 'line' },
-    action(secret ? words.unmarkSecret : words.markSecret, secret ? Eye : EyeOff, markSecret),
+    action(secret ? 'Unmark as secret' : 'Mark as secret', secret ? Eye : EyeOff, markSecret),
     fixed === undefined
-      ? action(own.length === 0 ? words.markOwn : words.unmarkOwn, Pin, markOwn)
-      : { kind: 'note', title: serviceText.states.own, lines: [words.byPattern(fixed.value, fixed.from)] },
+      ? action(own.length === 0 ? 'Mark as environment-specific' : 'Unmark as environment-specific', Pin, markOwn)
+      : { kind: 'note', title: 'Environment-specific', lines: [patternHint(fixed.value, fixed.from)] },
   ];
+}
+
+function patternHint(pattern: string, path: string): string {
+  return `by ${pattern} in the settings of ${path === '' ? 'the cluster' : path}`;
 }

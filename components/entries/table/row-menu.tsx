@@ -2,7 +2,6 @@
 
 import { Ellipsis } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { text } from '../../catalogue.ts';
 import type { CellValue } from './value-cell.tsx';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
@@ -33,7 +32,7 @@ export function RowMenu(props: RowMenuProps): ReactElement {
           look="quiet"
           className="relative z-1 align-middle"
           tabIndex={props.tabIndex}
-          aria-label={text.table.actionsFor(props.entryKey)}
+          aria-label={`Actions for ${props.entryKey}`}
         >
           <Ellipsis aria-hidden />
         </Button>

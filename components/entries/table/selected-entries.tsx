@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { Suspense } from 'react';
-import { text } from '../../catalogue.ts';
+import { formatNumber } from '../../ui/format.ts';
 import type { SelectionBarProps } from './selection-bar.tsx';
 import { sidePart } from '../../ui/lazy-part.ts';
 
@@ -9,7 +9,7 @@ const SelectionBar = sidePart(async () => (await import('./selection-bar.tsx')).
 /** Number of selected entries, and actions on them. The actions are loaded with the first selection. */
 export function SelectedEntries(props: SelectionBarProps): ReactElement {
   return (
-    <Suspense fallback={<output className="tnum text-sm font-medium text-accent">{text.select.chosen(props.count)}</output>}>
+    <Suspense fallback={<output className="tnum text-sm font-medium text-accent">{formatNumber(props.count)} selected</output>}>
       <SelectionBar {...props} />
     </Suspense>
   );

@@ -1,7 +1,7 @@
 import { Copy, Download, PencilLine, Trash2, X } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { text } from '../../catalogue.ts';
 import { Button } from '../../ui/button.tsx';
+import { formatNumber } from '../../ui/format.ts';
 
 export interface SelectionBarProps {
   readonly count: number;
@@ -16,31 +16,31 @@ export interface SelectionBarProps {
 export function SelectionBar({ count, onCopy, onRename, onExport, onDelete, onClear }: SelectionBarProps): ReactElement {
   return (
     <div className="flex flex-1 flex-wrap items-center gap-2">
-      <output className="tnum text-sm font-medium text-accent">{text.select.chosen(count)}</output>
+      <output className="tnum text-sm font-medium text-accent">{formatNumber(count)} selected</output>
       <Button size="sm" look="quiet" onClick={onClear}>
         <X aria-hidden />
-        {text.select.none}
+        Clear selection
       </Button>
       <div className="ml-auto flex flex-wrap items-center gap-2">
         {count === 1 ? (
           <>
             <Button size="sm" onClick={onCopy}>
               <Copy aria-hidden />
-              {text.select.copy}
+              Duplicate
             </Button>
             <Button size="sm" onClick={onRename}>
               <PencilLine aria-hidden />
-              {text.select.rename}
+              Rename
             </Button>
           </>
         ) : null}
         <Button size="sm" onClick={onExport}>
           <Download aria-hidden />
-          {text.select.export}
+          Export
         </Button>
         <Button size="sm" look="danger" onClick={onDelete}>
           <Trash2 aria-hidden />
-          {text.select.delete}
+          Delete
         </Button>
       </div>
     </div>

@@ -1,5 +1,14 @@
 import type { SortColumn, Sorting } from './sort-entries.ts';
 
+export const COLUMN_LABELS = {
+  key: 'Key',
+  value: 'Value',
+  type: 'Type',
+  revision: 'Revision',
+  updatedAt: 'Changed',
+  updatedBy: 'By',
+} as const;
+
 /** Columns that can be hidden. The key is always visible. */
 export const OPTIONAL_COLUMNS = ['value', 'type', 'updatedAt', 'updatedBy', 'revision'] as const;
 export type OptionalColumn = (typeof OPTIONAL_COLUMNS)[number];

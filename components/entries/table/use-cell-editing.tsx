@@ -2,11 +2,11 @@
 
 import type { ReactElement } from 'react';
 import { Suspense, useEffect, useMemo, useState } from 'react';
+import { pluralize } from '../../ui/format.ts';
 import { usePendingEdits } from './pending-edits.ts';
 import { openReview } from '../review/proposal.ts';
 import { HostedReview } from '../review/review-host.tsx';
 import { SchemaHint } from '../editor/schema-hint.tsx';
-import { text } from '../../catalogue.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { editId } from '../../../lib/changes/edit.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
@@ -45,12 +45,11 @@ export function useCellEditing(namespaces: readonly string[]): { readonly editin
 
 function PendingBar({ edits }: { readonly edits: readonly Edit[] }): ReactElement {
   const { add, drop } = usePendingEdits();
-  const words = text.pending;
   useEffect(() => HostedReview.preload(), []);
   const review = (): void => openReview({ edits, onSettled: drop });
   const discard = (): void => {
     drop(edits);
-    toast({ title: words.discarded, action: { label: words.undo, run: () => add(edits) } });
+    toast({ title: 'Changes discarded', action: { label: 'Undo', run: () => add(edits) } });
   };
   usePageKeys((event) => {
     if (event.key !== 's' || !(event.ctrlKey || event.metaKey) || (event.target as Element).closest('[role=dialog]') !== null) return;
@@ -59,16 +58,16 @@ function PendingBar({ edits }: { readonly edits: readonly Edit[] }): ReactElemen
   });
   return (
     <section
-      aria-label={words.label}
+      aria-label="Unsaved changes"
       className="flex shrink-0 flex-wrap items-center gap-2 border-t border-accent/30 bg-accent-wash px-4 py-2"
     >
-      <output className="tnum mr-2 text-sm font-medium">{words.count(edits.length)}</output>
+      <output className="tnum mr-2 text-sm font-medium">{pluralize(edits.length, 'unsaved change', 'unsaved changes')}</output>
       <Button look="primary" onClick={review} aria-keyshortcuts="Control+S">
-        {words.review}
+        Review
         <Kbd>Ctrl S</Kbd>
       </Button>
       <Button look="quiet" onClick={discard}>
-        {words.discard}
+        Discard
       </Button>
       {edits.map((edit) => (
         <SchemaHint key={editId(edit)} namespace={edit.namespace} entryKey={edit.key} content={edit.after} />

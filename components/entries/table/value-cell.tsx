@@ -6,7 +6,6 @@ import { flushSync } from 'react-dom';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
-import { text } from '../../catalogue.ts';
 import type { Edit, StoredContent } from '../../../lib/changes/edit.ts';
 import { editId } from '../../../lib/changes/edit.ts';
 import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
@@ -107,7 +106,7 @@ function ShownValue({
   const line =
     value === undefined ? (
       <Badge tone={cell.required === true ? 'bad' : 'warn'} className="border-dashed">
-        {cell.required === true ? text.table.missingRequired : text.table.missingValue}
+        {cell.required === true ? 'Missing, required' : 'Missing'}
       </Badge>
     ) : (
       <PlainValue value={value} type={type} />
@@ -117,7 +116,7 @@ function ShownValue({
     return (
       <span className="relative z-1">
         <Switch
-          label={text.table.switch(name)}
+          label={`Value of ${name}`}
           checked={value === 'true'}
           words={value}
           onChange={(on) => editing.onChange(cell, String(on))}
@@ -130,7 +129,7 @@ function ShownValue({
       <AllowedSelect
         allowed={allowed}
         value={value}
-        aria-label={text.table.switch(name)}
+        aria-label={`Value of ${name}`}
         tabIndex={tabIndex}
         onChange={(event) => editing.onChange(cell, event.target.value)}
         className="relative z-1 -ml-1.5 h-7 w-auto max-w-full border-transparent bg-transparent pl-0.5 font-mono text-xs text-ink-soft"
@@ -148,8 +147,8 @@ function ShownValue({
       tabIndex={tabIndex}
       aria-label={
         value === undefined
-          ? text.table.add(cell.required === true ? `${name} (${text.table.missingRequired})` : name)
-          : text.table.edit(name, previewOf(value))
+          ? `Missing: add ${cell.required === true ? `${name} (Missing, required)` : name}`
+          : `Change ${name}, now ${previewOf(value)}`
       }
       onClick={edit}
       className="relative z-1 -mx-1.5 flex h-7 min-w-0 flex-1 cursor-text items-center rounded-sm px-1.5 -outline-offset-2 hover:ring-1 hover:ring-line-strong hover:ring-inset"
@@ -182,9 +181,9 @@ function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): Rea
         wrap="off"
         spellCheck={false}
         autoCapitalize="none"
-        aria-label={text.table.newValue(name)}
+        aria-label={`New value of ${name}`}
         aria-invalid={invalid}
-        title={text.table.editKeys}
+        title="Enter keeps the change for review, Escape cancels it"
         value={typed}
         onFocus={(event) => event.target.select()}
         onChange={({ target }) => {
@@ -202,7 +201,7 @@ function CellInput({ name, onChange, onLeave, ...current }: CellInputProps): Rea
       />
       {invalid ? (
         <span role="alert" className="ml-3 shrink-0 text-2xs text-bad">
-          {text.table.invalid(text.types.number)}
+          Invalid Number
         </span>
       ) : null}
     </>

@@ -4,12 +4,10 @@ import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { SchemaHint } from '../editor/schema-hint.tsx';
 import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
-import { text } from '../../catalogue.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { editId, storedOf } from '../../../lib/changes/edit.ts';
 import { ChangesIn } from '../../policies/environment.tsx';
 import { Secret } from '../../policies/secret-masking.tsx';
+import { problemAtLine } from '../review/strings.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
 import { Button } from '../../ui/button.tsx';
@@ -61,7 +59,7 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
               value={typed ?? whole.stored?.value ?? ''}
               type={whole.type}
               readOnly={false}
-              label={entryText.entry.valueLabel}
+              label="Value"
               takesFocus
               onChange={setTyped}
               onFault={setFault}
@@ -76,12 +74,10 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
           entryKey={cell.key}
           content={typed === undefined ? null : { value: typed, type: cell.type }}
         />
-        <output className="mr-auto text-xs text-bad">
-          {fault === null ? null : entryText.entry.firstProblem(fault.line, fault.detail)}
-        </output>
-        <Button onClick={onClose}>{text.cancel}</Button>
+        <output className="mr-auto text-xs text-bad">{fault === null ? null : problemAtLine(fault.line, fault.detail)}</output>
+        <Button onClick={onClose}>Cancel</Button>
         <Button look="primary" onClick={() => void keep()}>
-          {serviceText.apply}
+          Keep for review
         </Button>
       </DialogFooter>
     </Dialog>

@@ -4,14 +4,10 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { keyFault } from '../../../lib/contract/names.ts';
 import { checkValue } from '../../../lib/values/check-value.ts';
 import { suggestType } from '../../../lib/values/suggest-type.ts';
-import { changeText } from '../../catalogue/change.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import { MASK } from '../../policies/secret-masking.tsx';
 import type { Content, Edit } from '../../../lib/changes/edit.ts';
 import { changesNothing, storedOf } from '../../../lib/changes/edit.ts';
-
-const words = serviceText.text;
+import { DELETED_SINCE, problemAtLine } from '../review/strings.ts';
 
 export function toText(entries: readonly Entry[], isSecret: (entry: Entry) => boolean): string {
   if (entries.length === 0) return '';
@@ -30,7 +26,7 @@ interface Line {
 }
 
 function lineError(line: number, detail: string): Error {
-  return new Error(entryText.entry.firstProblem(line, detail));
+  return new Error(problemAtLine(line, detail));
 }
 
 function parse(source: string): ReadonlyMap<string, Line> {
@@ -43,13 +39,15 @@ function parse(source: string): ReadonlyMap<string, Line> {
   if (error !== undefined) throw lineError(lineCounter.linePos(error.pos[0]).line, error.message);
   const lines = new Map<string, Line>();
   if (contents === null) return lines;
-  if (!isMap(contents)) throw new Error(words.notMap);
+  if (!isMap(contents)) throw new Error('Write one key: value per line.');
   for (const { key, value } of contents.items) {
-    if (!isScalar(key)) throw new Error(words.notMap);
+    if (!isScalar(key)) throw new Error('Write one key: value per line.');
     const { line } = lineCounter.linePos(key.range[0]);
-    if (!isScalar(value) || value.tag !== undefined || value.anchor !== undefined) throw lineError(line, words.nested);
-    if (value.type === 'PLAIN' && /^[ \t]*#/.test(source.slice(value.range[1], value.range[2]))) throw lineError(line, words.comment);
-    if (lines.has(key.source)) throw lineError(line, words.twice);
+    if (!isScalar(value) || value.tag !== undefined || value.anchor !== undefined)
+      throw lineError(line, 'put this value in quotes, or start it with | and indent it on the following lines');
+    if (value.type === 'PLAIN' && /^[ \t]*#/.test(source.slice(value.range[1], value.range[2])))
+      throw lineError(line, '# starts a comment: put the value in quotes, or remove the comment');
+    if (lines.has(key.source)) throw lineError(line, 'this key occurs twice');
     lines.set(key.source, { value: value.source, line });
   }
   return lines;
@@ -78,7 +76,7 @@ export async function editsOfText(
       key,
       before: entry === undefined ? null : storedOf(entry),
       after: wanted === undefined ? null : await contentOf(key, wanted, entry),
-      warning: entry === undefined && was.has(key) ? changeText.deletedSince : undefined,
+      warning: entry === undefined && was.has(key) ? DELETED_SINCE : undefined,
     });
   }
   return edits.filter((edit) => !changesNothing(edit));
@@ -86,7 +84,9 @@ export async function editsOfText(
 
 async function contentOf(key: string, { value, line }: Line, entry: Entry | undefined): Promise<Content> {
   const type = entry?.type ?? suggestType(value);
-  const fault = keyFault(key) ?? (value.includes(MASK.slice(0, 2)) ? words.masked : (await checkValue(type, value))?.detail);
+  const fault =
+    keyFault(key) ??
+    (value.includes(MASK.slice(0, 2)) ? 'replace the whole mask with the new value' : (await checkValue(type, value))?.detail);
   if (fault !== undefined) throw lineError(line, `${key}: ${fault}`);
   return { value, type };
 }

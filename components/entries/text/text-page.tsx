@@ -10,10 +10,8 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useDraft } from '../editor/use-draft.ts';
 import { useMay } from '../../shell/permissions.ts';
-import { changeText } from '../../catalogue/change.ts';
-import { entryText } from '../../catalogue/entry.ts';
-import { serviceText } from '../../catalogue/service.ts';
 import type { StoredContent } from '../../../lib/changes/edit.ts';
+import { changedSinceText } from '../review/strings.ts';
 import { editsOfText, toText } from './text-mode.ts';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { CodeEditor } from '../../ui/editor/code-editor.tsx';
@@ -81,13 +79,13 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
     mutationFn: async () => {
       const start = draft.base ?? base;
       const warnings = new Map(
-        entries.filter(({ updatedAt }) => updatedAt > start.version).map(({ key, updatedBy }) => [key, changeText.changedBy(updatedBy)]),
+        entries.filter(({ updatedAt }) => updatedAt > start.version).map(({ key, updatedBy }) => [key, changedSinceText(updatedBy)]),
       );
       const edits = (await editsOfText(namespace, start.value, draft.value, entries)).map((edit) => ({
         ...edit,
         warning: warnings.get(edit.key) ?? edit.warning,
       }));
-      if (edits.length === 0) toast({ title: entryText.entry.unchanged });
+      if (edits.length === 0) toast({ title: 'No changes' });
       else
         openReview({
           edits,
@@ -101,7 +99,9 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
   return (
     <>
       <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
-        <p className="min-w-56 flex-1 text-sm text-ink-soft">{serviceText.text.hint}</p>
+        <p className="min-w-56 flex-1 text-sm text-ink-soft">
+          Every entry as YAML. Remove a line to delete its key. Masked secrets stay unchanged.
+        </p>
         {isDirty(draft) ? (
           <Button
             onClick={() => {
@@ -109,11 +109,11 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
               review.reset();
             }}
           >
-            {entryText.entry.discard}
+            Discard changes
           </Button>
         ) : null}
         <Button look="primary" disabled={!writes || !isDirty(draft)} onClick={() => review.mutate()} aria-keyshortcuts="Control+S">
-          {entryText.entry.review}
+          Review
           <Kbd>Ctrl S</Kbd>
         </Button>
       </div>
@@ -122,7 +122,7 @@ function TextEditor({ namespace, read }: { readonly namespace: string; readonly 
         value={draft.value}
         type="yaml"
         readOnly={!writes}
-        label={serviceText.text.label}
+        label="Entries as text"
         takesFocus
         onChange={(value) => act({ type: 'typed', value })}
         onFault={() => undefined}

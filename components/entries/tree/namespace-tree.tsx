@@ -1,11 +1,11 @@
 'use client';
 
 import { ChevronRight, Folder } from 'lucide-react';
+import { formatNumber } from '../../ui/format.ts';
 import { Link } from '../../ui/link.tsx';
 import type { KeyboardEvent, ReactElement, ReactNode } from 'react';
 import { useDeferredValue, useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
-import { text } from '../../catalogue.ts';
 import { EnvironmentDot } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { cx } from '../../ui/cx.ts';
@@ -78,12 +78,12 @@ export function NamespaceTree({ namespaces, partial, selected, onOpen, action }:
           type="search"
           value={filter}
           onChange={(event) => setFilter(event.target.value)}
-          placeholder={text.tree.filter}
-          aria-label={text.tree.filter}
+          placeholder="Filter namespaces"
+          aria-label="Filter namespaces"
         />
         {action}
       </div>
-      <nav aria-label={text.tree.label} className="flex min-h-0 flex-1 flex-col">
+      <nav aria-label="Namespaces" className="flex min-h-0 flex-1 flex-col">
         <div ref={scroller} className="scroll-thin min-h-0 flex-1 overflow-auto px-2 pb-3">
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the links inside */}
           <ul onKeyDown={onKeyDown}>
@@ -101,9 +101,9 @@ export function NamespaceTree({ namespaces, partial, selected, onOpen, action }:
             <Spacer px={windowed.behind} />
           </ul>
           {rows.length === 0 && deferredFilter !== '' ? (
-            <p className="px-2 py-3 text-sm text-ink-faint">{text.tree.noMatch(deferredFilter)}</p>
+            <p className="px-2 py-3 text-sm text-ink-faint">No namespace matches “{deferredFilter}”.</p>
           ) : null}
-          {partial ? <p className="px-2 py-2 text-xs text-ink-faint">{text.tree.more}</p> : null}
+          {partial ? <p className="px-2 py-2 text-xs text-ink-faint">Loading more namespaces</p> : null}
         </div>
       </nav>
     </div>
@@ -141,7 +141,7 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
           type="button"
           tabIndex={-1}
           onClick={() => onToggle(row.path, !row.open)}
-          aria-label={row.open ? text.tree.collapse(row.label) : text.tree.expand(row.label)}
+          aria-label={row.open ? `Close ${row.label}` : `Open ${row.label}`}
           aria-expanded={row.open}
           className="flex size-6 shrink-0 items-center justify-center rounded-sm text-ink-faint hover:text-ink"
         >
@@ -175,7 +175,7 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
           </span>
           <span className="truncate">{row.label}</span>
           <span className={cx('tnum ml-auto pr-1 text-xs font-normal', selected ? 'text-accent' : 'text-ink-faint')}>
-            {text.number(row.namespace.entries)}
+            {formatNumber(row.namespace.entries)}
           </span>
         </Link>
       )}

@@ -5,7 +5,6 @@ import { FolderTree, Plus } from 'lucide-react';
 import { usePathname, useRouter } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { Suspense, useEffect, useMemo, useState } from 'react';
-import { text } from '../../catalogue.ts';
 import { NamespaceTree } from './namespace-tree.tsx';
 import { namespaceOfPath, paths } from '../../shell/paths.ts';
 import { Button } from '../../ui/button.tsx';
@@ -36,7 +35,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
 
   const action =
     session.role === 'admin' ? (
-      <Button size="icon" onClick={() => setCreating(true)} aria-label={text.tree.create} title={text.tree.create}>
+      <Button size="icon" onClick={() => setCreating(true)} aria-label="New namespace" title="New namespace">
         <Plus aria-hidden />
       </Button>
     ) : null;
@@ -47,7 +46,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
         <div className="flex items-center border-b bg-surface px-3 py-1.5 md:hidden">
           <Button look="quiet" size="sm" onClick={() => setTreeOpenAt(treeOpen ? null : path)} aria-expanded={treeOpen}>
             <FolderTree aria-hidden />
-            {text.tree.show}
+            Namespaces
           </Button>
         </div>
         <div className="relative flex min-h-0 flex-1">

@@ -3,7 +3,6 @@
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { useEffect } from 'react';
-import { text } from '../../catalogue.ts';
 import { LagProvider } from './lag-context.ts';
 import { hasCaughtUp, isStalled } from './cluster-summary.ts';
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
@@ -41,8 +40,8 @@ export function LeaderReads({ status }: { readonly status: ClusterStatus | null 
   }, [node, status, clusterId, reader]);
   if (node === null) return null;
   return (
-    <section aria-label={text.waiting.fromLeader} className="shrink-0 border-b border-warn/30 bg-warn-wash px-3 py-1.5 text-xs sm:px-4">
-      <output>{text.waiting.readingFromLeader(node)}</output>
+    <section aria-label="Read from the leader" className="shrink-0 border-b border-warn/30 bg-warn-wash px-3 py-1.5 text-xs sm:px-4">
+      <output>Reading from the leader until {node} has caught up. Live updates are delayed until then.</output>
     </section>
   );
 }

@@ -3,9 +3,9 @@
 import { CircleUserRound } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { Session } from '../../../lib/contract/schemas/access.ts';
-import { text } from '../../catalogue.ts';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
+import { ROLE_LABELS } from '../strings.ts';
 
 export type ThemeName = 'light' | 'dark' | 'system';
 
@@ -29,7 +29,7 @@ export function AccountMenu(props: AccountMenuProps): ReactElement {
       load={load}
       popup={props}
       trigger={
-        <Button look="quiet" aria-label={text.account.open(key.name)} title={text.account.roles[role]}>
+        <Button look="quiet" aria-label={`Account: ${key.name}`} title={ROLE_LABELS[role]}>
           <CircleUserRound aria-hidden />
           <span className="max-w-40 truncate max-sm:hidden">{key.name}</span>
         </Button>

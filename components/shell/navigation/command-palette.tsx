@@ -7,8 +7,6 @@ import type { LucideIcon } from 'lucide-react';
 import { Search } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useRef } from 'react';
-import { paletteText } from '../../catalogue/palette.ts';
-import { text } from '../../catalogue.ts';
 import { useNonce } from '../../ui/nonce.tsx';
 
 /** A command of the palette. */
@@ -53,7 +51,7 @@ export function CommandPalette({ groups, query, onQuery, looking, onClose }: Com
           <Dialog.Backdrop className="fixed inset-0 z-40 bg-black/45" />
           <Dialog.Popup
             initialFocus={field}
-            aria-label={text.palette.open}
+            aria-label="Search and commands"
             className="fixed top-[8vh] left-1/2 z-50 flex max-h-[min(32rem,80dvh)] w-[min(40rem,94vw)] -translate-x-1/2 flex-col overflow-hidden rounded-lg border bg-raised shadow-float outline-none"
           >
             <Autocomplete.Root
@@ -71,8 +69,8 @@ export function CommandPalette({ groups, query, onQuery, looking, onClose }: Com
                 <Search className="size-4 shrink-0 text-ink-faint" aria-hidden />
                 <Autocomplete.Input
                   ref={field}
-                  aria-label={paletteText.placeholder}
-                  placeholder={paletteText.placeholder}
+                  aria-label="Search, or type a command"
+                  placeholder="Search, or type a command"
                   className="h-12 w-full min-w-0 bg-transparent text-base outline-none placeholder:text-ink-faint max-sm:text-[1rem]"
                 />
               </div>
@@ -108,7 +106,7 @@ export function CommandPalette({ groups, query, onQuery, looking, onClose }: Com
                 )}
               </Autocomplete.List>
               <Autocomplete.Empty className="px-4 py-6 text-center text-sm text-ink-soft empty:hidden">
-                {looking ? paletteText.looking : paletteText.nothing}
+                {looking ? 'Searching' : 'No results. Try another word.'}
               </Autocomplete.Empty>
             </Autocomplete.Root>
           </Dialog.Popup>

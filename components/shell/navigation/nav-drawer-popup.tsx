@@ -5,7 +5,6 @@ import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { text } from '../../catalogue.ts';
 import { paths } from '../paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -30,11 +29,11 @@ export function Popup({ trigger, path, role, inbox, clusterName, clusterId }: Na
               <Base.Title className="min-w-0 flex-1 truncate font-semibold">
                 {clusterName} <span className="font-mono text-xs font-normal text-ink-faint">{clusterId}</span>
               </Base.Title>
-              <Base.Close className={buttonStyle({ look: 'quiet', size: 'icon-sm' })} aria-label={text.close}>
+              <Base.Close className={buttonStyle({ look: 'quiet', size: 'icon-sm' })} aria-label="Close">
                 <X aria-hidden />
               </Base.Close>
             </div>
-            <nav aria-label={text.mainNavigation} className="scroll-thin flex flex-col gap-0.5 overflow-auto p-2">
+            <nav aria-label="Main" className="scroll-thin flex flex-col gap-0.5 overflow-auto p-2">
               {pagesFor(role).map((page) => {
                 const current = covers(page, path);
                 const Icon = iconOf(page);

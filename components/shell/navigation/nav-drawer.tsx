@@ -3,7 +3,6 @@
 import { Menu } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import type { Role } from '../../../lib/contract/model.ts';
-import { text } from '../../catalogue.ts';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
 
@@ -26,7 +25,7 @@ export function NavDrawer(props: NavDrawerProps): ReactElement {
       load={load}
       popup={props}
       trigger={
-        <Button look="quiet" size="icon" className="-ml-2 lg:hidden" aria-label={text.openMenu}>
+        <Button look="quiet" size="icon" className="-ml-2 lg:hidden" aria-label="Open navigation">
           <Menu aria-hidden />
         </Button>
       }

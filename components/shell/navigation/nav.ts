@@ -1,5 +1,4 @@
 import type { Role } from '../../../lib/contract/model.ts';
-import { text } from '../../catalogue.ts';
 import { paths } from '../paths.ts';
 
 /** A page of the main navigation. */
@@ -19,17 +18,17 @@ export interface NavPage {
 const pages: readonly NavPage[] = [
   {
     href: paths.home,
-    label: text.pages.configuration,
+    label: 'Configuration',
     below: ['/namespace', '/service', '/text', '/clients', '/entry', '/history', '/new', '/deleted', '/compare', '/search'],
   },
-  { href: paths.requests, label: text.pages.requests },
-  { href: paths.audit, label: text.pages.audit },
-  { href: paths.cluster, label: text.pages.cluster, roles: ['admin'] },
-  { href: paths.shards(), label: text.pages.shards, roles: ['admin'] },
-  { href: paths.lab, label: text.pages.lab },
-  { href: paths.access, label: text.pages.access },
-  { href: paths.webhooks, label: text.pages.webhooks, roles: ['admin'] },
-  { href: paths.reference, label: text.pages.api },
+  { href: paths.requests, label: 'Requests' },
+  { href: paths.audit, label: 'Audit' },
+  { href: paths.cluster, label: 'Cluster', roles: ['admin'] },
+  { href: paths.shards(), label: 'Shards', roles: ['admin'] },
+  { href: paths.lab, label: 'Lab' },
+  { href: paths.access, label: 'Access' },
+  { href: paths.webhooks, label: 'Webhooks', roles: ['admin'] },
+  { href: paths.reference, label: 'API' },
 ];
 
 /** Returns the pages that the navigation shows to a role. */

@@ -2,7 +2,6 @@
 
 import { Search } from 'lucide-react';
 import type { ReactElement } from 'react';
-import { text } from '../../catalogue.ts';
 import { Button } from '../../ui/button.tsx';
 import { Kbd } from '../../ui/kbd.tsx';
 import { usePageKeys } from '../../ui/page-keys.ts';
@@ -24,15 +23,15 @@ export function PaletteButton({ onOpen }: { readonly onOpen: () => void }): Reac
   return (
     <Button
       onClick={onOpen}
-      aria-label={text.palette.open}
+      aria-label="Search and commands"
       aria-keyshortcuts="Control+K Meta+K"
       aria-haspopup="dialog"
       className="text-ink-soft max-sm:border-0 max-sm:bg-transparent max-sm:px-2 max-sm:shadow-none xl:w-52 xl:justify-start"
     >
       <Search aria-hidden />
-      <span className="max-sm:hidden">{text.palette.openShort}</span>
+      <span className="max-sm:hidden">Search</span>
       <span className="ml-auto max-xl:hidden">
-        <Kbd>{text.palette.shortcut}</Kbd>
+        <Kbd>Ctrl K</Kbd>
       </span>
     </Button>
   );

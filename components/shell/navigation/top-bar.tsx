@@ -1,6 +1,5 @@
 import { Link } from '../../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
-import { text } from '../../catalogue.ts';
 import { paths } from '../paths.ts';
 import { cx } from '../../ui/cx.ts';
 import type { Role } from '../../../lib/contract/model.ts';
@@ -23,12 +22,12 @@ export function TopBar({ clusterName, clusterId, path, role, inbox, children }: 
   return (
     <header className="flex h-12 shrink-0 items-center gap-3 border-b bg-surface px-3 sm:px-4">
       <NavDrawer inbox={inbox} path={path} role={role} clusterName={clusterName} clusterId={clusterId} />
-      <Link href={paths.home} className="flex min-w-0 items-center gap-2 rounded-sm" aria-label={`${text.product}, ${clusterName}`}>
+      <Link href={paths.home} className="flex min-w-0 items-center gap-2 rounded-sm" aria-label={`Confman, ${clusterName}`}>
         <Mark className="size-6 shrink-0" />
         <span className="truncate font-semibold">{clusterName}</span>
         <span className="hidden font-mono text-xs text-ink-faint xl:inline">{clusterId}</span>
       </Link>
-      <nav aria-label={text.mainNavigation} className="ml-2 hidden h-full items-stretch gap-1 lg:flex">
+      <nav aria-label="Main" className="ml-2 hidden h-full items-stretch gap-1 lg:flex">
         {pagesFor(role).map((page) => {
           const current = covers(page, path);
           return (

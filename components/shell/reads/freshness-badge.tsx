@@ -3,12 +3,13 @@
 import { Check, Server } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { REGISTRY_GROUP } from '../../../lib/contract/token.ts';
+import { formatNumber, pluralize } from '../../ui/format.ts';
 import type { ShownMeta } from '../queries/newest.ts';
-import { text } from '../../catalogue.ts';
 import { useLagOf } from '../live/lag-context.ts';
 import { cx } from '../../ui/cx.ts';
 import { OnDemand } from '../../ui/on-demand.tsx';
 import type { OwnChange } from './own-change.ts';
+import { commitLagText } from './strings.ts';
 
 /** Waiting time in milliseconds from which readers notice a delay. */
 const NOTICED_MS = 100;
@@ -35,17 +36,18 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
   const lags = replicas.flatMap(({ node, lag }) => (lagOf(node) === undefined ? lag : lagOf(node)) ?? []);
   const isAdded = own?.included === false && read.withOwnWrites === true;
   const included = own?.included === true || isAdded;
-  const words = text.freshness;
   const said = [
     own === null
       ? replicas.length > 1 || read.version === null
-        ? words.groups(replicas.length)
-        : words.version(bareVersion(read.version))
-      : (included ? words.includes : words.lacks)(own.version),
-    ...(isAdded && read.version !== null ? [words.othersFrom(bareVersion(read.version))] : []),
-    words.servedBy(replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`),
-    words.lag(lags.length < replicas.length ? null : Math.max(...lags)),
-    ...(waited >= NOTICED_MS ? [words.waited(waited)] : []),
+        ? pluralize(replicas.length, 'group', 'groups')
+        : `Version ${bareVersion(read.version)}`
+      : included
+        ? `Includes your change ${own.version}`
+        : `Does not include your change ${own.version} yet`,
+    ...(isAdded && read.version !== null ? [`other values from version ${bareVersion(read.version)}`] : []),
+    `served by ${replicas.length > 1 ? replica.node : `${replica.node} (${replica.role})`}`,
+    commitLagText(lags.length < replicas.length ? null : Math.max(...lags)),
+    ...(waited >= NOTICED_MS ? [`waited ${formatNumber(waited)} ms`] : []),
   ].join(' · ');
   return (
     <OnDemand
@@ -64,7 +66,7 @@ export function FreshnessBadge({ read, own = null }: { readonly read: ShownMeta;
         >
           {included ? <Check className="size-3.5 shrink-0 text-ok" aria-hidden /> : <Server className="size-3 shrink-0" aria-hidden />}
           <span className={cx(own !== null && !included && 'text-warn')}>{said}</span>
-          {stale ? <span>{text.freshness.stale}</span> : null}
+          {stale ? <span>stale</span> : null}
         </button>
       }
     />

@@ -6,21 +6,21 @@ import type { ReactElement } from 'react';
 import { RotateCw } from 'lucide-react';
 import { metaOf, reaches } from '../queries/newest.ts';
 import { useConsole } from '../console-provider.tsx';
+import { SESSION_ENDED } from '../strings.ts';
 import type { FirstFailure, ReadState } from './read-state.ts';
 import type { Problem } from '../../../lib/contract/schemas/problem.ts';
-import { text } from '../../catalogue.ts';
 import { useLagOf } from '../live/lag-context.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
-import { sessionEndedText } from '../../catalogue/session-ended.ts';
 import { paths } from '../paths.ts';
+import { commitLagText } from './strings.ts';
 
 const bodies = {
-  nothing: text.waiting.body,
-  old: text.waiting.bodyOld,
-  saved: text.waiting.bodySaved,
-  required: text.waiting.bodyRequired,
+  nothing: 'You have already seen a newer version than this node has. The page will load as soon as the node has caught up.',
+  old: 'You have already seen a newer version than this node has. What you see below was loaded earlier and may have changed.',
+  saved: 'Your change is saved and shown below. Everything else was loaded earlier and may have changed.',
+  required: 'Your change is saved and shown below. This node will have it as soon as it has caught up.',
 } as const;
 
 export interface ReadNoticesProps {
@@ -62,18 +62,18 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
       live="polite"
       title={
         report === undefined
-          ? text.waiting.plain
-          : text.waiting.title(report.node, report.applied, bare(report.required)) +
-            (lag === undefined ? '' : ` · ${text.freshness.lag(lag)}`)
+          ? 'This node is behind what you have already seen'
+          : `${report.node} is at ${report.applied}, waiting for ${bare(report.required)}` +
+            (lag === undefined ? '' : ` · ${commitLagText(lag)}`)
       }
       actions={
         <Button size="sm" disabled={!hydrated} onClick={() => void readFromLeader(report?.node ?? session.node)}>
-          {text.waiting.fromLeader}
+          Read from the leader
         </Button>
       }
     >
       {bodies[shown]}
-      {report?.reason === undefined ? null : ` ${text.waiting.reason(report.reason)}`}
+      {report?.reason === undefined ? null : ` The node says: ${report.reason}`}
     </Notice>
   );
 }
@@ -93,39 +93,39 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
       <Notice
         look="warn"
         live="assertive"
-        title={sessionEndedText.title}
+        title="Signed out"
         actions={
           <a href={paths.signIn(location.pathname + location.search)} className={buttonStyle({ size: 'sm' })}>
-            {sessionEndedText.submit}
+            Sign in
           </a>
         }
       >
-        {sessionEndedText.lead}
+        {SESSION_ENDED}
       </Notice>
     );
   }
   if (code === 'forbidden') {
     // The same request would be refused again, so there is no button to repeat it.
     return (
-      <Notice look="warn" live="assertive" title={text.failure.forbiddenTitle}>
-        {text.failure.forbidden(message)}
+      <Notice look="warn" live="assertive" title="You do not have access to this">
+        Ask an administrator, or sign in as somebody else. The node says: {message}
       </Notice>
     );
   }
   if (code === 'history-expired')
     return (
-      <Notice look="info" live="polite" title={text.failure.pastGoneTitle}>
+      <Notice look="info" live="polite" title="These values have expired or were purged">
         {message}
       </Notice>
     );
   if (code === 'encryption-key-missing') {
     const toCluster = (
       <a href={paths.cluster} className={buttonStyle({ size: 'sm' })}>
-        {text.failure.toCluster}
+        Open the cluster page
       </a>
     );
     return (
-      <Notice look="bad" live="assertive" title={text.failure.keyMissingTitle} actions={toCluster}>
+      <Notice look="bad" live="assertive" title="These values cannot be decrypted on this node" actions={toCluster}>
         {message}
       </Notice>
     );
@@ -135,16 +135,16 @@ function ReadFailure({ failure, queryKey }: { readonly failure: FirstFailure; re
     <Notice
       look="bad"
       live="assertive"
-      title={unreachable ? text.failure.unreachableTitle : text.failure.otherTitle}
+      title={unreachable ? 'This node cannot be reached' : 'Something went wrong'}
       actions={
         <Button size="sm" onClick={() => void queries.refetchQueries({ queryKey, exact: true })}>
           <RotateCw aria-hidden />
-          {text.tryAgain}
+          Try again
         </Button>
       }
     >
-      {unreachable ? text.failure.unreachableRead : message}
-      {requestId === '' ? null : <span className="mt-0.5 block font-mono text-xs">{text.failure.requestId(requestId)}</span>}
+      {unreachable ? 'Check your network, and that the node is running. This page keeps trying.' : message}
+      {requestId === '' ? null : <span className="mt-0.5 block font-mono text-xs">Request {requestId}</span>}
     </Notice>
   );
 }

@@ -3,7 +3,6 @@
 import { SlidersHorizontal } from 'lucide-react';
 import type { ReactElement } from 'react';
 import type { ReadingChoice } from './token-cookie.ts';
-import { text } from '../../catalogue.ts';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
 
@@ -25,7 +24,7 @@ export function ReadingMenu(props: ReadingMenuProps): ReactElement {
       load={load}
       popup={props}
       trigger={
-        <Button look="quiet" aria-label={said === '' ? text.reading.open : `${text.reading.open}: ${said}`}>
+        <Button look="quiet" aria-label={said === '' ? 'Read settings' : `Read settings: ${said}`}>
           <SlidersHorizontal aria-hidden />
           {said === '' ? null : <span className="font-mono text-xs text-accent">{said}</span>}
         </Button>

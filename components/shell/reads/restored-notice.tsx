@@ -1,5 +1,4 @@
 import type { ReactElement } from 'react';
-import { restoredText } from '../../catalogue/restored.ts';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import type { Dropped } from '../console-provider.tsx';
@@ -19,14 +18,16 @@ export function RestoredNotice({
       <Notice
         look="warn"
         live="assertive"
-        title={restoredText.title}
+        title="This cluster was restored"
         actions={
           <Button size="sm" onClick={onDismiss}>
-            {restoredText.dismiss}
+            Got it
           </Button>
         }
       >
-        {foreign ? restoredText.elsewhere(versions) : restoredText.body(versions)}
+        {foreign
+          ? `This browser remembered version ${versions}, which belongs to another cluster. It has been forgotten.`
+          : `Your change at version ${versions} may be lost. Check what you saved last, and save it again if it is missing.`}
       </Notice>
     </div>
   );

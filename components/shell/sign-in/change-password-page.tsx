@@ -2,8 +2,6 @@
 
 import type { ReactElement, SubmitEvent } from 'react';
 import { useRef, useState } from 'react';
-import { signInText } from '../../catalogue/sign-in.ts';
-import { text } from '../../catalogue.ts';
 import { paths } from '../paths.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { Field, TextInput } from '../../ui/field.tsx';
@@ -14,7 +12,6 @@ import { createClient } from '../../../lib/client/create-client.ts';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
 
-const { change: said, invitation } = signInText;
 const SECRET = { type: 'password', maxLength: PASSWORD_CHARS_MAX, className: 'h-9' };
 
 /** Form with which a local user replaces their password. */
@@ -29,7 +26,12 @@ export function ChangePassword(): ReactElement {
     const form = new FormData(event.currentTarget);
     // Not trimmed: spaces belong to the password.
     const [password, newPassword] = [form.get('password') as string, form.get('new') as string];
-    const fault = password === '' || newPassword === '' ? said.empty : newPassword === form.get('repeated') ? null : invitation.differs;
+    const fault =
+      password === '' || newPassword === ''
+        ? 'Enter your current password and a new one.'
+        : newPassword === form.get('repeated')
+          ? null
+          : 'The passwords do not match.';
     setError(fault);
     if (fault !== null) return;
     setState('saving');
@@ -37,37 +39,43 @@ export function ChangePassword(): ReactElement {
       await createClient({ endpoints: [''] }).users.changePassword({ password, newPassword });
       setState('saved');
     } catch (failure) {
-      setError(isConfmanError(failure) ? (failure.status === 401 ? said.signedOut : failure.message) : text.failure.otherTitle);
+      setError(
+        isConfmanError(failure)
+          ? failure.status === 401
+            ? 'Your session has ended. Sign in again first.'
+            : failure.message
+          : 'Something went wrong',
+      );
       setState('editing');
     }
   };
   return (
     <form method="post" onSubmit={(event) => void submit(event)} className="flex flex-col gap-4" noValidate>
       {error === null ? null : (
-        <Notice look="bad" live="assertive" title={said.failed}>
+        <Notice look="bad" live="assertive" title="The password was not changed">
           {error}
         </Notice>
       )}
       {state === 'saved' ? (
-        <Notice look="ok" live="polite" title={said.saved} />
+        <Notice look="ok" live="polite" title="Your password has been changed." />
       ) : (
         <>
-          <Field label={said.current}>
+          <Field label="Current password">
             {(control) => <TextInput {...control} {...SECRET} ref={first} name="password" autoComplete="current-password" />}
           </Field>
-          <Field label={said.next} hint={invitation.hint(PASSWORD_CHARS_MIN)}>
+          <Field label="New password" hint={`At least ${PASSWORD_CHARS_MIN} characters`}>
             {(control) => <TextInput {...control} {...SECRET} name="new" autoComplete="new-password" />}
           </Field>
-          <Field label={invitation.repeat}>
+          <Field label="Repeat password">
             {(control) => <TextInput {...control} {...SECRET} name="repeated" autoComplete="new-password" />}
           </Field>
           <Button type="submit" look="primary" size="lg" disabled={!hydrated || state === 'saving'}>
-            {said.title}
+            Change password
           </Button>
         </>
       )}
       <a href={paths.home} className={buttonStyle({ size: 'lg' })}>
-        {said.back}
+        Back to the console
       </a>
     </form>
   );

@@ -3,12 +3,9 @@
 import type { ReactElement, RefObject, SubmitEvent } from 'react';
 import { useState } from 'react';
 import { PASSWORD_CHARS_MAX, PASSWORD_CHARS_MIN } from '../../../lib/contract/users.ts';
-import { signInText } from '../../catalogue/sign-in.ts';
 import { Button } from '../../ui/button.tsx';
 import { Field, fieldText, TextInput } from '../../ui/field.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
-
-const { invitation } = signInText;
 
 export interface PasswordFormProps {
   /** Reference to the first field to fill in. */
@@ -24,13 +21,14 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
   const hydrated = useHydrated();
   const [fault, setFault] = useState<string | null>(null);
   const isNew = invited !== undefined;
-  const hint = invitation.hint(PASSWORD_CHARS_MIN);
+  const hint = `At least ${PASSWORD_CHARS_MIN} characters`;
   const submit = (event: SubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
     // Not trimmed: spaces belong to the password.
     const password = form.get('password') as string;
-    const unfit = Array.from(password).length < PASSWORD_CHARS_MIN ? hint : password === form.get('repeated') ? null : invitation.differs;
+    const unfit =
+      Array.from(password).length < PASSWORD_CHARS_MIN ? hint : password === form.get('repeated') ? null : 'The passwords do not match.';
     setFault(isNew ? unfit : null);
     if (!isNew || unfit === null) onSubmit({ username: fieldText(form, 'username'), password });
   };
@@ -42,7 +40,7 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
   };
   return (
     <form method="post" onSubmit={submit} className="flex flex-col gap-4" noValidate>
-      <Field label={signInText.username}>
+      <Field label="Username">
         {(control) => (
           <TextInput
             {...control}
@@ -55,12 +53,12 @@ export function PasswordForm({ field, invited, pending, error, onSubmit }: Passw
           />
         )}
       </Field>
-      <Field label={signInText.password} hint={isNew ? hint : undefined} error={fault ?? error}>
+      <Field label="Password" hint={isNew ? hint : undefined} error={fault ?? error}>
         {(control) => <TextInput {...control} {...secret} ref={isNew ? field : undefined} name="password" />}
       </Field>
-      {isNew ? <Field label={invitation.repeat}>{(control) => <TextInput {...control} {...secret} name="repeated" />}</Field> : null}
+      {isNew ? <Field label="Repeat password">{(control) => <TextInput {...control} {...secret} name="repeated" />}</Field> : null}
       <Button type="submit" look="primary" size="lg" disabled={!hydrated || pending}>
-        {pending ? signInText.submitting : isNew ? invitation.submit : signInText.withPassword}
+        {pending ? 'Signing in' : isNew ? 'Set password and sign in' : 'Sign in with password'}
       </Button>
     </form>
   );

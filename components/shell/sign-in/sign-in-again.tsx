@@ -2,12 +2,12 @@
 
 import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent, useRef } from 'react';
-import { sessionEndedText } from '../../catalogue/session-ended.ts';
-import { signInText } from '../../catalogue/sign-in.ts';
+import { SESSION_ENDED } from '../strings.ts';
 import { SignInForm } from './sign-in-form.tsx';
 import { buttonStyle } from '../../ui/button.tsx';
 import { Dialog, DialogBody } from '../../ui/dialog.tsx';
 import { useConsole } from '../console-provider.tsx';
+import { WRONG_KEY, WRONG_PASSWORD } from './strings.ts';
 import { useSignIn } from './use-sign-in.ts';
 import { PasswordForm } from './password-form.tsx';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
@@ -19,7 +19,7 @@ const POLL_MS = 2_000;
 export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly onDone: () => void }): ReactElement {
   const { session, reader } = useConsole();
   const isLocal = session.issuer === LOCAL_ISSUER;
-  const { pending, error, signIn } = useSignIn(onDone, isLocal ? signInText.wrongPassword : signInText.wrongKey);
+  const { pending, error, signIn } = useSignIn(onDone, isLocal ? WRONG_PASSWORD : WRONG_KEY);
   const poll = useEffectEvent(async () => {
     const now = await reader.client.signIn.whoAmI({ session: false }).catch(() => null);
     if (now !== null) onDone();
@@ -43,14 +43,14 @@ export function SignInAgain({ open, onDone }: { readonly open: boolean; readonly
       onOpenChange={(next) => {
         if (!next) onDone();
       }}
-      title={sessionEndedText.title}
-      description={sessionEndedText.lead}
+      title="Signed out"
+      description={SESSION_ENDED}
       initialFocus={field}
     >
       <DialogBody className="flex flex-col gap-4">
         {session.issuer !== undefined && !isLocal ? (
           <a href="/api/v1/session/start" target="_blank" rel="noreferrer" className={buttonStyle({ look: 'plain', size: 'lg' })}>
-            {signInText.inNewTab}
+            Sign in with SSO in a new tab
           </a>
         ) : null}
         <Form

@@ -2,7 +2,6 @@
 
 import type { ReactElement, RefObject, SubmitEvent } from 'react';
 import { useState } from 'react';
-import { signInText } from '../../catalogue/sign-in.ts';
 import { Button } from '../../ui/button.tsx';
 import { Field, fieldText, TextInput } from '../../ui/field.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
@@ -29,7 +28,11 @@ export function SignInForm({ field, pending, error, onSubmit }: SignInFormProps)
   return (
     // The method is `post`, so that a key that is typed before hydration is never part of an address.
     <form method="post" onSubmit={submit} className="flex flex-col gap-4" noValidate>
-      <Field label={signInText.keyLabel} hint={signInText.keyHint} error={empty ? signInText.empty : error}>
+      <Field
+        label="API key"
+        hint="Starts with confman_. If you do not have one, ask whoever set up this cluster."
+        error={empty ? 'Enter an API key.' : error}
+      >
         {(control) => (
           <TextInput
             ref={field}
@@ -44,7 +47,7 @@ export function SignInForm({ field, pending, error, onSubmit }: SignInFormProps)
         )}
       </Field>
       <Button type="submit" look="primary" size="lg" disabled={!hydrated || pending}>
-        {pending ? signInText.submitting : signInText.submit}
+        {pending ? 'Signing in' : 'Sign in'}
       </Button>
     </form>
   );

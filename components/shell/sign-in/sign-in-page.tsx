@@ -2,11 +2,11 @@
 
 import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent, useRef } from 'react';
-import { signInText } from '../../catalogue/sign-in.ts';
 import { SignInForm } from './sign-in-form.tsx';
 import { SignInProblem } from './sign-in-problem.tsx';
 import { buttonStyle } from '../../ui/button.tsx';
 import { useFocusAtStart } from '../../ui/focus.ts';
+import { WRONG_PASSWORD } from './strings.ts';
 import { useSignIn } from './use-sign-in.ts';
 import { PasswordForm } from './password-form.tsx';
 import { useFragment } from './use-fragment.ts';
@@ -29,8 +29,11 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
   const field = useRef<HTMLInputElement>(null);
   const button = useRef<HTMLAnchorElement>(null);
   const username = useRef<HTMLInputElement>(null);
-  const byPassword = useSignIn(() => location.assign(next), signInText.wrongPassword);
-  const byLink = useSignIn(() => location.replace(next), signInText.usedLink);
+  const byPassword = useSignIn(() => location.assign(next), WRONG_PASSWORD);
+  const byLink = useSignIn(
+    () => location.replace(next),
+    'This sign-in link was already used or has expired. Sign in with the API key that confman up printed.',
+  );
   const link = new URLSearchParams(useFragment()).get('link');
   const redeem = useEffectEvent((token: string) => void byLink.signIn(token));
   useEffect(() => {
@@ -53,7 +56,7 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
       )}
       {provider === null || problem === null ? null : (
         <a href={`${start}&switch=true`} className={buttonStyle({ size: 'lg' })}>
-          {signInText.switchAccount}
+          Use another account
         </a>
       )}
       {passwords ? (
@@ -66,12 +69,12 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
       ) : null}
       {keys === 'shown' ? (
         <>
-          <p className="text-center text-sm text-ink-faint">{signInText.or}</p>
+          <p className="text-center text-sm text-ink-faint">or</p>
           {form}
         </>
       ) : (
         <details open={problem !== null || link !== null}>
-          <summary className="cursor-pointer text-sm text-ink-soft">{signInText.withKey}</summary>
+          <summary className="cursor-pointer text-sm text-ink-soft">Sign in with an API key</summary>
           <div className="pt-4">{form}</div>
         </details>
       )}
@@ -81,7 +84,10 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
 
 /** Form at which an invited user sets a password. */
 export function AcceptInvitation(): ReactElement {
-  const { pending, error, signIn } = useSignIn(() => location.replace(paths.home), signInText.invitation.invalid);
+  const { pending, error, signIn } = useSignIn(
+    () => location.replace(paths.home),
+    'This invitation is incomplete, was already used or has expired. Ask an administrator for a new one.',
+  );
   const link = new URLSearchParams(useFragment());
   const field = useRef<HTMLInputElement>(null);
   useFocusAtStart(field);

@@ -2,11 +2,30 @@
 
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { signInText } from '../../catalogue/sign-in.ts';
 import { Button } from '../../ui/button.tsx';
 import { Field, TextArea } from '../../ui/field.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useFragment } from './use-fragment.ts';
+
+const PROBLEMS: Readonly<Record<string, { readonly title: string; readonly help: string }>> = {
+  'no-access': { title: 'You have no access yet', help: 'No access rule matches your account.' },
+  'groups-left-out': {
+    title: 'You have no access yet',
+    help: 'The identity provider leaves your groups out, because there are too many. An administrator can assign only some groups to this application, or app roles.',
+  },
+  'claims-too-large': {
+    title: 'The identity provider sends too much data about you',
+    help: 'An administrator can have it send less; the log of the node names the largest claim.',
+  },
+  'provider-unavailable': { title: 'The identity provider is not responding', help: 'Signing in with an API key still works.' },
+  'no-leader': { title: 'The cluster accepts no sign-ins at the moment', help: 'Signing in with an API key still works.' },
+  unauthenticated: { title: 'This sign-in has expired', help: 'It took too long, or was started in another browser. Start again.' },
+};
+
+const UNKNOWN_PROBLEM = {
+  title: 'You are not signed in',
+  help: 'Try again. An administrator can find the reason in the log of the node.',
+} as const;
 
 /** Formats the claims that the node has put into the fragment. */
 function shownText(fragment: string): string {
@@ -22,7 +41,7 @@ export function SignInProblem({ code }: { readonly code: string }): ReactElement
   const shown = shownText(useFragment());
   const [copied, setCopied] = useState(false);
   // Only known texts are shown, because anybody can write an address.
-  const { title, help } = signInText.problems[code] ?? signInText.failed;
+  const { title, help } = PROBLEMS[code] ?? UNKNOWN_PROBLEM;
   const isRefused = code === 'no-access' || code === 'groups-left-out';
   return (
     <>
@@ -31,7 +50,10 @@ export function SignInProblem({ code }: { readonly code: string }): ReactElement
       </Notice>
       {!isRefused || shown === '' ? null : (
         <div className="flex flex-col gap-2">
-          <Field label={signInText.shownTitle} hint={signInText.shownHint}>
+          <Field
+            label="Your claims from the identity provider"
+            hint="Send this text to an administrator: an access rule can use any of it."
+          >
             {(control) => <TextArea {...control} readOnly rows={6} value={shown} className="font-mono text-xs" />}
           </Field>
           <Button
@@ -43,7 +65,7 @@ export function SignInProblem({ code }: { readonly code: string }): ReactElement
               );
             }}
           >
-            {copied ? signInText.copied : signInText.copy}
+            {copied ? 'Copied' : 'Copy'}
           </Button>
         </div>
       )}

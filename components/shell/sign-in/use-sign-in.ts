@@ -1,11 +1,10 @@
 'use client';
 
 import { useState } from 'react';
-import { signInText } from '../../catalogue/sign-in.ts';
-import { text } from '../../catalogue.ts';
 import { createClient } from '../../../lib/client/create-client.ts';
 import { ConfmanError } from '../../../lib/client/errors.ts';
 import type { PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
+import { WRONG_KEY } from './strings.ts';
 
 export interface SigningIn {
   readonly pending: boolean;
@@ -19,7 +18,7 @@ export interface SigningIn {
  * @param onDone called after a successful sign-in. The form stays disabled if this opens another page
  * @param rejected text for a credential that the node rejects
  */
-export function useSignIn(onDone: () => void, rejected: string = signInText.wrongKey): SigningIn {
+export function useSignIn(onDone: () => void, rejected: string = WRONG_KEY): SigningIn {
   const [pending, setPending] = useState(false);
   const [error, setError] = useState<string | null>(null);
   return {
@@ -41,20 +40,24 @@ export function useSignIn(onDone: () => void, rejected: string = signInText.wron
 }
 
 function explain(failure: unknown, rejected: string, isNewPassword: boolean): string {
-  if (!(failure instanceof ConfmanError)) return text.failure.otherTitle;
+  if (!(failure instanceof ConfmanError)) return 'Something went wrong';
   switch (failure.code) {
     case 'unauthenticated':
       return rejected;
     case 'invalid-body':
       return isNewPassword && failure.message.includes('password') ? failure.message : rejected;
     case 'rate-limited':
-      return signInText.tooMany(Math.ceil((failure.retryAfterMs ?? 1) / 60_000));
+      return tooManyAttemptsText(Math.ceil((failure.retryAfterMs ?? 1) / 60_000));
     case 'origin-mismatch':
-      return signInText.otherOrigin;
+      return 'Sign-in was refused because this page was opened at a different address. Open the console at the address that the node advertises.';
     case 'unreachable':
     case 'deadline':
-      return signInText.unreachable;
+      return 'The node did not respond. Check that it is running, then try again.';
     default:
       return failure.message;
   }
+}
+
+function tooManyAttemptsText(minutes: number): string {
+  return `Too many attempts. Wait ${minutes > 1 ? `${minutes} minutes` : 'a minute'}, then try again.`;
 }

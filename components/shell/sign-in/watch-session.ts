@@ -1,4 +1,3 @@
-import { sessionEndedText } from '../../catalogue/session-ended.ts';
 import type { Fetch } from '../../../lib/client/fetch.ts';
 
 /**
@@ -24,7 +23,7 @@ export function watchSession(send: Fetch, onEnded: () => void): Fetch {
 
 function explained(body: string): string {
   try {
-    return JSON.stringify({ ...(JSON.parse(body) as object), detail: sessionEndedText.refused });
+    return JSON.stringify({ ...(JSON.parse(body) as object), detail: 'Your session had ended. Please try again.' });
   } catch {
     // A proxy may refuse requests without a problem document.
     return body;

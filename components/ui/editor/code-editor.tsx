@@ -3,7 +3,6 @@
 import type { ReactElement } from 'react';
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { reportMissing } from '../missing-parts.ts';
 import type { ValueFault } from '../../../lib/values/fault.ts';
 import { useNonce } from '../nonce.tsx';
@@ -112,7 +111,11 @@ export function CodeEditor(props: CodeEditorProps): ReactElement {
           className="scroll-thin min-h-0 flex-1 resize-none bg-transparent py-3 pr-3 pl-[4.6rem] font-mono text-[13px] leading-5 outline-none"
         />
       ) : null}
-      {failed ? <p className="border-t px-3 py-1.5 text-xs text-warn">{entryText.entry.editorFailed}</p> : null}
+      {failed ? (
+        <p className="border-t px-3 py-1.5 text-xs text-warn">
+          The editor could not be loaded, so this is a plain text field. You can still edit and save.
+        </p>
+      ) : null}
     </div>
   );
 }

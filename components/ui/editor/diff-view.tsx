@@ -3,7 +3,6 @@
 import type { ReactElement } from 'react';
 import { useEffect, useRef, useState } from 'react';
 import type { EntryType } from '../../../lib/contract/model.ts';
-import { entryText } from '../../catalogue/entry.ts';
 import { cx } from '../cx.ts';
 import { reportMissing } from '../missing-parts.ts';
 import { useNonce } from '../nonce.tsx';
@@ -77,7 +76,7 @@ export function DiffView({ before, after, beforeLabel, afterLabel, type, fill = 
         </div>
       ) : null}
       {before.includes('\r\n') === after.includes('\r\n') ? null : (
-        <p className="border-t px-3 py-1.5 text-xs text-warn">{entryText.review.endings}</p>
+        <p className="border-t px-3 py-1.5 text-xs text-warn">The line endings differ (CRLF or LF), which this comparison does not show.</p>
       )}
     </div>
   );

@@ -1,7 +1,6 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { workText } from '@/components/catalogue/config-work.ts';
 import type { SearchWhere } from '@/components/entries/search/queries.ts';
 import { searchQuery } from '@/components/entries/search/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
@@ -20,7 +19,7 @@ async function asked({ searchParams }: Props): Promise<{ readonly query: string;
 
 export async function generateMetadata(props: Props): Promise<Metadata> {
   const { query } = await asked(props);
-  return { title: query === '' ? workText.search.title : workText.search.titleFor(query) };
+  return { title: query === '' ? 'Search' : `Search: ${query}` };
 }
 
 export default async function Page(props: Props): Promise<ReactElement> {

@@ -1,12 +1,11 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { accessText } from '@/components/catalogue/access.ts';
 import { administers } from '@/components/shell/administers.ts';
 import { signedIn } from '@/app/_server/signed-in.ts';
 import { NoAccess } from '@/components/identity/api-keys-page.tsx';
 import { UsersPage } from '@/components/identity/users-page.tsx';
 
-export const metadata: Metadata = { title: accessText.tabs.people };
+export const metadata: Metadata = { title: 'Users' };
 
 export default async function Page(): Promise<ReactElement> {
   const who = await signedIn();

@@ -1,6 +1,5 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { text } from '@/components/catalogue.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { ClientsPage } from '@/components/entries/clients/clients-page.tsx';
 
@@ -9,7 +8,7 @@ interface Props {
 }
 
 export async function generateMetadata({ params }: Props): Promise<Metadata> {
-  return { title: `${text.namespaceTabs.clients} · ${namespaceOfSegments((await params).namespace)}` };
+  return { title: `Clients · ${namespaceOfSegments((await params).namespace)}` };
 }
 
 export default async function Page({ params }: Props): Promise<ReactElement> {

@@ -1,7 +1,6 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { historyText } from '@/components/catalogue/history.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { deletedQuery } from '@/components/entries/queries/history.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
@@ -14,7 +13,7 @@ interface Props {
 }
 
 export async function generateMetadata({ params }: Props): Promise<Metadata> {
-  return { title: `${historyText.deletedKeys.title} · ${namespaceOfSegments((await params).namespace)}` };
+  return { title: `Deleted keys · ${namespaceOfSegments((await params).namespace)}` };
 }
 
 export default async function Page({ params }: Props): Promise<ReactElement> {

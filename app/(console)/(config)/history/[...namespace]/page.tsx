@@ -4,7 +4,6 @@ import type { ReactElement } from 'react';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
-import { historyText } from '@/components/catalogue/history.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { changesQuery, historyQuery } from '@/components/entries/queries/history.ts';
@@ -15,9 +14,9 @@ import { NamespaceHistoryPage } from '@/components/entries/history/namespace-his
 
 export async function generateMetadata(address: EntryAddress): Promise<Metadata> {
   const whole = await namespaceAlone(address);
-  if (whole !== null) return { title: `${historyText.namespace.title} · ${whole}` };
+  if (whole !== null) return { title: `History · ${whole}` };
   const { namespace, key } = await entryOfAddress(address);
-  return { title: `${historyText.title(key)} · ${namespace}` };
+  return { title: `History of ${key} · ${namespace}` };
 }
 
 /** Returns the namespace of an address without a key, which asks for the history of the whole namespace. */

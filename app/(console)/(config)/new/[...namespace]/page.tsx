@@ -1,10 +1,9 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { entryText } from '@/components/catalogue/entry.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { NewEntryPage } from '@/components/entries/editor/new-entry-page.tsx';
 
-export const metadata: Metadata = { title: entryText.entry.new };
+export const metadata: Metadata = { title: 'New entry' };
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;

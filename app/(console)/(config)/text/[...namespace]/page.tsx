@@ -1,6 +1,5 @@
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { text } from '@/components/catalogue.ts';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { TextPage } from '@/components/entries/text/text-page.tsx';
 
@@ -9,7 +8,7 @@ interface Props {
 }
 
 export async function generateMetadata({ params }: Props): Promise<Metadata> {
-  return { title: `${text.namespaceTabs.text} · ${namespaceOfSegments((await params).namespace)}` };
+  return { title: `Edit as text · ${namespaceOfSegments((await params).namespace)}` };
 }
 
 export default async function Page({ params }: Props): Promise<ReactElement> {

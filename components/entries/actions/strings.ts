@@ -1,0 +1,17 @@
+import { formatNumber, pluralize } from '../../ui/format.ts';
+
+export const DELETE_LEAD = 'Deleted keys can be restored from their history.';
+
+export const UNRESTRICTED_COPY_WARNING = 'This value is restricted, but its copy will not be.';
+
+export const UNMASKED_WARNING = 'This secret will not be masked under its new name. Ask an administrator to mark it first.';
+
+export const NAMESPACE_EXISTS = 'A namespace with this path already exists.';
+
+export function deleteTitle(keys: readonly string[]): string {
+  return `Delete ${keys.length === 1 ? keys[0] : pluralize(keys.length, 'entry', 'entries')}?`;
+}
+
+export function deleteLabel(n: number): string {
+  return n === 1 ? 'Delete' : `Delete ${formatNumber(n)} entries`;
+}

@@ -1,0 +1,5 @@
+export const SCOPE_HINT = 'One per line, including all namespaces below. */prod covers prod in every service. Leave empty for all.';
+
+export const GROUPS_HINT = 'Separated by commas, for access rules of the issuer local';
+
+export const USER_ACTION_LABELS = { end: 'End sessions', remove: 'Remove access', edit: 'Edit groups', reset: 'Reset password' } as const;

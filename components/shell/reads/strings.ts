@@ -1,0 +1,9 @@
+import { formatNumber, pluralize } from '../../ui/format.ts';
+
+export function lagText(n: number | null): string {
+  return n === null ? 'unknown' : pluralize(n, 'entry', 'entries');
+}
+
+export function commitLagText(n: number | null): string {
+  return `commit lag ${n === null ? 'unknown' : formatNumber(n)}`;
+}

@@ -1,0 +1,11 @@
+const whole = new Intl.NumberFormat('en');
+
+/** `12,345`. */
+export function formatNumber(n: number): string {
+  return whole.format(n);
+}
+
+/** `1 entry`, `2 entries`. */
+export function pluralize(n: number, one: string, many: string): string {
+  return `${formatNumber(n)} ${n === 1 ? one : many}`;
+}
