@@ -202,8 +202,9 @@ export const MODULES: readonly Module[] = [
   },
   {
     path: 'server/metrics',
-    holds: 'Prometheus metrics of the API',
+    holds: 'Prometheus metrics of the API, and the rendering of all metrics',
     mayImport: LIB,
+    mayImportTypesOf: ['server/engine'],
     instead: 'Metrics are handed values; they fetch none.',
   },
   {

@@ -15,6 +15,15 @@ import type { Keyring } from '../encryption/keyring.ts';
 /** A command without its level. The engine adds the level of the cluster. */
 export type ProposedCommand = Omit<Command, 'level'>;
 
+/** The value of one Prometheus series. Samples with the same name have the same type and help. */
+export interface MetricSample {
+  readonly name: string;
+  readonly type: 'counter' | 'gauge';
+  readonly help: string;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly value: number;
+}
+
 export interface WaitOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
@@ -260,8 +269,8 @@ export interface Engine {
   /** Copies the states of this node's replicas and verifies the copies. Each is consistent in itself. The time depends on their size. */
   backup(signal: AbortSignal): Promise<BackupOutcome>;
 
-  /** Returns the counters and gauges of the consensus thread as Prometheus text. */
-  metrics(): Promise<string>;
+  /** Returns the counters and gauges of the consensus thread. */
+  metrics(): Promise<readonly MetricSample[]>;
 
   /** Returns the number of callers that are waiting in this thread (gauge `confman_read_waiters`). */
   waiters(): number;

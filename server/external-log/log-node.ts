@@ -6,7 +6,7 @@ import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import type { ClockValue } from '../clock/hlc.ts';
-import type { HealthCheck, LabState, MemberChange, RelayOutcome, RelayRequest } from '../engine/types.ts';
+import type { HealthCheck, LabState, MemberChange, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import { Checkpointer } from '../node/snapshots/checkpoints.ts';
 import { Comparisons } from '../node/snapshots/comparisons.ts';
 import type { AsideNote, OpenedState } from '../node/snapshots/state-storage.ts';
@@ -344,7 +344,7 @@ export class LogNode implements NodeServices {
     return Promise.resolve(this.#reports.health());
   }
 
-  metrics(): string {
+  metrics(): readonly MetricSample[] {
     return this.#reports.metrics({
       checkpoints: this.#checkpointer.completed,
       snapshots: this.snapshots.made,

@@ -1,7 +1,7 @@
 /** Reports on this node and its cluster: status, health and metrics. */
 import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import type { HealthCheck } from '../engine/types.ts';
+import type { HealthCheck, MetricSample } from '../engine/types.ts';
 import type { Comparisons } from '../node/snapshots/comparisons.ts';
 import { healthChecks, type NodeFacts, nodeReasons } from '../node/node-health.ts';
 import type { NodeReport } from '../node/status.ts';
@@ -132,10 +132,10 @@ export class LogReports {
     );
   }
 
-  metrics(facts: LogFacts): string {
+  metrics(facts: LogFacts): readonly MetricSample[] {
     const alarms = { isWritable: this.#isWritable(), isDuplicate: this.#parts.neighbours.duplicate !== null };
     const { group, transport } = this.#parts;
-    return group.replica === null ? '' : logMetrics(group.view(DEFAULT_GROUP), group.replica, transport, { ...facts, ...alarms });
+    return group.replica === null ? [] : logMetrics(group.view(DEFAULT_GROUP), group.replica, transport, { ...facts, ...alarms });
   }
 
   #isWritable(): boolean {

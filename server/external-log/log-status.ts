@@ -1,7 +1,8 @@
 /** Reports on a node's replica of a shared log: its row in the status, reasons for concern, and metrics. */
 import type { ClusterStatus, LogStore, Reason } from '../../lib/contract/cluster.ts';
+import type { MetricSample } from '../engine/types.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
-import { type LoopFacts, loopSamples, metricsLines, peerSamples, type MetricSample } from '../node/metrics.ts';
+import { type LoopFacts, loopSamples, peerSamples } from '../node/metrics.ts';
 import type { ReplicaView } from '../node/node-services.ts';
 import type { AsideNote } from '../node/snapshots/state-storage.ts';
 import { type ReplicaReport, replicaRole } from '../node/status.ts';
@@ -137,8 +138,13 @@ interface Alarms {
   readonly isDuplicate: boolean;
 }
 
-export function logMetrics(view: ReplicaView, replica: LogReplica, transport: PeerTransport, facts: LogFacts & Alarms): string {
-  return metricsLines([...logSamples(view, replica, facts), ...peerSamples(transport), ...loopSamples([view.group], facts)]);
+export function logMetrics(
+  view: ReplicaView,
+  replica: LogReplica,
+  transport: PeerTransport,
+  facts: LogFacts & Alarms,
+): readonly MetricSample[] {
+  return [...logSamples(view, replica, facts), ...peerSamples(transport), ...loopSamples([view.group], facts)];
 }
 
 function logSamples(

@@ -10,7 +10,7 @@ test('the first answer has the delays of the event loop already, though nothing 
     blockingQueries: none,
     belowFloor: none,
     certificateExpiries: () => new Map(),
-  }).text();
+  }).text([]);
   const [, mean] = /^nodejs_eventloop_lag_mean_seconds (.+)$/m.exec(text) ?? [];
   expect(Number(mean)).toBeGreaterThan(0);
   expect(text).toMatch(/^process_cpu_seconds_total /m);

@@ -1,6 +1,8 @@
 /** Metrics of the API for Prometheus. Labels are route patterns, never names of namespaces or keys. */
 import { setTimeout } from 'node:timers/promises';
-import { Counter, Gauge, type Metric, Registry, collectDefaultMetrics } from 'prom-client';
+import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
+import type { MetricSample } from '../engine/types.ts';
+import { type MetricFamily, familiesOf, renderMetrics } from './families.ts';
 import { type Durations, RequestDurations } from './request-durations.ts';
 
 /** Interval at which the delays of the event loop are measured: that of the library unless told otherwise. */
@@ -18,10 +20,8 @@ export interface MetricSources {
 
 export class ApiMetrics {
   readonly #registry = new Registry();
-  readonly #requests = new RequestDurations({
-    name: 'confman_http_request_duration_seconds',
-    help: 'Time from the headers of a request until its answer was handed to the network',
-  });
+  readonly #requests = new RequestDurations();
+  readonly #sources: MetricSources;
   readonly #streams: Gauge<'route'>;
   readonly #signIns: Counter<'result'>;
   /** Beginning of the metrics of the process. They wake it a hundred times a second, so they begin with the first question. */
@@ -29,64 +29,9 @@ export class ApiMetrics {
 
   constructor(sources: MetricSources) {
     const registers = [this.#registry];
-    // The registry prints whatever has a name and `get`, but its type lists the classes of the library.
-    this.#registry.registerMetric(this.#requests as unknown as Metric);
+    this.#sources = sources;
     this.#streams = new Gauge({ name: 'confman_event_streams', help: 'Event streams that are open', labelNames: ['route'], registers });
     this.#signIns = new Counter({ name: 'confman_sign_ins_total', help: 'Attempts to sign in', labelNames: ['result'], registers });
-    this.#registry.registerMetric(
-      new Gauge({
-        name: 'confman_rollouts',
-        help: 'Rollouts in progress, in the groups of this node',
-        labelNames: ['state'],
-        registers: [],
-        collect() {
-          for (const state of ['running', 'paused']) this.set({ state }, 0);
-          for (const state of sources.rollouts()) this.inc({ state });
-        },
-      }),
-    );
-    registers[0]?.registerMetric(
-      new Gauge({
-        name: 'confman_read_waiters',
-        help: 'Reads that are waiting for a version or a quorum',
-        registers: [],
-        collect() {
-          this.set(sources.waiters());
-        },
-      }),
-    );
-    registers[0]?.registerMetric(
-      new Gauge({
-        name: 'confman_blocking_queries',
-        help: 'Blocking queries of the Consul protocol that wait for a change',
-        registers: [],
-        collect() {
-          this.set(sources.blockingQueries());
-        },
-      }),
-    );
-    registers[0]?.registerMetric(
-      new Gauge({
-        name: 'confman_certificate_expiry_timestamp_seconds',
-        help: 'Time at which the certificate in the file of this setting runs out, in seconds since 1970',
-        labelNames: ['setting'],
-        registers: [],
-        collect() {
-          this.reset();
-          for (const [setting, seconds] of sources.certificateExpiries()) this.set({ setting }, seconds);
-        },
-      }),
-    );
-    registers[0]?.registerMetric(
-      new Gauge({
-        name: 'confman_tokens_below_floor',
-        help: 'Token elements accepted although the terms table no longer reaches back to them, since the start',
-        registers: [],
-        collect() {
-          this.set(sources.belowFloor());
-        },
-      }),
-    );
   }
 
   /** The durations of requests with these labels. `route` is the pattern of the route. */
@@ -106,10 +51,55 @@ export class ApiMetrics {
     this.#signIns.inc({ result });
   }
 
-  async text(): Promise<string> {
+  /** Renders the metrics of the API and the process, together with those of the engine. */
+  async text(engine: readonly MetricSample[]): Promise<string> {
     this.#ofProcess ??= this.#measureProcess();
     await this.#ofProcess;
-    return this.#registry.metrics();
+    return renderMetrics([...this.#families(), ...familiesOf(engine)], this.#registry);
+  }
+
+  #families(): readonly MetricFamily[] {
+    const sources = this.#sources;
+    const rollouts = sources.rollouts();
+    return [
+      this.#requests.family({
+        name: 'confman_http_request_duration_seconds',
+        help: 'Time from the headers of a request until its answer was handed to the network',
+      }),
+      {
+        name: 'confman_rollouts',
+        type: 'gauge',
+        help: 'Rollouts in progress, in the groups of this node',
+        values: [...new Set(['running', 'paused', ...rollouts])].map((state) => ({
+          labels: { state },
+          value: rollouts.filter((one) => one === state).length,
+        })),
+      },
+      {
+        name: 'confman_read_waiters',
+        type: 'gauge',
+        help: 'Reads that are waiting for a version or a quorum',
+        values: [{ value: sources.waiters() }],
+      },
+      {
+        name: 'confman_blocking_queries',
+        type: 'gauge',
+        help: 'Blocking queries of the Consul protocol that wait for a change',
+        values: [{ value: sources.blockingQueries() }],
+      },
+      {
+        name: 'confman_certificate_expiry_timestamp_seconds',
+        type: 'gauge',
+        help: 'Time at which the certificate in the file of this setting runs out, in seconds since 1970',
+        values: [...sources.certificateExpiries()].map(([setting, value]) => ({ labels: { setting }, value })),
+      },
+      {
+        name: 'confman_tokens_below_floor',
+        type: 'gauge',
+        help: 'Token elements accepted although the terms table no longer reaches back to them, since the start',
+        values: [{ value: sources.belowFloor() }],
+      },
+    ];
   }
 
   async #measureProcess(): Promise<void> {

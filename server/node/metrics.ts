@@ -1,14 +1,7 @@
-/** Prometheus text of the consensus thread, and the metrics that every engine has. No keys or namespaces in labels. */
+/** The metrics that every engine has. No keys or namespaces in labels. */
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import type { MetricSample } from '../engine/types.ts';
 import type { PeerTransport } from '../peers/types.ts';
-
-export interface MetricSample {
-  readonly name: string;
-  readonly type: 'counter' | 'gauge';
-  readonly help: string;
-  readonly labels?: Readonly<Record<string, string>> | undefined;
-  readonly value: number;
-}
 
 /** Measurements of the consensus thread's loop, for every kind of log. */
 export interface LoopFacts {
@@ -129,21 +122,4 @@ export function peerSamples(transport: Pick<PeerTransport, 'stats' | 'states'>):
       });
   }
   return samples;
-}
-
-export function metricsLines(samples: readonly MetricSample[]): string {
-  const byName = new Map<string, MetricSample[]>();
-  for (const sample of samples) byName.set(sample.name, [...(byName.get(sample.name) ?? []), sample]);
-  const lines: string[] = [];
-  for (const [name, rows] of byName) {
-    const first = rows[0] as MetricSample;
-    lines.push(`# HELP ${name} ${first.help}`, `# TYPE ${name} ${first.type}`);
-    for (const { labels, value } of rows) {
-      const text = Object.entries(labels ?? {})
-        .map(([key, one]) => `${key}="${one}"`)
-        .join(',');
-      lines.push(text === '' ? `${name} ${value}` : `${name}{${text}} ${value}`);
-    }
-  }
-  return `${lines.join('\n')}\n`;
 }

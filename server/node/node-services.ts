@@ -1,5 +1,14 @@
 import type { ClockValue } from '../clock/hlc.ts';
-import type { GroupView, HealthCheck, LabState, MemberChange, MemberChangeOutcome, RelayOutcome, RelayRequest } from '../engine/types.ts';
+import type {
+  GroupView,
+  HealthCheck,
+  LabState,
+  MemberChange,
+  MemberChangeOutcome,
+  MetricSample,
+  RelayOutcome,
+  RelayRequest,
+} from '../engine/types.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Actor } from '../state/types.ts';
 import type { Proposal } from './proposal-queue.ts';
@@ -23,7 +32,7 @@ export interface NodeServices {
   readIndex(group: string, question: ReadQuestion): void;
   status(): Promise<ClusterStatus>;
   health(): Promise<readonly HealthCheck[]>;
-  metrics(): string;
+  metrics(): readonly MetricSample[];
   relay(node: string, request: RelayRequest, timeoutMs: number): Promise<RelayOutcome>;
   transfer(group: string, node: string, timeoutMs: number): Promise<{ readonly kind: 'done' | 'not-a-voter' | 'no-leader' | 'timeout' }>;
   changeMembers(change: MemberChange, by: ChangeAuthor, timeoutMs: number): Promise<MemberChangeOutcome>;

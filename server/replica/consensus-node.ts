@@ -3,7 +3,7 @@
  * need other nodes. Its surroundings come in through the options, so that the simulator runs the same code.
  */
 import type { ClockValue } from '../clock/hlc.ts';
-import type { HealthCheck, LabState, RelayOutcome, RelayRequest } from '../engine/types.ts';
+import type { HealthCheck, LabState, MetricSample, RelayOutcome, RelayRequest } from '../engine/types.ts';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { type Hello, type PeerHandlers, PeerReplyError, type PeerTransport, type RemotePeer } from '../peers/types.ts';
 import { Bootstrap } from './bootstrap.ts';
@@ -280,8 +280,8 @@ export class ConsensusNode implements NodeServices {
     return healthChecks(this.#facts());
   }
 
-  metrics(): string {
-    if (this.host === null) return '';
+  metrics(): readonly MetricSample[] {
+    if (this.host === null) return [];
     return raftMetrics(this.host, this.#transport, {
       loopLatenessMs: this.#lateness.quantiles(),
       clockIgnored: this.#clock.ignored,

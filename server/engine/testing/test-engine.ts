@@ -14,9 +14,10 @@ import type {
   MemberChange,
   MemberChangeOutcome,
   MemberRefusal,
+  MetricSample,
   ProposeOptions,
-  ProposedCommand,
   ProposeOutcome,
+  ProposedCommand,
   ReadIndexOutcome,
   RelayAnswer,
   RelayOutcome,
@@ -345,8 +346,9 @@ export class TestEngine implements Engine {
     return Promise.resolve({ kind: 'ready', backup: backupOf(this.#main, this.nodeId) });
   }
 
-  metrics(): Promise<string> {
-    return Promise.resolve(`# TYPE confman_applied_index gauge\nconfman_applied_index{group="default"} ${this.#main.applied().index}\n`);
+  metrics(): Promise<readonly MetricSample[]> {
+    const { index: value } = this.#main.applied();
+    return Promise.resolve([{ name: 'confman_applied_index', type: 'gauge', help: 'Applied index.', labels: { group: 'default' }, value }]);
   }
 
   waiters(): number {

@@ -147,7 +147,7 @@ export const probeRoutes = [
     description: 'In the text format of Prometheus.',
     answers: { 200: { description: 'Metrics', media: ['text/plain'] } },
     handle: async ({ api }) => {
-      const text = `${await api.metrics.text()}${await api.services.engine.metrics()}`;
+      const text = await api.metrics.text(await api.services.engine.metrics());
       return {
         status: 200,
         body: { kind: 'text', text, contentType: 'text/plain; version=0.0.4; charset=utf-8' },

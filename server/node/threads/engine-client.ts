@@ -3,6 +3,7 @@
  * shared status, and asks the consensus thread for everything else.
  */
 import type { MessagePort } from 'node:worker_threads';
+import type { MetricSample } from '../../engine/types.ts';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
 import {
   type BackupOutcome,
@@ -265,7 +266,7 @@ export class EngineClient implements Engine {
     return startBackup({ begin: (ticket) => this.#ask('backup', { ticket }), end }, signal);
   }
 
-  metrics(): Promise<string> {
+  metrics(): Promise<readonly MetricSample[]> {
     return this.#ask('metrics', {});
   }
 

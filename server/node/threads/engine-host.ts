@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
 import type { Backups } from '../snapshots/backups.ts';
-import { metricsLines, statusSamples } from '../metrics.ts';
+import { statusSamples } from '../metrics.ts';
 import type { Logger, Runtime } from '../runtime.ts';
 import { SharedStatus, GROUPS_MAX } from './shared-status.ts';
 import type { NodeServices } from '../node-services.ts';
@@ -218,7 +218,7 @@ export class EngineHost {
       case 'metrics':
         return void services
           .status()
-          .then((status) => services.metrics() + metricsLines(statusSamples(status, this.#options.backups.lastSuccessMs)))
+          .then((status) => [...services.metrics(), ...statusSamples(status, this.#options.backups.lastSuccessMs)])
           .then(answer, failed);
       case 'relay':
         return void services

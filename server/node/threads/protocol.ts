@@ -8,6 +8,7 @@ import type {
   LabState,
   MemberChange,
   MemberChangeOutcome,
+  MetricSample,
   ProposeOutcome,
   ReadIndexOutcome,
   RelayAnswer,
@@ -36,7 +37,7 @@ export interface Operations {
   readIndex: { readonly q: { readonly group: string; readonly timeoutMs: number }; readonly a: ReadIndexOutcome };
   status: { readonly q: object; readonly a: ClusterStatus };
   health: { readonly q: object; readonly a: readonly HealthCheck[] };
-  metrics: { readonly q: object; readonly a: string };
+  metrics: { readonly q: object; readonly a: readonly MetricSample[] };
   relay: { readonly q: { readonly node: string; readonly request: RelayRequest; readonly timeoutMs: number }; readonly a: RelayOutcome };
   transfer: {
     readonly q: { readonly group: string; readonly node: string; readonly timeoutMs: number };

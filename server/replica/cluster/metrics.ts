@@ -1,18 +1,16 @@
 import type { ReplicaHost } from '../loop/host.ts';
+import type { MetricSample } from '../../engine/types.ts';
 import type { PeerTransport } from '../../peers/types.ts';
-import { type LoopFacts, loopSamples, metricsLines, peerSamples, type MetricSample } from '../../node/metrics.ts';
+import { type LoopFacts, loopSamples, peerSamples } from '../../node/metrics.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 
-/**
- * Metrics of the consensus thread as Prometheus text. Names follow those of etcd if it has the same metric. Labels contain no keys or
- * namespaces.
- */
-export function raftMetrics(host: ReplicaHost, transport: PeerTransport, loop: LoopFacts): string {
-  return metricsLines([
+/** Metrics of the consensus thread. Names follow those of etcd if it has the same metric. Labels contain no keys or namespaces. */
+export function raftMetrics(host: ReplicaHost, transport: PeerTransport, loop: LoopFacts): readonly MetricSample[] {
+  return [
     ...host.groups().flatMap((group) => groupSamples(host, group)),
     ...hostSamples(host, transport),
     ...loopSamples(host.groups(), loop),
-  ]);
+  ];
 }
 
 function groupSamples(host: ReplicaHost, group: string): readonly MetricSample[] {
