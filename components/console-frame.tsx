@@ -17,7 +17,8 @@ import { lazyPart, sidePart } from './ui/lazy-part.ts';
 import { MissingNotice } from './ui/missing-notice.tsx';
 import { ToastHost } from './ui/toast-host.tsx';
 import { useConsole } from './shell/console-provider.tsx';
-import { LiveStatus, useLive } from './shell/live/live-provider.tsx';
+import { useLive } from './shell/live/live-provider.tsx';
+import { LiveStatus } from './cluster/live-status.tsx';
 
 const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
 const RestoredNotice = sidePart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);

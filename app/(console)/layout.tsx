@@ -9,6 +9,7 @@ import { nodeHandle } from '../_server/node-handle.ts';
 import { serverReader } from '../_server/reader.ts';
 import { signedIn } from '../_server/signed-in.ts';
 import { Shell } from '@/components/console-frame.tsx';
+import { LiveUpdates } from '@/components/live-updates.tsx';
 
 /** Layout of all pages for people who are signed in. */
 export default async function ConsoleLayout({ children }: { readonly children: ReactNode }): Promise<ReactElement> {
@@ -25,6 +26,7 @@ export default async function ConsoleLayout({ children }: { readonly children: R
       choice={reader.choice}
     >
       <LiveProvider first={status} renderedAt={Date.now()}>
+        <LiveUpdates />
         <Shell>{children}</Shell>
       </LiveProvider>
     </ConsoleProvider>

@@ -17,12 +17,12 @@ import { Badge } from '../ui/badge.tsx';
 import { buttonStyle } from '../ui/button.tsx';
 import { Page } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import { openapiQuery } from '../identity/queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../shell/reads/read-state.ts';
 import { readState } from '../shell/reads/read-state.ts';
 import { useTryRequest } from './use-try-request.ts';
+import { openapiQuery } from './queries.ts';
 
 const REQUIRED_ROLES: Readonly<Record<string, string>> = {
   open: 'anyone',

@@ -1,4 +1,4 @@
-import { infiniteQueryOptions } from '@tanstack/react-query';
+import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { AuditList } from '../../lib/contract/schemas/audit.ts';
 import type { AuditFilter } from './filter.ts';
@@ -22,5 +22,15 @@ export function auditQuery(reader: Reader, filter: AuditFilter) {
         .page(),
     getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
     refetchOnWindowFocus: false,
+  });
+}
+
+/** Query for one kept revision. It is read only once, because only a purge changes it. */
+export function revisionQuery(reader: Reader, namespace: string, key: string, revision: number) {
+  return queryOptions({
+    queryKey: keys.revision(namespace, key, revision),
+    queryFn: ({ client, queryKey, signal }) =>
+      reader.client.config.getRevision(namespace, key, revision, { ...reader.options(failuresOf(client, queryKey)), signal }),
+    staleTime: Number.POSITIVE_INFINITY,
   });
 }

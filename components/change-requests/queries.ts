@@ -5,8 +5,6 @@ import type { RequestState } from '../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList } from '../../lib/contract/schemas/change-requests.ts';
 import type { Reader } from '../shell/queries/reader.ts';
 import { failuresOf } from '../shell/queries/retry.ts';
-import { isActive } from '../../lib/contract/rollouts.ts';
-import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 
 export type RequestFilter = 'waiting' | RequestState;
 
@@ -39,24 +37,5 @@ export function requestQuery(reader: Reader, { namespace, number }: RequestName)
     queryKey: ['requests', 'one', namespace, number],
     queryFn: async ({ client, queryKey, signal }) =>
       reader.client.changeRequests.get({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), signal }),
-  };
-}
-
-export function rolloutPreviewQuery(reader: Reader, namespace: string): UseQueryOptions<Answer<RolloutPreview>> {
-  return {
-    queryKey: ['requests', 'preview', namespace],
-    staleTime: 0,
-    queryFn: async ({ client, queryKey, signal }) =>
-      reader.client.changeRequests.previewRollout(namespace, { ...reader.options(failuresOf(client, queryKey)), signal }),
-  };
-}
-
-/** Reports of instances cause no event, so an active rollout is polled. */
-export function rolloutQuery(reader: Reader, { namespace, number }: RequestName): UseQueryOptions<Answer<Rollout>> {
-  return {
-    queryKey: ['requests', 'rollout', namespace, number],
-    refetchInterval: ({ state }) => (isActive(state.data?.data.state) ? 1000 : false),
-    queryFn: async ({ client, queryKey, signal }) =>
-      reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), limit: 20, signal }),
   };
 }

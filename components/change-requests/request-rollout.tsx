@@ -14,11 +14,11 @@ import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { RolloutAction } from '../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
-import { rolloutQuery } from './queries.ts';
 import type { StepDialogProps } from './step-dialog.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import { rolloutQuery } from '../rollouts/queries.ts';
 
 const ACTION_LABELS = { pause: 'Pause', resume: 'Resume', advance: 'Advance', rollback: 'Roll back' } as const;
 

@@ -23,15 +23,16 @@ import { Notice } from '../ui/notice.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
-import { clusterAuditQuery, encryptionQuery, journalsQuery } from './queries.ts';
+import { clusterAuditQuery, journalsQuery } from './queries.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import type { LiveState } from '../shell/live/live-stream.ts';
 import { useLive } from '../shell/live/live-provider.tsx';
-import { useMayAct } from '../shell/use-may-act.ts';
 import { useVisible } from '../ui/use-visible.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
+import { encryptionQuery } from '../encryption/queries.ts';
+import { useMayAct } from '../shell/permissions.ts';
 
 const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
 const TransferDialog = lazyPart(async () => (await import('./transfer-leadership-dialog.tsx')).TransferDialog);

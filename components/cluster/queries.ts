@@ -1,13 +1,11 @@
-import { type UseQueryOptions, queryOptions } from '@tanstack/react-query';
+import { queryOptions } from '@tanstack/react-query';
 import type { AuditAction, AuditEvent } from '../../lib/contract/model.ts';
-import type { LabState } from '../../lib/contract/schemas/cluster.ts';
 import type { ReplicaJournal } from '../../lib/contract/schemas/journal.ts';
 import { keys } from '../shell/queries/keys.ts';
 import type { Reader } from '../shell/queries/reader.ts';
-import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
 
 /** Time limit for one node, so that a dead one does not delay the others' answers. */
-const NODE_MS = 1500;
+export const NODE_MS = 1500;
 const AGAIN_MS = 30_000;
 
 /** The journal of one node, and the time at which it was read. */
@@ -39,18 +37,6 @@ export function journalsQuery(reader: Reader, group: string, nodes: readonly str
   });
 }
 
-const ENCRYPTION_POLL_MS = 3000;
-
-/** Query for the encryption status. It waits for no version, so that it works on a node that is behind. */
-export function encryptionQuery(reader: Reader): UseQueryOptions<EncryptionStatus> {
-  return {
-    queryKey: keys.encryption(),
-    refetchInterval: ENCRYPTION_POLL_MS,
-    staleTime: 0,
-    queryFn: async ({ signal }) => (await reader.client.cluster.encryption({ consistency: 'eventual', signal })).data,
-  };
-}
-
 const ACTIONS: readonly AuditAction[] = ['cluster.formed', 'member.added', 'member.removed', 'cluster.level-raised'];
 const EVENTS_PER_ACTION = 20;
 
@@ -64,23 +50,5 @@ export function clusterAuditQuery(reader: Reader) {
       );
       return pages.flatMap(({ data }) => data.items);
     },
-  });
-}
-
-/** Query for the faults that are injected into each node; null for a node that could not be asked. Only for administrators in lab mode. */
-export function labQuery(reader: Reader, nodes: readonly string[]) {
-  return queryOptions({
-    queryKey: [...keys.lab(), ...nodes],
-    queryFn: ({ signal }): Promise<readonly { readonly node: string; readonly lab: LabState | null }[]> =>
-      Promise.all(
-        nodes.map(async (node) => {
-          try {
-            return { node, lab: (await reader.client.lab.state({ node, retry: false, timeoutMs: NODE_MS, signal })).data };
-          } catch (error) {
-            if (signal.aborted) throw error;
-            return { node, lab: null };
-          }
-        }),
-      ),
   });
 }

@@ -1,4 +1,4 @@
-import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import { infiniteQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../lib/client/types.ts';
 import type { ApiKeyList } from '../../lib/contract/schemas/access.ts';
 import { keys } from '../shell/queries/keys.ts';
@@ -16,14 +16,5 @@ export function apiKeysQuery(reader: Reader) {
     queryFn: ({ client, queryKey, pageParam, signal }): Promise<Answer<ApiKeyList>> =>
       reader.client.keys.list({ ...reader.options(failuresOf(client, queryKey)), limit: PAGE, cursor: pageParam, signal }).page(),
     getNextPageParam: (last: Answer<ApiKeyList>) => last.data.nextCursor ?? undefined,
-  });
-}
-
-/** Query for the node's OpenAPI document. It is read only once, because it does not change while the node runs. */
-export function openapiQuery(reader: Reader) {
-  return queryOptions({
-    queryKey: keys.openapi(),
-    queryFn: ({ signal }) => reader.client.openapi({ signal }),
-    staleTime: Number.POSITIVE_INFINITY,
   });
 }

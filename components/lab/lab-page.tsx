@@ -19,12 +19,12 @@ import { usePageKeys } from '../ui/page-keys.ts';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { placementQuery } from '../shards/queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
-import { useMayAct } from '../shell/use-may-act.ts';
 import { useLive } from '../shell/live/live-provider.tsx';
 import type { Experimenting } from './use-experiment.ts';
 import { useExperiment } from './use-experiment.ts';
 import type { Faults } from './use-faults.ts';
 import { useFaults } from './use-faults.ts';
+import { useMayAct } from '../shell/permissions.ts';
 
 /** Maximum waiting time of a read. It is long enough to see what the read waits for, and to click the button that ends the wait. */
 const WAIT_MS = 10_000;

@@ -4,9 +4,9 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { FaultNode } from './fault-table.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { LabRequest } from '../../lib/contract/schemas/cluster.ts';
-import { labQuery } from '../cluster/queries.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { labQuery } from './queries.ts';
 
 const SET_MS = 3_000;
 

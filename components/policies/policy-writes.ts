@@ -1,7 +1,7 @@
 /** Changes policies without overwriting concurrent changes. */
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
-import { LATEST } from '../entries/queries/change.ts';
 import type { Reader } from '../shell/queries/reader.ts';
+import { LATEST } from '../shell/queries/reader.ts';
 
 export async function updatePolicy({ client }: Reader, path: string, update: (policy: Policy) => Policy): Promise<void> {
   const { own } = (await client.policies.get(path, LATEST)).data;

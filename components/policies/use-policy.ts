@@ -8,10 +8,13 @@ import { byStage } from '../../lib/changes/stages.ts';
 import { isWithin } from '../../lib/contract/names.ts';
 import { matchLines } from '../../lib/contract/policy-text.ts';
 import type { Policy, PolicyChange, PolicyRevision } from '../../lib/contract/schemas/policies.ts';
-import { currentEntries } from '../entries/queries/change.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import type { Entry } from '../../lib/contract/model.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+
+type ReadEntries = (reader: Reader, wanted: readonly Pick<Entry, 'namespace' | 'key'>[]) => Promise<readonly (Entry | null)[]>;
 
 function findingsOf({ weaker, warnings = [], approvers, matches, mismatches }: PolicyChange, reviewChanged: boolean): readonly string[] {
   const findings = [...weaker.map((what) => `Weaker: ${what}`), ...warnings, ...matchLines(matches)];
@@ -32,8 +35,9 @@ function findingsOf({ weaker, warnings = [], approvers, matches, mismatches }: P
  * Edits the policy of a path. A dry run comes first, and its findings have to be confirmed.
  *
  * @param stored the revision that the user edits. A concurrent change is never overwritten
+ * @param readEntries reads the entries from which a schema can be derived
  */
-export function usePolicy(path: string, stored: PolicyRevision | null, onDone: () => void): PolicyWork {
+export function usePolicy(path: string, stored: PolicyRevision | null, readEntries: ReadEntries, onDone: () => void): PolicyWork {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const names = useNamespaceNames() ?? [];
@@ -61,7 +65,7 @@ export function usePolicy(path: string, stored: PolicyRevision | null, onDone: (
       .toSorted(byStage)
       .slice(-12)
       .map((namespace) => ({ namespace, key }));
-    const entry = (await currentEntries(reader, candidates)).filter((each) => each !== null).findLast((each) => each.restricted !== true);
+    const entry = (await readEntries(reader, candidates)).filter((each) => each !== null).findLast((each) => each.restricted !== true);
     if (entry === undefined) throw new Error(`There is no entry ${key} here to derive a schema from`);
     const { type, value = '' } = entry;
     if (type === 'text') return value;

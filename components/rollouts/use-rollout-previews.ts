@@ -2,8 +2,8 @@
 
 import { useQueries } from '@tanstack/react-query';
 import type { RolloutPreviews } from './rollout-notice.tsx';
-import { rolloutPreviewQuery } from '../change-requests/queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
+import { rolloutPreviewQuery } from './queries.ts';
 
 /** Each preview asks all nodes, so a large import gets them only for its first namespaces. */
 const NAMESPACES_MAX = 12;

@@ -29,10 +29,10 @@ import { useLive } from '../shell/live/live-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../shell/reads/read-state.ts';
 import { readState } from '../shell/reads/read-state.ts';
-import { useMayAct } from '../shell/use-may-act.ts';
 import type { ShardWork } from './shard-dialog.tsx';
 import { MapPanel } from './map-panel.tsx';
 import { PlacementPanel } from './placement-panel.tsx';
+import { useMayAct } from '../shell/permissions.ts';
 
 const ShardDialog = lazyPart(async () => (await import('./shard-dialog.tsx')).ShardDialog);
 

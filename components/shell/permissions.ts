@@ -4,6 +4,7 @@ import type { Role } from '../../lib/contract/model.ts';
 import { ROLES } from '../../lib/contract/model.ts';
 import { covers } from '../../lib/contract/scope.ts';
 import { useConsole } from './console-provider.tsx';
+import { administers } from './administers.ts';
 
 /** Returns whether the reader has a role, or a higher one, in a namespace. */
 export function useMay(role: Exclude<Role, 'viewer'>, namespace: string): boolean {
@@ -14,4 +15,9 @@ export function useMay(role: Exclude<Role, 'viewer'>, namespace: string): boolea
 export function useMayIn(): (role: Exclude<Role, 'viewer'>, namespace: string) => boolean {
   const { grants } = useConsole().session;
   return (role, namespace) => grants.some((grant) => ROLES.indexOf(grant.role) >= ROLES.indexOf(role) && covers(grant.scope, namespace));
+}
+
+/** Returns whether the reader may act on the cluster. Only administrators whose access is not limited to some namespaces may do so. */
+export function useMayAct(): boolean {
+  return administers(useConsole().session);
 }

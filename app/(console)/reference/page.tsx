@@ -1,11 +1,11 @@
 import { dehydrate } from '@tanstack/react-query';
 import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
-import { openapiQuery } from '@/components/identity/queries.ts';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { ReferencePage } from '@/components/api-reference/reference-page.tsx';
+import { openapiQuery } from '@/components/api-reference/queries.ts';
 
 export const metadata: Metadata = { title: 'API' };
 

@@ -25,13 +25,14 @@ import { CheckField } from '../../ui/form-fields.tsx';
 import { toast } from '../../ui/toast.ts';
 import type { Entry, Namespace } from '../../../lib/contract/model.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
-import { currentEntries, LATEST } from '../queries/change.ts';
+import { currentEntries } from '../queries/change.ts';
 import type { ListedEntry } from '../queries/entries.ts';
 import { ConnectDialog } from '../clients/connect-dialog.tsx';
 import { CopyEntry } from './copy-entry-dialog.tsx';
 import { CopyNamespace } from './copy-namespace-dialog.tsx';
 import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
+import { LATEST } from '../../shell/queries/reader.ts';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type Work =
@@ -167,7 +168,7 @@ function Policy({ namespace, onClose }: Props): ReactElement | null {
     return { own: one.data.own, all: all.data.items };
   }, null);
   const own = data?.own ?? null;
-  const work = usePolicy(namespace, own, () => {
+  const work = usePolicy(namespace, own, currentEntries, () => {
     onClose();
     toast({ title: 'Settings saved' });
   });

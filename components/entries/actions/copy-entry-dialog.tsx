@@ -19,9 +19,9 @@ import { NameField } from '../../ui/form-fields.tsx';
 import { isKey, isNamespace, keyFault, namespaceFault } from '../../../lib/contract/names.ts';
 import { isOwnKey, isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
-import { LATEST } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
+import { LATEST } from '../../shell/queries/reader.ts';
 
 export interface CopyEntryProps {
   readonly rename: boolean;

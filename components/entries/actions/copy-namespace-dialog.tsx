@@ -18,9 +18,10 @@ import { toast } from '../../ui/toast.ts';
 import { namespaceFault } from '../../../lib/contract/names.ts';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
-import { LATEST, unlessMissing } from '../queries/change.ts';
+import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
+import { LATEST } from '../../shell/queries/reader.ts';
 
 export interface CopyNamespaceProps {
   readonly rename: boolean;

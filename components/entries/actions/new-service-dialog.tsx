@@ -18,8 +18,8 @@ import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { namespaceFault } from '../../../lib/contract/names.ts';
 import { importEdits } from '../../../lib/changes/import-edits.ts';
-import { LATEST } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
+import { LATEST } from '../../shell/queries/reader.ts';
 
 /** Creates the environments of a service, optionally from a file, and continues to the Connect dialog. */
 export function NewService({ parent, onClose }: { readonly parent: string; readonly onClose: () => void }): ReactElement {

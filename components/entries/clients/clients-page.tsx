@@ -1,7 +1,7 @@
 'use client';
 
 import { useSearchParams } from 'next/navigation';
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
@@ -21,13 +21,12 @@ import { formatBareToken, parseToken } from '../../../lib/contract/token.ts';
 import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
 import { NamespaceHeader } from '../namespace-header.tsx';
-import { RequestsBar } from '../../change-requests/requests-bar.tsx';
 import { CLIENT_STATE_LABELS } from './strings.ts';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad' } as const;
 
 /** Page with the clients of a namespace, or of one of its keys: what each runs, and since when. */
-export function ClientsPage({ namespace }: { readonly namespace: string }): ReactElement {
+export function ClientsPage({ namespace, requestsBar }: { readonly namespace: string; readonly requestsBar: ReactNode }): ReactElement {
   const { reader } = useConsole();
   const key = useSearchParams().get('key') ?? undefined;
   const query = useClients(namespace, key, undefined);
@@ -83,7 +82,7 @@ export function ClientsPage({ namespace }: { readonly namespace: string }): Reac
           </Table>
         </div>
       )}
-      <RequestsBar namespaces={[namespace]} />
+      {requestsBar}
     </>
   );
 }

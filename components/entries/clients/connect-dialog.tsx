@@ -5,7 +5,6 @@ import { Copy } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { useMayAct } from '../../shell/use-may-act.ts';
 import { usePolicies } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { snippetsOf } from './code-snippets.ts';
@@ -19,6 +18,7 @@ import { Notice } from '../../ui/notice.tsx';
 import { Tabs } from '../../ui/tabs.tsx';
 import { useHydrated } from '../../ui/use-hydrated.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
+import { useMayAct } from '../../shell/permissions.ts';
 
 const TAB_LABELS = { run: 'confman run', curl: 'curl', client: 'Node.js client' } as const;
 

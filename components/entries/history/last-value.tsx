@@ -10,11 +10,11 @@ import { PlainValue } from '../plain-value.tsx';
 import { SecretLine } from '../../policies/secret-masking.tsx';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { Revision } from '../../../lib/contract/model.ts';
-import { revisionQuery } from '../queries/history.ts';
 import { Restore } from './restore-dialog.tsx';
 import { isConfmanError } from '../../../lib/client/errors.ts';
 import { PurgedNotice, PurgedTag } from '../../restricted/purged.tsx';
 import { InfoDialog } from '../../ui/info-dialog.tsx';
+import { revisionQuery } from '../../audit/queries.ts';
 
 /** Last value of a deleted key. It is read when its row becomes visible. */
 export function LastValue({ deletion }: { readonly deletion: Revision }): ReactElement {

@@ -4,15 +4,13 @@ import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditEvent, Entry, Revision } from '../../../lib/contract/model.ts';
 import type { Reader } from '../../shell/queries/reader.ts';
+import { LATEST } from '../../shell/queries/reader.ts';
 import { failuresOf } from '../../shell/queries/retry.ts';
 import { type Withheld, withheldOf } from '../../../lib/contract/restricted.ts';
 import { mapConcurrently } from '../../../lib/kernel/concurrently.ts';
 import { isChange } from './latest-changes.ts';
 
 const CONCURRENCY = 6;
-
-/** Options of a read that a write is based on. */
-export const LATEST = { consistency: 'linearizable', onTimeout: 'forward' } as const;
 
 /** Resolves to null if the subject of a read does not exist. */
 export async function unlessMissing<T>(read: Promise<Answer<T>>): Promise<T | null> {

@@ -1,4 +1,4 @@
-import { infiniteQueryOptions, queryOptions } from '@tanstack/react-query';
+import { infiniteQueryOptions } from '@tanstack/react-query';
 import type { Answer } from '../../../lib/client/types.ts';
 import type { AuditList } from '../../../lib/contract/schemas/audit.ts';
 import type { DeletedList, History } from '../../../lib/contract/schemas/entries.ts';
@@ -34,16 +34,6 @@ export function changesQuery(reader: Reader, namespace: string) {
         .audit({ ...reader.options(failuresOf(client, queryKey)), namespace, limit: CHANGES_PAGE, cursor: pageParam, signal })
         .page(),
     getNextPageParam: (last: Answer<AuditList>) => last.data.nextCursor ?? undefined,
-  });
-}
-
-/** Query for one kept revision. It is read only once, because only a purge changes it. */
-export function revisionQuery(reader: Reader, namespace: string, key: string, revision: number) {
-  return queryOptions({
-    queryKey: keys.revision(namespace, key, revision),
-    queryFn: ({ client, queryKey, signal }) =>
-      reader.client.config.getRevision(namespace, key, revision, { ...reader.options(failuresOf(client, queryKey)), signal }),
-    staleTime: Number.POSITIVE_INFINITY,
   });
 }
 

@@ -2,7 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { Columns3, Plus } from 'lucide-react';
-import type { ReactElement } from 'react';
+import type { ComponentType, ReactElement } from 'react';
 import { useEffect, useRef, useState } from 'react';
 import { useAddress } from '../../shell/navigation/use-address.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -25,7 +25,6 @@ import { SkeletonLines } from '../../ui/skeleton.tsx';
 import type { Matrix } from '../queries/matrix.ts';
 import { matrixQuery } from '../queries/matrix.ts';
 import { ClientsLink } from '../clients/clients-link.tsx';
-import { RequestsBar } from '../../change-requests/requests-bar.tsx';
 import { RowMenu } from '../table/row-menu.tsx';
 import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { VersionLine } from '../version-line.tsx';
@@ -39,11 +38,13 @@ const SCROLL_REST_MS = 60;
 export interface ServiceMatrixProps {
   readonly service: string;
   readonly environments: readonly string[];
+  /** Shows the open change requests of the environments. */
+  readonly RequestsBar: ComponentType<{ readonly namespaces: readonly string[] }>;
   readonly onWork: (work: Work) => void;
 }
 
 /** The keys of a service across its environments. Filters and columns are part of the address. */
-export function ServiceMatrix({ service, environments, onWork }: ServiceMatrixProps): ReactElement {
+export function ServiceMatrix({ service, environments, RequestsBar, onWork }: ServiceMatrixProps): ReactElement {
   const { reader } = useConsole();
   const may = useMayIn();
   const { query: address, write } = useAddress();

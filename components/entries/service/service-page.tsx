@@ -22,12 +22,13 @@ import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { ServiceMatrix } from './service-matrix.tsx';
+import type { ServiceMatrixProps } from './service-matrix.tsx';
 
 const ConnectDialog = lazyPart(async () => (await import('../clients/connect-dialog.tsx')).ConnectDialog);
 const ActionDialog = lazyPart(async () => (await import('../actions/action-dialog.tsx')).ActionDialog);
 
 /** Page of a path: its environments side by side or, if it has none, the services below it. */
-export function ServicePage({ service }: { readonly service: string }): ReactElement {
+export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, 'service' | 'RequestsBar'>): ReactElement {
   const { reader } = useConsole();
   const options = namespacesQuery(reader);
   const list = useInfiniteQuery(options);
@@ -68,7 +69,7 @@ export function ServicePage({ service }: { readonly service: string }): ReactEle
           <SkeletonLines />
         </div>
       ) : environments.length > 0 ? (
-        <ServiceMatrix service={service} environments={environments} onWork={open} />
+        <ServiceMatrix service={service} environments={environments} RequestsBar={RequestsBar} onWork={open} />
       ) : below.length > 0 ? (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto bg-ground p-4">
           <ServiceCards namespaces={below} />

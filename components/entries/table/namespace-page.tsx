@@ -3,7 +3,7 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Columns3, Plus } from 'lucide-react';
 import { useRouter } from 'next/navigation';
-import type { ReactElement, RefObject } from 'react';
+import type { ReactElement, ReactNode, RefObject } from 'react';
 import { useCallback, useDeferredValue, useEffect, useMemo, useRef } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
@@ -29,7 +29,6 @@ import type { Entry } from '../../../lib/contract/model.ts';
 import { entriesQuery } from '../queries/entries.ts';
 import { namespaceQuery } from '../../shell/queries/namespaces.ts';
 import { NamespaceHeader } from '../namespace-header.tsx';
-import { RequestsBar } from '../../change-requests/requests-bar.tsx';
 import { RowMenu } from './row-menu.tsx';
 import { useCellEditing } from './use-cell-editing.tsx';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
@@ -42,10 +41,11 @@ export interface NamespacePageProps {
   readonly namespace: string;
   readonly aboutFailure: FirstFailure | null;
   readonly entriesFailure: FirstFailure | null;
+  readonly requestsBar: ReactNode;
 }
 
 /** Page with the entries of a namespace. */
-export function NamespacePage({ namespace, aboutFailure, entriesFailure }: NamespacePageProps): ReactElement {
+export function NamespacePage({ namespace, aboutFailure, entriesFailure, requestsBar }: NamespacePageProps): ReactElement {
   const { reader } = useConsole();
   const about = useQuery(namespaceQuery(reader, namespace));
   const list = useInfiniteQuery(entriesQuery(reader, namespace));
@@ -152,7 +152,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure }: Names
       ) : state.failure === null ? (
         <EntriesTableSkeleton />
       ) : null}
-      <RequestsBar namespaces={[namespace]} />
+      {requestsBar}
       {controls}
       {dialog}
       <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />

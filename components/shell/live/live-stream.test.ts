@@ -4,7 +4,7 @@ import type { ConsoleEvent } from '../../../lib/client/console-events.ts';
 import type { ConfmanClient } from '../../../lib/client/create-client.ts';
 import { keys } from '../queries/keys.ts';
 import { catchUp } from './catch-up.ts';
-import type { LiveHooks } from './live-stream.ts';
+import type { LiveHooks, LiveListener } from './live-stream.ts';
 import { LiveStream } from './live-stream.ts';
 
 const at = (index: number): string => `0123abcd.89abcdef/5:${index}`;
@@ -12,7 +12,7 @@ const event = (name: string, id: string | null): ConsoleEvent => ({ type: 'event
 
 /** Creates a tab of a browser. If it holds the stream, the stream contains the given events and then stays open. */
 function tab(said: readonly ConsoleEvent[], signal: AbortSignal) {
-  const hooks = { onStart: vi.fn<LiveHooks['onStart']>(), onGap: vi.fn<LiveHooks['onGap']>(), onEvent: vi.fn<LiveHooks['onEvent']>() };
+  const hooks = { onStart: vi.fn<LiveHooks['onStart']>(), onGap: vi.fn<LiveHooks['onGap']>(), onEvent: vi.fn<LiveListener>() };
   async function* events(): AsyncGenerator<ConsoleEvent> {
     yield* said;
     await new Promise((resolve) => {
@@ -20,6 +20,7 @@ function tab(said: readonly ConsoleEvent[], signal: AbortSignal) {
     });
   }
   const stream = new LiveStream({ events } as unknown as ConfmanClient, 'tabs-of-a-test', null, 0, hooks);
+  stream.listen(hooks.onEvent);
   return { hooks, stream, ended: stream.run(signal) };
 }
 

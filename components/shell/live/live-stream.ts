@@ -32,8 +32,9 @@ export interface LiveHooks {
   readonly onStart: (token: string) => void;
   /** Called if changes may have been missed, because the connection was interrupted, or there were too many of them. */
   readonly onGap: () => void;
-  readonly onEvent: (event: string, data: unknown) => void;
 }
+
+export type LiveListener = (event: string, data: unknown) => void;
 
 /**
  * The event stream of this browser. Browsers allow only six connections per host, so one tab holds the connection and passes the events to
@@ -42,7 +43,7 @@ export interface LiveHooks {
 export class LiveStream {
   #state: LiveState;
   readonly #listeners = new Set<() => void>();
-  readonly #hearers = new Set<LiveHooks['onEvent']>();
+  readonly #hearers = new Set<LiveListener>();
   readonly #client: ConfmanClient;
   readonly #name: string;
   readonly #hooks: LiveHooks;
@@ -74,7 +75,7 @@ export class LiveStream {
   };
 
   /** Passes every event to `hearer` until the returned function is called. */
-  listen(hearer: LiveHooks['onEvent']): () => void {
+  listen(hearer: LiveListener): () => void {
     this.#hearers.add(hearer);
     return () => void this.#hearers.delete(hearer);
   }
@@ -163,7 +164,6 @@ export class LiveStream {
         if (message.event === 'cluster') this.#takeStatus(message.data as ClusterStatus);
         // There were more changes than the node remembers for a stream.
         if (message.event === 'compacted') this.#hooks.onGap();
-        this.#hooks.onEvent(message.event, message.data);
         for (const hearer of this.#hearers) hearer(message.event, message.data);
     }
   }

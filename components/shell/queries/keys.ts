@@ -1,5 +1,3 @@
-import type { AuditFilter } from '../../audit/filter.ts';
-
 /**
  * Keys of the query cache. Invalidating a key also invalidates all longer keys that begin with it. For example, `['entries']` stands for
  * the lists of all namespaces.
@@ -14,7 +12,7 @@ export const keys = {
   /** Key for the audit events of a namespace. */
   changes: (namespace: string) => ['changes', namespace] as const,
   revision: (namespace: string, key: string, revision: number) => ['revision', namespace, key, revision] as const,
-  audit: (filter: AuditFilter) => ['audit', filter] as const,
+  audit: (filter: object) => ['audit', filter] as const,
   apiKeys: () => ['api-keys'] as const,
   accessRules: () => ['access-rules'] as const,
   people: () => ['people'] as const,

@@ -14,3 +14,6 @@ export interface Reader {
    */
   readonly options: (failures: number) => ReadOptions;
 }
+
+/** Options of a read that a write is based on. */
+export const LATEST = { consistency: 'linearizable', onTimeout: 'forward' } as const;

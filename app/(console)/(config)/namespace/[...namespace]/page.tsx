@@ -9,6 +9,7 @@ import { namespaceOfSegments, paths } from '@/components/shell/paths.ts';
 import { entriesQuery } from '@/components/entries/queries/entries.ts';
 import { namespaceQuery } from '@/components/shell/queries/namespaces.ts';
 import { NamespacePage } from '@/components/entries/table/namespace-page.tsx';
+import { RequestsBar } from '@/components/change-requests/requests-bar.tsx';
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;
@@ -32,7 +33,12 @@ export default async function Page({ params }: Props): Promise<ReactElement> {
   }
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
-      <NamespacePage namespace={namespace} aboutFailure={about} entriesFailure={entries} />
+      <NamespacePage
+        namespace={namespace}
+        aboutFailure={about}
+        entriesFailure={entries}
+        requestsBar={<RequestsBar namespaces={[namespace]} />}
+      />
     </Hydrate>
   );
 }

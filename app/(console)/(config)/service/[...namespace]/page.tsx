@@ -2,6 +2,7 @@ import type { Metadata } from 'next';
 import type { ReactElement } from 'react';
 import { namespaceOfSegments } from '@/components/shell/paths.ts';
 import { ServicePage } from '@/components/entries/service/service-page.tsx';
+import { RequestsBar } from '@/components/change-requests/requests-bar.tsx';
 
 interface Props {
   readonly params: Promise<{ readonly namespace: readonly string[] }>;
@@ -13,5 +14,5 @@ export async function generateMetadata({ params }: Props): Promise<Metadata> {
 
 export default async function Page({ params }: Props): Promise<ReactElement> {
   const path = namespaceOfSegments((await params).namespace);
-  return <ServicePage key={path} service={path} />;
+  return <ServicePage key={path} service={path} RequestsBar={RequestsBar} />;
 }

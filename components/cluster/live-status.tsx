@@ -1,0 +1,64 @@
+'use client';
+
+import { usePathname } from 'next/navigation';
+import type { ReactElement } from 'react';
+import { useEffect } from 'react';
+import { needsAttention } from './attention.ts';
+import { StatusButton } from './status-button.tsx';
+import { ClusterStrip } from './status-strip.tsx';
+import { paths } from '../shell/paths.ts';
+import { useNow } from '../ui/time.tsx';
+import type { ClusterStatus } from '../../lib/contract/cluster.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { useLive } from '../shell/live/live-provider.tsx';
+import { hasCaughtUp } from '../shell/live/cluster-summary.ts';
+import { setNodeBehind, useNodeBehind } from '../shell/reads/node-behind.ts';
+
+/** Time span of the chart in the strip. */
+const STRIP_MS = 60_000;
+
+/** Pages that always show the whole state of the cluster, because they are about it. */
+const IN_FULL = [paths.cluster, paths.lab, paths.shards()];
+
+/**
+ * State of the cluster. It is a word in the bar if everything is well. If there is a problem, or the page is about the cluster, it is a
+ * strip below the bar.
+ */
+export function LiveStatus({ place }: { readonly place: 'bar' | 'strip' }): ReactElement | null {
+  const live = useLive();
+  const path = usePathname();
+  const now = useNow(1000);
+  const nowMs = Math.max(now, live.statusAtMs ?? 0);
+  const inFull = IN_FULL.includes(path) || needsAttention({ ...live, nowMs });
+  if (place === 'bar') return inFull ? null : <StatusButton status={live.status} live={live.connection === 'live'} />;
+  return (
+    <>
+      {inFull ? (
+        <ClusterStrip
+          status={live.status}
+          connection={live.connection}
+          ageMs={live.statusAtMs === null ? null : nowMs - live.statusAtMs}
+          samples={live.samples.filter(({ atMs }) => atMs > nowMs - STRIP_MS * 1.5)}
+          nowMs={nowMs}
+          spanMs={STRIP_MS}
+        />
+      ) : null}
+      <LeaderReads status={live.status} />
+    </>
+  );
+}
+
+/** Says that reads go to the leader, and ends that when the node has caught up. */
+function LeaderReads({ status }: { readonly status: ClusterStatus | null }): ReactElement | null {
+  const { clusterId, reader } = useConsole();
+  const node = useNodeBehind(clusterId);
+  useEffect(() => {
+    if (node !== null && status !== null && hasCaughtUp(status, node, reader.client.session.token)) setNodeBehind(clusterId, null);
+  }, [node, status, clusterId, reader]);
+  if (node === null) return null;
+  return (
+    <section aria-label="Read from the leader" className="shrink-0 border-b border-warn/30 bg-warn-wash px-3 py-1.5 text-xs sm:px-4">
+      <output>Reading from the leader until {node} has caught up. Live updates are delayed until then.</output>
+    </section>
+  );
+}

@@ -1,0 +1,86 @@
+'use client';
+
+import { useQueryClient } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
+import { useState } from 'react';
+import type { Answer } from '../lib/client/types.ts';
+import type { AuditEvent } from '../lib/contract/model.ts';
+import type { WatchEvent } from '../lib/contract/schemas/audit.ts';
+import type { MovesEvent, Registry } from '../lib/contract/schemas/shards.ts';
+import { refreshWhole } from './entries/queries/compare.ts';
+import { keys } from './shell/queries/keys.ts';
+import { invalidateMatrices } from './entries/queries/matrix.ts';
+import { useConsole } from './shell/console-provider.tsx';
+import { EntryLists } from './entries/queries/entry-lists.ts';
+import { followPurge } from './entries/queries/purge.ts';
+import { useLiveEvents } from './shell/live/live-provider.tsx';
+import { useSavesOfOtherTabs } from './entries/review/use-saves-of-other-tabs.ts';
+
+/** Updates the query cache after the events of the live stream, for all features. */
+export function LiveUpdates(): null {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const router = useRouter();
+  const [purges] = useState(() => new Set<string>());
+  const [lists] = useState(() => new EntryLists(queries, reader));
+
+  useSavesOfOtherTabs();
+  useLiveEvents((event, data) => {
+    if (event === 'change') invalidateChanged((data as WatchEvent).changes);
+    if (event === 'request') void queries.invalidateQueries({ queryKey: ['requests'] });
+    if (event === 'moves') takeMoves(data as MovesEvent);
+    if (event === 'audit') invalidateToldBy(data as AuditEvent);
+  });
+
+  /** Updates the progress of moves in the cached registry. If the events belong to a newer registry, that is read instead. */
+  function takeMoves({ epoch, moves }: MovesEvent): void {
+    const known = queries.getQueryData<Answer<Registry>>(keys.registry());
+    if (known === undefined || epoch < known.data.epoch) return;
+    if (epoch > known.data.epoch) void queries.invalidateQueries({ queryKey: keys.registry() });
+    else queries.setQueryData(keys.registry(), { ...known, data: { ...known.data, moves } });
+  }
+
+  function invalidateToldBy({ action, namespace, version }: AuditEvent): void {
+    // A purge has an event for each revision. The router keeps the data of visited pages too.
+    if (action === 'config.purged' && !purges.has(version)) {
+      purges.add(version);
+      void followPurge(queries, reader).then(() => router.refresh());
+    }
+    if (action === 'message.redacted') void queries.invalidateQueries().then(() => router.refresh());
+    if (action === 'config.described' && namespace !== null) {
+      invalidateMatrices(queries, namespace);
+      void queries.invalidateQueries({ queryKey: ['entry', namespace] });
+    }
+    if (action.startsWith('policy.'))
+      for (const queryKey of [keys.policies(), ['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
+    if (action.startsWith('key.')) void queries.invalidateQueries({ queryKey: keys.apiKeys() });
+    if (!/^(?:group|routes|move|range)\./.test(action)) return;
+    for (const queryKey of [keys.registry(), keys.moveTimes(), ['placement']]) void queries.invalidateQueries({ queryKey });
+  }
+
+  function invalidateChanged(changes: WatchEvent['changes']): void {
+    const namespaces = new Set(changes.map(({ namespace }) => namespace));
+    void queries.invalidateQueries({ queryKey: keys.latest() });
+    for (const namespace of namespaces) {
+      const here = changes.filter((change) => change.namespace === namespace);
+      const changed = here.some(({ key }) => key === null) ? null : here.flatMap(({ key }) => (key === null ? [] : [key]));
+      lists.changed(namespace, changed);
+      void queries.invalidateQueries({ queryKey: ['requests', 'one', namespace] });
+      invalidateMatrices(queries, namespace);
+      void refreshWhole(queries, reader, namespace, changed);
+      void queries.invalidateQueries({ queryKey: keys.namespace(namespace) });
+      void queries.invalidateQueries({ queryKey: keys.deleted(namespace) });
+      void queries.invalidateQueries({ queryKey: keys.changes(namespace) });
+    }
+    for (const { namespace, key } of changes) {
+      if (key === null) continue;
+      void queries.invalidateQueries({ queryKey: keys.entry(namespace, key) });
+      void queries.invalidateQueries({ queryKey: keys.history(namespace, key) });
+    }
+    // Changing a value does not affect the list of namespaces, but creating or deleting a key changes its counts.
+    if (changes.some(({ previousRevision, op }) => op !== 'put' || previousRevision === null))
+      void queries.invalidateQueries({ queryKey: keys.namespaces() });
+  }
+
+  return null;
+}

@@ -1,0 +1,26 @@
+import type { UseQueryOptions } from '@tanstack/react-query';
+import type { RequestName } from '../../lib/client/resources/change-requests.ts';
+import type { Answer } from '../../lib/client/types.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+import { failuresOf } from '../shell/queries/retry.ts';
+import { isActive } from '../../lib/contract/rollouts.ts';
+import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+
+export function rolloutPreviewQuery(reader: Reader, namespace: string): UseQueryOptions<Answer<RolloutPreview>> {
+  return {
+    queryKey: ['requests', 'preview', namespace],
+    staleTime: 0,
+    queryFn: async ({ client, queryKey, signal }) =>
+      reader.client.changeRequests.previewRollout(namespace, { ...reader.options(failuresOf(client, queryKey)), signal }),
+  };
+}
+
+/** Reports of instances cause no event, so an active rollout is polled. */
+export function rolloutQuery(reader: Reader, { namespace, number }: RequestName): UseQueryOptions<Answer<Rollout>> {
+  return {
+    queryKey: ['requests', 'rollout', namespace, number],
+    refetchInterval: ({ state }) => (isActive(state.data?.data.state) ? 1000 : false),
+    queryFn: async ({ client, queryKey, signal }) =>
+      reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), limit: 20, signal }),
+  };
+}
