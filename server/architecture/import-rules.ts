@@ -141,7 +141,7 @@ export const IMPORT_RULES: readonly Rule[] = [
   },
   {
     name: 'clients-stay-out-of-the-server',
-    instead: "A file with 'use client' runs in the browser: take types from lib/contract and data through lib/queries.",
+    instead: "A file with 'use client' runs in the browser: take types from lib/contract and data through lib/client.",
     check: clientsThatReachTheServer,
   },
   {

@@ -57,24 +57,18 @@ export const MODULES: readonly Module[] = [
     instead: 'Values are text: whoever reads files or asks a cluster hands the text over.',
   },
   { path: 'lib/client', holds: 'the TypeScript client', mayImport: LIB, instead: 'The client speaks HTTP and knows the contract only.' },
-  {
-    path: 'lib/queries',
-    holds: 'TanStack Query keys and options of the console',
-    mayImport: [...LIB, 'lib/client'],
-    instead: 'Queries ask through lib/client.',
-  },
 
   // These modules are the presentation.
   {
     path: 'components',
-    holds: 'presentation: props in, events out',
-    mayImport: [...LIB, 'lib/client', 'lib/queries'],
-    instead: 'Components get props and hand out events: fetch in the page or in lib/queries.',
+    holds: 'the console: shared widgets, the shell, and one folder per feature',
+    mayImport: [...LIB, 'lib/client'],
+    instead: 'The console runs in the browser: it reads and writes through lib/client.',
   },
   {
     path: 'app',
-    holds: 'Next.js routes: pages, layouts, the catch-all door',
-    mayImport: [...LIB, 'lib/client', 'lib/queries', 'components', 'server/http', 'server/engine', 'server/services', 'server/auth'],
+    holds: 'Next.js routes: pages, layouts, route handlers',
+    mayImport: [...LIB, 'lib/client', 'components', 'server/http', 'server/engine', 'server/services', 'server/auth'],
     instead: 'Routes use the API application, the services, or the engine port: never what is behind the port.',
   },
 
