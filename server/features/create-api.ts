@@ -2,9 +2,7 @@
  * The REST API as one Fastify application. It does not listen: the node's own HTTP server routes requests into it, and the Next.js
  * catch-all route calls it through `inject()`. `ready()` starts its background tasks, and `close()` ends all streams and waits.
  */
-import Fastify, { LogController } from 'fastify';
 import type { FastifyBaseLogger, FastifyInstance } from 'fastify';
-import { withNamesInPath } from '../../lib/contract/api-paths.ts';
 import { Authenticator } from '../auth/authenticate.ts';
 import { joinKey } from '../auth/join-proof.ts';
 import { KeyTable } from '../auth/key-table.ts';
@@ -18,12 +16,11 @@ import { SessionSealer } from '../auth/session-cookie.ts';
 import { sessionLineage } from '../auth/session-lineage.ts';
 import { SignInLimit } from '../auth/sign-in-limit.ts';
 import { SignInBuffer } from '../auth/sign-in-buffer.ts';
-import type { Engine, RelayAnswer, RelayRequest } from '../engine/types.ts';
+import type { Engine } from '../engine/types.ts';
 import { ApiMetrics, type MetricSources } from '../metrics/api-metrics.ts';
 import { createRouting } from '../services/routing/routing.ts';
 import { SYSTEM_SOURCES } from '../services/settings.ts';
 import type { Sources } from '../services/settings.ts';
-import type { Services } from '../services/context.ts';
 import { CLUSTER_GROUP } from '../services/routing/place.ts';
 import { ServiceError } from '../services/errors.ts';
 import { clusterIdOf } from './identity/session.ts';
@@ -36,32 +33,27 @@ import { recordKeyUsage } from './identity/record-key-usage.ts';
 import { TypeGuess } from '../services/values/type-guess.ts';
 import { ValueValidator } from '../services/values/validator.ts';
 import type { ValueThread } from '../services/values/validator.ts';
-import { authenticateRequest } from '../http/authenticate-request.ts';
-import { answerClientError } from '../http/client-error.ts';
-import { addConsulRoutes } from './consul/routes.ts';
+import { addConsulRoutes, type ConsulRuntime } from './consul/routes.ts';
 import { consulTarget } from './consul/target.ts';
-import { handlerOf } from '../http/dispatch.ts';
 import { KeyCatchUp } from '../http/key-catch-up.ts';
-import { HTTP_SERVER_OPTIONS, SMALL_BODY_BYTES_MAX, URL_BYTES_MAX } from '../http/limits.ts';
 import { openapiDocument } from './api-reference/openapi.ts';
-import { parseQueryString } from '../http/query-string.ts';
-import { relayHandler } from '../http/relay.ts';
-import { requestIdOf } from '../http/request-context.ts';
-import { sendProblem } from '../http/respond.ts';
 import type { AnyRoute } from '../http/route.ts';
-import { routeTable } from './route-table.ts';
-import type { ApiRuntime, ApiSettings } from '../http/runtime.ts';
+import { routeTable, type FeatureRuntime } from './route-table.ts';
+import type { ApiSettings } from '../http/runtime.ts';
 import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
 import { EngineGroupClient } from '../jobs/engine-group-client.ts';
-import { Instances } from './rollouts/instances.ts';
+import { Instances, CENSUS_METHOD } from './rollouts/instances.ts';
 import { Selections } from './rollouts/selections.ts';
 import { activeStates } from './rollouts/status.ts';
 import { valueGate } from './restricted/gate.ts';
 import { ReadAudit } from './restricted/read-audit.ts';
 import { checkWrite } from './write-checks.ts';
 import { COMMAND_ENCRYPTION } from './encryption/encrypt-command.ts';
+import { createApp } from '../http/create-app.ts';
+import type { RolloutServices } from './rollouts/runtime.ts';
+import { stagedPublisher } from './rollouts/control.ts';
 
 export interface ApiOptions {
   readonly engine: Engine;
@@ -85,7 +77,6 @@ export interface ApiOptions {
 
 /** Interval at which uses of API keys and sign-ins are written to the state. */
 const WRITE_DOWN_MS = 60_000;
-const ALL_METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
 /** Creates the API of one node. */
 export function createApi(options: ApiOptions): FastifyInstance {
@@ -95,50 +86,16 @@ export function createApi(options: ApiOptions): FastifyInstance {
   const uses = new KeyUsage((options.sources ?? SYSTEM_SOURCES).nowMs);
   const readAudit = new ReadAudit(engine, (options.sources ?? SYSTEM_SOURCES).tickMs);
   const api = runtimeOf(options, routes, uses, readAudit, stop.signal);
-  const app = Fastify({
-    loggerInstance: options.logger,
-    logController: new LogController({ disableRequestLogging: true }),
-    // Requests are not logged, and errors are logged here with the request's id, so a logger per request would only cost time.
-    childLoggerFactory: (logger) => logger,
-    trustProxy: options.settings.trustedProxies.length > 0 && [...options.settings.trustedProxies],
-    genReqId: requestIdOf,
-    bodyLimit: SMALL_BODY_BYTES_MAX,
-    http: HTTP_SERVER_OPTIONS,
-    clientErrorHandler: answerClientError,
-    requestTimeout: HTTP_SERVER_OPTIONS.requestTimeout,
-    keepAliveTimeout: HTTP_SERVER_OPTIONS.keepAliveTimeout,
-    exposeHeadRoutes: false,
-    rewriteUrl: (request) => withNamesInPath(consulTarget(request)),
-    forceCloseConnections: 'idle',
-    return503OnClosing: false,
-    routerOptions: { maxParamLength: URL_BYTES_MAX, caseSensitive: true, ignoreTrailingSlash: false, querystringParser: parseQueryString },
-    frameworkErrors: (error, request, reply) => {
-      // No hook has run yet, so the time is set here.
-      request.startedMs = performance.now();
-      sendProblem(api, request, reply, null, error);
-    },
-  });
-  app.decorateRequest('caller', null);
-  app.decorateRequest('startedMs', 0);
-  app.decorate('relay', relayHandler(app, api));
-  acceptBodies(app);
-  app.addHook('onRequest', authenticateRequest(api));
-  app.setErrorHandler((error, request, reply) => {
-    sendProblem(api, request, reply, request.caller, error);
-  });
-  app.setNotFoundHandler((request, reply) => {
-    sendProblem(api, request, reply, request.caller, new ServiceError('not-found', whatIsNotThere(request.raw.url ?? '')));
-  });
-  addRoutes(app, api, routes);
+  const app = createApp(api, routes, consulTarget);
   addConsulRoutes(app, api);
 
   let moves: ReturnType<typeof startJobs> | null = null;
-  const teller = new SignInAudit(engine, api.signIns, (options.sources ?? SYSTEM_SOURCES).randomBytes);
+  const signInAudit = new SignInAudit(engine, api.signIns, (options.sources ?? SYSTEM_SOURCES).randomBytes);
   let writingDown: NodeJS.Timeout | null = null;
   app.addHook('onReady', (done) => {
     writingDown = setInterval(() => {
       void recordKeyUsage(engine, uses);
-      void teller.tell();
+      void signInAudit.flush();
       void readAudit.flush();
     }, WRITE_DOWN_MS);
     writingDown.unref();
@@ -160,26 +117,13 @@ export function createApi(options: ApiOptions): FastifyInstance {
   return app;
 }
 
-/** Answers requests that other nodes relay to this one. For `Engine.serveRelays`. */
-export function createRelayHandler(app: FastifyInstance): (request: RelayRequest) => Promise<RelayAnswer> {
-  return app.relay;
-}
-
-/** Says that a path does not exist. If a name seems to contain an unencoded slash, it also says how to write that. */
-function whatIsNotThere(url: string): string {
-  const isNamed = /^\/api\/v1\/(?:namespaces|cluster\/routes)\/[^?]*\//.test(url);
-  const hint =
-    'a name is one segment of the address, with %2F for its slashes; or with ~ in its place and the name in the query: /api/v1/namespaces/~/config/~?namespace=shop/prod&key=db/url';
-  return `there is no such resource${isNamed ? `: ${hint}` : ''}`;
-}
-
 function runtimeOf(
   options: ApiOptions,
   routes: readonly AnyRoute[],
   uses: KeyUsage,
   readAudit: ReadAudit,
   stopping: AbortSignal,
-): ApiRuntime {
+): FeatureRuntime & ConsulRuntime {
   const { engine, settings, version } = options;
   const sources = options.sources ?? SYSTEM_SOURCES;
   const { tickMs } = sources;
@@ -211,7 +155,7 @@ function runtimeOf(
     used: (id) => uses.record(id),
   });
   const readers = new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
-  const services: Services = {
+  const services: RolloutServices = {
     ...access,
     checkWrite,
     encryption: COMMAND_ENCRYPTION,
@@ -261,6 +205,8 @@ function runtimeOf(
     headers,
     logger: options.logger,
     relayed: new Map(),
+    nodeMethods: new Map([[CENSUS_METHOD, (body) => services.instances.respond(body)]]),
+    rollouts: stagedPublisher(services),
     stopping,
     takeStream: () => {
       if (streams >= settings.streamsMax)
@@ -277,48 +223,4 @@ function runtimeOf(
       return openapi;
     },
   };
-}
-
-/** Accepts JSON only and keeps the body's bytes, because idempotency compares their hash. */
-function acceptBodies(app: FastifyInstance): void {
-  app.removeAllContentTypeParsers();
-  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, body, done) => {
-    const encoding = request.headers['content-encoding'];
-    if (encoding !== undefined && encoding !== 'identity')
-      done(new ServiceError('unsupported-media-type', 'send the body without Content-Encoding'));
-    else done(null, body);
-  });
-}
-
-function addRoutes(app: FastifyInstance, api: ApiRuntime, routes: readonly AnyRoute[]): void {
-  const methodsOf = new Map<string, Set<string>>();
-  for (const route of routes) {
-    const methods = methodsOf.get(route.path) ?? new Set<string>();
-    methodsOf.set(route.path, methods);
-    // HEAD makes no sense for a stream.
-    const served = route.method === 'GET' && route.kind !== 'stream' ? ['GET', 'HEAD'] : [route.method];
-    for (const method of served) methods.add(method);
-    app.route({
-      method: served,
-      url: route.path,
-      config: { right: route.right },
-      ...(route.bodyBytesMax === undefined ? {} : { bodyLimit: route.bodyBytesMax(api.settings) }),
-      handler: handlerOf(api, route),
-    });
-  }
-  for (const [path, methods] of methodsOf) {
-    const allow = [...methods].toSorted().join(', ');
-    app.route({
-      method: ALL_METHODS.filter((method) => !methods.has(method)),
-      url: path,
-      config: { right: path.startsWith('/api/') ? 'read' : 'open' },
-      handler: (request, reply) => {
-        if (request.method === 'OPTIONS') {
-          void reply.code(204).header('allow', allow).send();
-          return;
-        }
-        sendProblem(api, request, reply, request.caller, new ServiceError('method-not-allowed', `${path} takes ${allow}`), { allow });
-      },
-    });
-  }
 }

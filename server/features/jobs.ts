@@ -1,6 +1,5 @@
 /** Starts what the leader of `default` drives: moves, rewrites, purges, webhooks, rollouts, and the automatic publication of change requests. */
 import { AutoPublishJob } from './change-requests/job.ts';
-import type { Services } from '../services/context.ts';
 import { WebhookJob } from './webhooks/job.ts';
 import type { MoveProgress } from './shards/move-attempt.ts';
 import { ShardJob } from './shards/job.ts';
@@ -8,6 +7,8 @@ import { EngineGroupClient } from '../jobs/engine-group-client.ts';
 import { JobScheduler } from '../jobs/scheduler.ts';
 import { RolloutJob } from './rollouts/job.ts';
 import { EncryptionJob } from './encryption/job.ts';
+import type { RolloutServices } from './rollouts/runtime.ts';
+import { stagedPublisher } from './rollouts/control.ts';
 
 /** Log of the driver. */
 export interface JobLog {
@@ -16,7 +17,7 @@ export interface JobLog {
 }
 
 /** @param stopping aborts when the node stops; call the returned `stop` as well */
-export function startJobs(services: Services, log: JobLog, stopping: AbortSignal, consoleUrl: string): { stop(): void } {
+export function startJobs(services: RolloutServices, log: JobLog, stopping: AbortSignal, consoleUrl: string): { stop(): void } {
   const { engine, remote, sources } = services;
   const steps = new Map<string, MoveProgress['step']>();
   const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping });
@@ -39,7 +40,9 @@ export function startJobs(services: Services, log: JobLog, stopping: AbortSignal
     new JobScheduler(engine, new RolloutJob(services, stopping, rolloutFailed), rolloutFailed),
     new JobScheduler(engine, driver, (error) => log.warn({ error: String(error) }, 'moves-failed')),
     new JobScheduler(engine, new EncryptionJob(engine, ports), (error) => log.warn({ error: String(error) }, 'rewrite-failed')),
-    new JobScheduler(engine, new AutoPublishJob(services, stopping), (error) => log.warn({ error: String(error) }, 'auto-publish-failed')),
+    new JobScheduler(engine, new AutoPublishJob(services, stagedPublisher(services), stopping), (error) =>
+      log.warn({ error: String(error) }, 'auto-publish-failed'),
+    ),
   ];
   for (const loop of loops) loop.start();
   return { stop: () => loops.forEach((loop) => loop.stop()) };

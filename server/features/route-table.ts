@@ -1,11 +1,11 @@
 /** The table of all routes. The router, authorisation, OpenAPI and the tests use it. */
-import type { AnyRoute } from '../http/route.ts';
+import type { ApiRoute } from '../http/route.ts';
 import { accessRuleRoutes } from './identity/access-rule-routes.ts';
 import { keyRoutes } from './identity/key-routes.ts';
 import { auditRoutes } from './audit/routes.ts';
 import { backupRoutes } from './cluster/backup-routes.ts';
-import { changeRequestRoutes } from './change-requests/routes.ts';
-import { clusterRoutes, labRoutes, probeRoutes } from './cluster/routes.ts';
+import { changeRequestRoutes, type ChangeRequestRuntime, requestLifecycleRoutes } from './change-requests/routes.ts';
+import { clusterRoutes, probeRoutes } from './cluster/routes.ts';
 import { compareRoutes } from './entries/compare-routes.ts';
 import { entryRoutes } from './entries/routes.ts';
 import { memberRoutes } from './cluster/member-routes.ts';
@@ -18,20 +18,31 @@ import { streamRoutes } from './watch/routes.ts';
 import { userRoutes } from './identity/user-routes.ts';
 import { webhookRoutes } from './webhooks/routes.ts';
 import { encryptionRoutes } from './encryption/routes.ts';
+import { labRoutes } from './lab/routes.ts';
+import { apiReferenceRoutes, type ApiReferenceRuntime } from './api-reference/routes.ts';
+import { rolloutRoutes } from './rollouts/routes.ts';
+import type { RolloutRuntime } from './rollouts/runtime.ts';
+import type { IdentityRuntime } from './identity/runtime.ts';
+
+/** Everything that the routes of all features need. */
+export type FeatureRuntime = RolloutRuntime & ChangeRequestRuntime & IdentityRuntime & ApiReferenceRuntime;
 
 /** @param lab whether the node is a laboratory; otherwise the routes of fault injection do not exist */
-export function routeTable(lab: boolean): readonly AnyRoute[] {
+export function routeTable(lab: boolean): readonly ApiRoute<FeatureRuntime>[] {
   return [
     ...namespaceRoutes,
     ...entryRoutes,
     ...compareRoutes,
     ...policyRoutes,
     ...changeRequestRoutes,
+    ...rolloutRoutes,
+    ...requestLifecycleRoutes,
     ...auditRoutes,
     ...streamRoutes,
     ...readerRoutes,
     ...webhookRoutes,
     ...clusterRoutes,
+    ...apiReferenceRoutes,
     ...backupRoutes,
     ...encryptionRoutes,
     ...memberRoutes,

@@ -9,7 +9,7 @@ import type { Caller } from './request-context.ts';
 import type { RawQuery } from './query-string.ts';
 import { checkBody, parseJson } from './request-body.ts';
 import { sendAnswer, sendProblem, sendRedirect } from './respond.ts';
-import type { AnyRoute, ParameterName, RouteContext } from './route.ts';
+import type { AnyRoute, ParameterName, RouteContext, ApiRoute } from './route.ts';
 import { parametersOf } from './route.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { narrowedCaller, whileAuthorized } from '../services/reauthorize.ts';
@@ -17,7 +17,7 @@ import { narrowedCaller, whileAuthorized } from '../services/reauthorize.ts';
 type Handler = (request: ApiRequest, reply: ApiReply) => void;
 
 /** Creates the Fastify handler of a route. */
-export function handlerOf(api: ApiRuntime, route: AnyRoute): Handler {
+export function handlerOf<A extends ApiRuntime>(api: A, route: ApiRoute<A>): Handler {
   const names = parametersOf(route.path);
   return (request, reply) => {
     const caller = request.caller;
@@ -34,9 +34,9 @@ export function handlerOf(api: ApiRuntime, route: AnyRoute): Handler {
   };
 }
 
-async function finish(
-  api: ApiRuntime,
-  route: AnyRoute,
+async function finish<A extends ApiRuntime>(
+  api: A,
+  route: ApiRoute<A>,
   request: ApiRequest,
   reply: ApiReply,
   call: Call,
@@ -79,9 +79,9 @@ function callOf(request: ApiRequest, reply: ApiReply, caller: Caller | null, rou
   };
 }
 
-function answerOf(
-  api: ApiRuntime,
-  route: AnyRoute,
+function answerOf<A extends ApiRuntime>(
+  api: A,
+  route: ApiRoute<A>,
   names: readonly ParameterName[],
   request: ApiRequest,
   reply: ApiReply,
@@ -93,7 +93,7 @@ function answerOf(
   const { node } = call.consistency;
   if (node !== null && node !== api.services.engine.nodeId && route.right !== 'open')
     return relayNamed(api, route, node, { request, reply, call, body: bytes });
-  const context: RouteContext<never, never> = {
+  const context: RouteContext<never, never, A> = {
     api,
     call,
     write: () => toWriteCall(call, route, params, request, bytes),

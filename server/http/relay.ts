@@ -12,7 +12,6 @@ import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { ApiRuntime } from './runtime.ts';
 import { CLUSTER_GROUP } from '../services/routing/place.ts';
 import { narrowedCaller } from '../services/reauthorize.ts';
-import { CENSUS_METHOD } from '../features/rollouts/instances.ts';
 
 /** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */
 export const RELAY_HEADER = 'x-confman-relayed';
@@ -129,7 +128,8 @@ export function unreachable(node: string): ServiceError {
  */
 export function relayHandler(app: FastifyInstance, api: ApiRuntime): (request: RelayRequest) => Promise<RelayAnswer> {
   return async ({ method, url, headers, body, principal }) => {
-    if (method === CENSUS_METHOD) return api.services.instances.respond(body);
+    const respond = api.nodeMethods.get(method);
+    if (respond !== undefined) return respond(body);
     if (method === GROUP_METHOD)
       return handleRemote(api.services, { body, principal }, (group, waitedMs, readIndex) =>
         api.headers.replica(api.services.engine.view(group), waitedMs, readIndex),

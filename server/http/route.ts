@@ -10,8 +10,8 @@ export type ParameterName = 'namespace' | 'key' | 'group' | 'id' | 'prefix' | 'n
 export type Method = 'GET' | 'PUT' | 'POST' | 'DELETE';
 
 /** Arguments for the handler of a route, all validated. */
-export interface RouteContext<Q, B> {
-  readonly api: ApiRuntime;
+export interface RouteContext<Q, B, A extends ApiRuntime = ApiRuntime> {
+  readonly api: A;
   /** The authenticated call. On open routes its principal has no rights. */
   readonly call: Call;
   /** Returns the call as a write. The body is hashed on first use. */
@@ -38,7 +38,7 @@ export interface AnswerDeclaration {
  */
 export type RouteKind = 'read' | 'write' | 'node' | 'stream';
 
-export interface Route<Q = unknown, B = unknown> {
+export interface Route<Q = unknown, B = unknown, A extends ApiRuntime = ApiRuntime> {
   readonly id: string;
   readonly method: Method;
   /** Path in Fastify's syntax. Each parameter is a whole segment. */
@@ -55,16 +55,24 @@ export interface Route<Q = unknown, B = unknown> {
   /** Request headers of this route with their meaning, besides those of all routes of its kind. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly answers: Readonly<Record<number, AnswerDeclaration>>;
-  readonly handle: (context: RouteContext<Q, B>) => Answer | Promise<Answer>;
+  readonly handle: (context: RouteContext<Q, B, A>) => Answer | Promise<Answer>;
 }
 
-/** Any route of the table, whatever its types. */
-export type AnyRoute = Route<never, never>;
+/** A route of the table, whatever its query and body. Its handler needs the runtime `A`. */
+export type ApiRoute<A extends ApiRuntime = ApiRuntime> = Route<never, never, A>;
+
+/** Any route, for code that reads its declaration and does not call it. */
+export type AnyRoute = ApiRoute<never>;
 
 /** Declares a route. The types of its handler follow from its schemas. */
-export function route<Q = Record<string, never>, B = null>(declaration: Route<Q, B>): AnyRoute {
-  return declaration as unknown as AnyRoute;
+type DeclareRoute<A extends ApiRuntime> = <Q = Record<string, never>, B = null>(declaration: Route<Q, B, A>) => ApiRoute<A>;
+
+/** Returns `route` for a feature that adds objects of its own to the runtime. */
+export function routeWith<A extends ApiRuntime>(): DeclareRoute<A> {
+  return (declaration) => declaration as unknown as ApiRoute<A>;
 }
+
+export const route: DeclareRoute<ApiRuntime> = routeWith();
 
 /** Names of the parameters in a path, in their order. */
 export function parametersOf(path: string): readonly ParameterName[] {

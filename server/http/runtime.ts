@@ -1,21 +1,17 @@
-/** Objects that all routes of one API application share. */
+/** Objects that all routes of one API application share. A feature that has objects of its own extends `ApiRuntime`. */
 import type { FastifyBaseLogger } from 'fastify';
 import type { OidcSettings } from '../auth/oidc-settings.ts';
 import type { Authenticator } from '../auth/authenticate.ts';
 import type { Principal } from '../auth/principal.ts';
 import type { SignInLimit } from '../auth/sign-in-limit.ts';
-import type { SignInBuffer } from '../auth/sign-in-buffer.ts';
 import type { ApiMetrics } from '../metrics/api-metrics.ts';
 import type { ServiceSettings } from '../services/settings.ts';
 import type { Services } from '../services/context.ts';
-import type { SessionTools } from '../features/identity/session.ts';
-import type { PeopleTools } from '../features/identity/oidc-sign-in.ts';
-import type { PathWaits } from '../features/consul/path-waits.ts';
 import type { Readers } from '../services/streams/readers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
 import type { KeyCatchUp } from './key-catch-up.ts';
 import type { VersionHeaders } from './version-headers.ts';
-import type { PasswordSignIn } from '../features/identity/password-sign-in.ts';
+import type { RelayAnswer, RelayRequest } from '../engine/types.ts';
 
 export interface ApiSettings extends ServiceSettings {
   /** Base URL at which clients reach this node. */
@@ -41,11 +37,6 @@ export interface ApiRuntime {
   readonly settings: ApiSettings;
   readonly authenticator: Authenticator;
   readonly lateKeys: KeyCatchUp;
-  readonly sessions: SessionTools;
-  readonly people: PeopleTools;
-  readonly passwords: PasswordSignIn;
-  /** Sign-ins that have yet to be written to the audit. */
-  readonly signIns: SignInBuffer;
   /** Keys that joining nodes prove their knowledge of the cluster secret with, and the limit for failed proofs. */
   readonly joinKeys: readonly Uint8Array[];
   readonly joinLimit: SignInLimit;
@@ -53,12 +44,12 @@ export interface ApiRuntime {
   /** Readers that follow namespaces on this node. */
   readonly readers: Readers;
   readonly metrics: ApiMetrics;
-  /** Blocking queries that wait for changes by path. */
-  readonly pathWaits: PathWaits;
   readonly headers: VersionHeaders;
   readonly logger: FastifyBaseLogger;
   /** Principals of relayed requests by the nonce of the injected request. Each is removed when its request arrives. */
   readonly relayed: Map<string, Principal>;
+  /** Handlers of relayed requests that features send between nodes, by a method that HTTP does not have. */
+  readonly nodeMethods: ReadonlyMap<string, (body: RelayRequest['body']) => RelayAnswer>;
   /** Aborts when the node stops, and ends every stream. */
   readonly stopping: AbortSignal;
   /**
@@ -66,6 +57,4 @@ export interface ApiRuntime {
    * `too-many-streams`.
    */
   readonly takeStream: () => () => void;
-  /** Returns the OpenAPI document, which is made once. */
-  readonly openapi: () => string;
 }

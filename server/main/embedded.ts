@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { hashSecret } from '../auth/secret.ts';
 import { generatedSecret } from '../config/generated-secret.ts';
 import { loadNodeSettings } from '../config/load-node-settings.ts';
-import { createRelayHandler } from '../features/create-api.ts';
 import { nodeApi } from './api.ts';
 import { createEngineClient } from './create-engine-client.ts';
 import { offeredKey, showFirstKey } from './first-key.ts';
@@ -12,6 +11,7 @@ import { nodeLogger } from './logger.ts';
 import { programVersion } from './run-node.ts';
 import { NodeThreads } from './threads.ts';
 import { Keyring } from '../encryption/keyring.ts';
+import { createRelayHandler } from '../http/create-app.ts';
 
 /** Starts a one-node cluster on CONFMAN_DATA and puts its handle on `globalThis`. Next serves its API through the route handler. */
 export async function startEmbedded(): Promise<void> {

@@ -2,7 +2,7 @@
  * Modules with which requests are answered. They are large, so the main thread loads them while the other threads start, and the web thread
  * when a page needs the API.
  */
-export { createRelayHandler } from '../features/create-api.ts';
+export { createRelayHandler } from '../http/create-app.ts';
 export { nodeApi } from './api.ts';
 export { createEngineClient } from './create-engine-client.ts';
 export { PublicServer } from './public-server.ts';

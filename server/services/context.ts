@@ -5,8 +5,6 @@ import type { ServiceSettings, Sources } from './settings.ts';
 import type { TypeGuess } from './values/type-guess.ts';
 import type { ValueValidator } from './values/validator.ts';
 import type { RuleTable } from '../auth/rule-table.ts';
-import type { Instances } from '../features/rollouts/instances.ts';
-import type { Selections } from '../features/rollouts/selections.ts';
 import type { WriteStages } from './write/stages.ts';
 import type { RevealAudit } from './reveal-permission.ts';
 
@@ -16,8 +14,6 @@ export interface Services extends Routing, WriteStages {
   readonly accessRules: RuleTable;
   /** Returns the principal with its rights as they are now, or null if it has lost access. */
   readonly refresh: (principal: Principal) => Principal | null;
-  readonly instances: Instances;
-  readonly selections: Selections;
   readonly readAudit: RevealAudit;
   readonly values: ValueValidator;
   /** Guesses types for values that are written without one. */

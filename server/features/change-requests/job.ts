@@ -12,7 +12,7 @@ import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
 import { Approvals } from './approvals.ts';
 import { placeOf } from './read.ts';
 import { driverCall, publishBody, stepBody, submit } from './submit.ts';
-import { startBody } from '../rollouts/control.ts';
+import type { StagedPublisher } from './staged-publisher.ts';
 
 const PAGE_ROWS = 100;
 /** Interval at which a group without a replica on this node is polled. */
@@ -35,13 +35,15 @@ const PERMANENT: ReadonlySet<ProblemCode> = new Set([
 
 export class AutoPublishJob {
   readonly #services: Services;
+  readonly #rollouts: StagedPublisher;
   readonly #stopping: AbortSignal;
   readonly #ports: EngineGroupClient;
   /** For each group, the state in which it last had nothing to publish. */
   readonly #settled = new Map<string, string>();
 
-  constructor(services: Services, stopping: AbortSignal) {
+  constructor(services: Services, rollouts: StagedPublisher, stopping: AbortSignal) {
     this.#services = services;
+    this.#rollouts = rollouts;
     this.#stopping = stopping;
     this.#ports = new EngineGroupClient({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
   }
@@ -104,7 +106,9 @@ export class AutoPublishJob {
     try {
       const call = driverCall(this.#stopping, row.whenApproved, namespace);
       const body =
-        row.plan === undefined ? publishBody(services, row, iteration, null) : await startBody(services, call, row, iteration, row.plan);
+        row.plan === undefined
+          ? publishBody(services, row, iteration, null)
+          : await this.#rollouts.startBody(call, row, iteration, row.plan);
       await submit(services, call, { ...body, after }, 'open');
     } catch (error) {
       const refusal = asServiceError(error);

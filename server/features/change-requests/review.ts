@@ -18,7 +18,6 @@ import type { Approvals } from './approvals.ts';
 import type { RequestName } from './errors.ts';
 import { findRequest } from './read.ts';
 import { type Submitted, publishBody, stepBody, submit } from './submit.ts';
-import { startRollout } from '../rollouts/control.ts';
 
 /** Adds a step for which a right to the namespace is enough. */
 export async function addStep(
@@ -74,8 +73,13 @@ export async function acknowledgeEmergency(
   return submit(services, call, stepBody(name, iteration ?? data.iteration, { kind: 'acknowledge', text: '' }), 'read');
 }
 
-export async function publishRequest(services: Services, call: WriteCall, name: RequestName, body: RequestPublication): Submitted {
-  if (body.rollout !== undefined) return startRollout(services, call, name, body);
+/** Publishes all changes at once, now or when the request is approved. */
+export async function publishRequest(
+  services: Services,
+  call: WriteCall,
+  name: RequestName,
+  body: Omit<RequestPublication, 'rollout'>,
+): Submitted {
   const { iteration, whenApproved = false, emergency = null } = body;
   const right = emergency === null ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);

@@ -8,43 +8,49 @@ import { getRequest, listRequests } from './read.ts';
 import { acknowledgeEmergency, addStep, commentOnRequest, dismissReview, publishRequest, reviewRequest } from './review.ts';
 import type { Submitted } from './submit.ts';
 import { supersedeRequest } from './supersede.ts';
-import type { Services } from '../../services/context.ts';
 import { readAnswer, wroteAnswer } from '../../http/response.ts';
 import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
-import { type AnyRoute, type Route, route } from '../../http/route.ts';
-import { Rollout, RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
-import { controlRollout, dryRunRollout } from '../rollouts/control.ts';
-import { getRollout, previewRollout } from '../rollouts/status.ts';
+import { type Route, route, type ApiRoute, routeWith } from '../../http/route.ts';
+import { RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
+import type { StagedPublisher } from './staged-publisher.ts';
 
-const REQUESTS = '/api/v1/namespaces/:namespace/change-requests';
+export interface ChangeRequestRuntime extends ApiRuntime {
+  readonly rollouts: StagedPublisher;
+}
+
+export const REQUESTS_PATH = '/api/v1/namespaces/:namespace/change-requests';
 const PAGE = { 200: { description: 'A page of requests; an empty page may still have a next', schema: schemas.RequestList } };
 /** Room for the longest comment in JSON escapes. */
 const TEXT_BODY_BYTES_MAX = 128 * 1024;
 
-function nameOf({ namespace, number }: Readonly<Record<'namespace' | 'number', string>>): RequestName {
+export function requestNameOf({ namespace, number }: Readonly<Record<'namespace' | 'number', string>>): RequestName {
   return { namespace, number: Number(number) };
 }
 
-interface Action<B> extends Omit<Route<unknown, B>, 'method' | 'path' | 'kind' | 'answers' | 'handle'> {
+interface Action<B, A extends ApiRuntime> extends Omit<Route<unknown, B>, 'method' | 'path' | 'kind' | 'answers' | 'handle'> {
   readonly status?: number;
-  readonly run: (services: Services, call: WriteCall, name: RequestName, body: B) => Submitted;
+  readonly run: (services: A['services'], call: WriteCall, name: RequestName, body: B) => Submitted;
 }
 
 /** A POST below one request. */
-function action<B>(segment: string, { status = 200, run, ...declaration }: Action<B>): AnyRoute {
-  return route<unknown, B>({
+export function requestAction<B, A extends ApiRuntime = ApiRuntime>(
+  segment: string,
+  { status = 200, run, ...declaration }: Action<B, A>,
+): ApiRoute<A> {
+  return routeWith<A>()<unknown, B>({
     method: 'POST',
-    path: `${REQUESTS}/:number/${segment}`,
+    path: `${REQUESTS_PATH}/:number/${segment}`,
     kind: 'write',
     bodyBytesMax: () => TEXT_BODY_BYTES_MAX,
     answers: { [status]: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
-    handle: async ({ api, write, params, body }) => wroteAnswer(await run(api.services, write(), nameOf(params), body), status),
+    handle: async ({ api, write, params, body }) => wroteAnswer(await run(api.services, write(), requestNameOf(params), body), status),
     ...declaration,
   });
 }
 
-function editorAction(kind: 'close' | 'reopen' | 'cancel-auto-publish', id: string, summary: string, description: string): AnyRoute {
-  return action(kind, {
+function editorAction(kind: 'close' | 'reopen' | 'cancel-auto-publish', id: string, summary: string, description: string): ApiRoute {
+  return requestAction(kind, {
     id,
     summary,
     description,
@@ -70,7 +76,7 @@ export const changeRequestRoutes = [
   route<queries.RequestsQuery>({
     id: 'listChangeRequests',
     method: 'GET',
-    path: REQUESTS,
+    path: REQUESTS_PATH,
     right: 'read',
     kind: 'read',
     summary: 'List the change requests of a namespace',
@@ -83,7 +89,7 @@ export const changeRequestRoutes = [
   route<Record<string, never>, schemas.NewChangeRequest>({
     id: 'createChangeRequest',
     method: 'POST',
-    path: REQUESTS,
+    path: REQUESTS_PATH,
     right: 'write',
     kind: 'write',
     summary: 'Open a change request',
@@ -96,15 +102,15 @@ export const changeRequestRoutes = [
   route({
     id: 'getChangeRequest',
     method: 'GET',
-    path: `${REQUESTS}/:number`,
+    path: `${REQUESTS_PATH}/:number`,
     right: 'read',
     kind: 'read',
     summary: 'Get a change request',
     description: 'Returns its changes with their base values, its reviews and comments, and what it still needs.',
     answers: { 200: { description: 'The request', schema: schemas.ChangeRequest } },
-    handle: async ({ api, call, params }) => readAnswer(await getRequest(api.services, call, nameOf(params))),
+    handle: async ({ api, call, params }) => readAnswer(await getRequest(api.services, call, requestNameOf(params))),
   }),
-  action('edits', {
+  requestAction('edits', {
     id: 'editChangeRequest',
     right: 'write',
     summary: 'Edit a change request',
@@ -114,7 +120,7 @@ export const changeRequestRoutes = [
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
     run: editRequest,
   }),
-  action('reviews', {
+  requestAction('reviews', {
     id: 'reviewChangeRequest',
     right: 'read',
     summary: 'Approve, request changes, or withdraw a review',
@@ -123,7 +129,7 @@ export const changeRequestRoutes = [
     body: schemas.RequestReview,
     run: reviewRequest,
   }),
-  action('dismissals', {
+  requestAction('dismissals', {
     id: 'dismissReview',
     right: 'admin',
     summary: 'Dismiss a request for changes',
@@ -131,7 +137,7 @@ export const changeRequestRoutes = [
     body: schemas.RequestDismissal,
     run: dismissReview,
   }),
-  action('comments', {
+  requestAction('comments', {
     id: 'commentOnChangeRequest',
     right: 'read',
     summary: 'Comment on a change request',
@@ -139,9 +145,9 @@ export const changeRequestRoutes = [
     body: schemas.RequestComment,
     run: commentOnRequest,
   }),
-  route<queries.BatchQuery, schemas.RequestPublication>({
+  routeWith<ChangeRequestRuntime>()<queries.BatchQuery, schemas.RequestPublication>({
     method: 'POST',
-    path: `${REQUESTS}/:number/publish`,
+    path: `${REQUESTS_PATH}/:number/publish`,
     kind: 'write',
     id: 'publishChangeRequest',
     right: 'write',
@@ -157,44 +163,19 @@ export const changeRequestRoutes = [
       },
       202: { description: 'The rollout has started, or starts once the request is approved', schema: schemas.RequestReceipt },
     },
-    handle: async ({ api, write, params, query, body }) =>
-      query.dryRun
-        ? readAnswer(await dryRunRollout(api.services, write(), nameOf(params), body))
-        : wroteAnswer(await publishRequest(api.services, write(), nameOf(params), body), body.rollout === undefined ? 200 : 202),
+    handle: async ({ api, write, params, query, body }) => {
+      const name = requestNameOf(params);
+      if (query.dryRun) return readAnswer(await api.rollouts.dryRun(write(), name, body));
+      if (body.rollout !== undefined) return wroteAnswer(await api.rollouts.start(write(), name, body), 202);
+      return wroteAnswer(await publishRequest(api.services, write(), name, body), 200);
+    },
   }),
-  route({
-    id: 'previewRollout',
-    method: 'GET',
-    path: '/api/v1/namespaces/:namespace/rollout',
-    right: 'read',
-    kind: 'read',
-    summary: 'Get the rollout plan and instances of a namespace',
-    description: 'Returns the plan in force, how many readers would take part, and the latest rollout. For those who see change requests.',
-    answers: { 200: { description: 'What a rollout would do now', schema: RolloutPreview } },
-    handle: async ({ api, call, params }) => readAnswer(await previewRollout(api.services, call, params.namespace)),
-  }),
-  route<queries.PageQuery>({
-    id: 'getRollout',
-    method: 'GET',
-    path: `${REQUESTS}/:number/rollout`,
-    right: 'read',
-    kind: 'read',
-    summary: 'Get the rollout of a change request',
-    description: 'The latest attempt, with a page of its instances. Their order changes as reports arrive.',
-    query: queries.PageQuery,
-    answers: { 200: { description: 'The rollout', schema: Rollout } },
-    handle: async ({ api, call, params, query }) => readAnswer(await getRollout(api.services, call, nameOf(params), query)),
-  }),
-  action('rollout', {
-    id: 'controlRollout',
-    right: 'write',
-    summary: 'Pause, resume, advance or roll back a rollout',
-    description: 'Needs no approval. `resume` repeats the current stage, and `advance` ends its bake time.',
-    body: RolloutControl,
-    run: controlRollout,
-  }),
+];
+
+/** A list of its own, because the OpenAPI document has the routes of rollouts before these. */
+export const requestLifecycleRoutes = [
   editorAction('cancel-auto-publish', 'cancelAutoPublish', 'Cancel automatic publication', 'Turns `whenApproved` off. Reviews stay.'),
-  action('acknowledge', {
+  requestAction('acknowledge', {
     id: 'acknowledgeEmergency',
     right: 'read',
     summary: 'Acknowledge an emergency publication',
@@ -217,7 +198,7 @@ export const changeRequestRoutes = [
   route<unknown, schemas.RequestSupersession>({
     id: 'supersedeChangeRequest',
     method: 'POST',
-    path: `${REQUESTS}/:number/supersede`,
+    path: `${REQUESTS_PATH}/:number/supersede`,
     right: 'write',
     kind: 'write',
     summary: 'Supersede a change request',
@@ -227,11 +208,11 @@ export const changeRequestRoutes = [
     bodyBytesMax: () => BATCH_BODY_BYTES_MAX,
     answers: { 200: { description: 'Number, iteration and state of the request', schema: schemas.RequestReceipt } },
     handle: async ({ api, write, params, body }) => {
-      const result = await supersedeRequest(api.services, write(), nameOf(params), body);
+      const result = await supersedeRequest(api.services, write(), requestNameOf(params), body);
       return 'replayed' in result ? wroteAnswer(result, 200) : readAnswer(result);
     },
   }),
-  action('revert', {
+  requestAction('revert', {
     id: 'revertChangeRequest',
     right: 'write',
     summary: 'Revert a published change request',

@@ -1,9 +1,8 @@
-/** Cluster status, transfers of leadership, and fault injection. */
+/** Cluster status, journals of replicas, and transfers of leadership. */
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { fullNodes } from '../../../lib/contract/cluster-health.ts';
-import type { LabRequest, LabState, TransferLeaderAnswer } from '../../../lib/contract/schemas/cluster.ts';
+import type { TransferLeaderAnswer } from '../../../lib/contract/schemas/cluster.ts';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
-import type { Engine } from '../../engine/types.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
@@ -55,29 +54,4 @@ export async function transferLeader(
         retryAfterMs: 500,
       });
   }
-}
-
-/** The faults that are injected on this node. Only a node that was started as a laboratory can inject any. */
-export async function labState({ engine }: Services, call: Call): Promise<LabState> {
-  return copyOf(await labOf(engine, call).state());
-}
-
-export async function setLab({ engine }: Services, call: Call, { body }: { readonly body: LabRequest }): Promise<LabState> {
-  const lab = labOf(engine, call);
-  const change = {
-    ...(body.holdApply === undefined ? {} : { holdApply: body.holdApply }),
-    ...(body.dropPeers === undefined ? {} : { dropPeers: body.dropPeers }),
-    ...(body.clockOffsetMs === undefined ? {} : { clockOffsetMs: body.clockOffsetMs }),
-  };
-  return copyOf(await lab.set(change));
-}
-
-function labOf(engine: Engine, call: Call): NonNullable<Engine['lab']> {
-  if (engine.lab === null) throw new ServiceError('not-found', 'there is no such resource');
-  requireCluster(call.principal);
-  return engine.lab;
-}
-
-function copyOf(state: Awaited<ReturnType<NonNullable<Engine['lab']>['state']>>): LabState {
-  return { holdApply: state.holdApply, dropPeers: [...state.dropPeers], clockOffsetMs: state.clockOffsetMs };
 }

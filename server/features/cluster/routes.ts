@@ -1,9 +1,8 @@
 /** Routes about the cluster and this node. */
-import * as z from 'zod';
 import * as cluster from '../../../lib/contract/schemas/cluster.ts';
 import { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import { JournalQuery } from '../../../lib/contract/schemas/queries.ts';
-import { clusterStatus, labState, replicaJournal, setLab, transferLeader } from './cluster.ts';
+import { clusterStatus, replicaJournal, transferLeader } from './cluster.ts';
 import { readability, readiness } from './readiness.ts';
 import { plainAnswer } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
@@ -46,50 +45,6 @@ export const clusterRoutes = [
     answers: { 200: { description: 'Events since the node started, the newest 200', schema: ReplicaJournal } },
     handle: async ({ api, call, params, query }) =>
       plainAnswer(await replicaJournal(api.services, call, { group: params.group, index: query.index })),
-  }),
-  route({
-    id: 'openapi',
-    method: 'GET',
-    path: '/api/v1/openapi.json',
-    right: 'read',
-    kind: 'node',
-    summary: 'Get the OpenAPI document',
-    description: 'OpenAPI 3.1, generated from the schemas that validate requests.',
-    answers: { 200: { description: 'The document', schema: z.looseObject({ openapi: z.string() }) } },
-    handle: ({ api }) => ({
-      status: 200,
-      body: { kind: 'text', text: api.openapi(), contentType: 'application/json; charset=utf-8' },
-      headers: null,
-      read: null,
-      wrote: null,
-    }),
-  }),
-];
-
-/** Routes of fault injection. They exist only on nodes that were started as a laboratory. */
-export const labRoutes = [
-  route({
-    id: 'labState',
-    method: 'GET',
-    path: '/api/v1/lab',
-    right: 'admin',
-    kind: 'node',
-    summary: 'Get the injected faults',
-    description: 'Exists only with `CONFMAN_LAB=1`.',
-    answers: { 200: { description: 'The faults', schema: cluster.LabState } },
-    handle: async ({ api, call }) => plainAnswer(await labState(api.services, call)),
-  }),
-  route<Record<string, never>, cluster.LabRequest>({
-    id: 'setLab',
-    method: 'POST',
-    path: '/api/v1/lab',
-    right: 'admin',
-    kind: 'node',
-    summary: 'Inject faults',
-    description: 'Holds apply, drops peers or shifts the clock of this node. Exists only with `CONFMAN_LAB=1`.',
-    body: cluster.LabRequest,
-    answers: { 200: { description: 'The faults from now on', schema: cluster.LabState } },
-    handle: async ({ api, call, body }) => plainAnswer(await setLab(api.services, call, { body })),
   }),
 ];
 

@@ -16,18 +16,24 @@ import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
 import { BATCH_BODY_BYTES_MAX } from '../../http/limits.ts';
 import { goneSignal } from '../../http/request-context.ts';
 import { readerName } from '../watch/reader-routes.ts';
-import type { ApiRuntime } from '../../http/runtime.ts';
 import { type ConsulAnswer, type IndexFacts, sendConsul, sendConsulFailure } from './response.ts';
 import { ConsulFault, type ReadParameters, readParameters, writeParameters } from './parameters.ts';
 import { CONSUL_PREFIX, splitOnce } from './target.ts';
 import { parseTransaction } from './transaction.ts';
 import { decodeText, entryJson } from './value.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
+import type { PathWaits } from './path-waits.ts';
 
 const NOTHING: PathFound = { entries: [], index: 0 };
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
+export interface ConsulRuntime extends ApiRuntime {
+  /** Blocking queries that wait for changes by path. */
+  readonly pathWaits: PathWaits;
+}
+
 interface ConsulRequest {
-  readonly api: ApiRuntime;
+  readonly api: ConsulRuntime;
   readonly method: string;
   /** Path after `/v1/kv/`, decoded. */
   readonly path: string;
@@ -38,7 +44,7 @@ interface ConsulRequest {
   readonly reader: string;
 }
 
-export function addConsulRoutes(app: FastifyInstance, api: ApiRuntime): void {
+export function addConsulRoutes(app: FastifyInstance, api: ConsulRuntime): void {
   const sendFailure = (request: ApiRequest, reply: ApiReply, failure: unknown): void => sendConsulFailure(api, request, reply, failure);
   void app.register((scope, _options, done) => {
     // The body is the value, whatever its content type: curl sends it as a form.
@@ -65,7 +71,7 @@ export function addConsulRoutes(app: FastifyInstance, api: ApiRuntime): void {
   });
 }
 
-async function answer(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Promise<ConsulAnswer> {
+async function answer(api: ConsulRuntime, request: ApiRequest, reply: ApiReply): Promise<ConsulAnswer> {
   const [target, search] = splitOnce((request.raw.url ?? '').slice(CONSUL_PREFIX.length), '?');
   const { method } = request;
   const body = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
@@ -140,7 +146,7 @@ async function read({ api, path: given, query, call, reader }: ConsulRequest): P
 
 /** Answers a question about paths, after a wait if the caller sent an index. */
 async function ask(
-  { services, pathWaits, readers }: ApiRuntime,
+  { services, pathWaits, readers }: ConsulRuntime,
   { call, reader }: Pick<ConsulRequest, 'call' | 'reader'>,
   question: PathQuestion,
   { index, waitMs, mode }: ReadParameters,
@@ -200,13 +206,13 @@ async function transaction({ api, method, query, body, call }: ConsulRequest): P
   return { status: 200, body: { json: { Results: results, Errors: null } }, wrote: outcome.wrote ?? undefined };
 }
 
-function leaderOf({ services }: ApiRuntime): string {
+function leaderOf({ services }: ConsulRuntime): string {
   const { leader } = services.engine.view(CLUSTER_GROUP);
   return leader === null ? '' : new URL(leader.url).host;
 }
 
 /** Description of this node, which some tools read first. */
-function selfOf({ services, settings }: ApiRuntime): object {
+function selfOf({ services, settings }: ConsulRuntime): object {
   const { engine, version } = services;
   return {
     Config: { Datacenter: 'dc1', NodeName: engine.nodeId, Server: true, Version: version },

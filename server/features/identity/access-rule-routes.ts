@@ -12,21 +12,20 @@ import {
 } from './access-rules.ts';
 import { readAnswer, wroteAnswer } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
-import { route } from '../../http/route.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
-import type { ApiRuntime } from '../../http/runtime.ts';
+import { type IdentityRuntime, identityRoute } from './runtime.ts';
 
 const RULES = '/api/v1/access-rules';
 const HEADERS = { 'If-Match': 'Only if the rule is at this revision', 'If-None-Match': '`*`: only if there is no such rule' };
 
-async function issuersOf({ settings, people: { issuers, provider } }: ApiRuntime): Promise<string[]> {
+async function issuersOf({ settings, people: { issuers, provider } }: IdentityRuntime): Promise<string[]> {
   const sso = (await provider?.issuer()) ?? null;
   const workloads = issuers.current().map(({ issuer }) => issuer);
   return [...new Set([...(sso === null ? [] : [sso]), ...(settings.localUsers ? [LOCAL_ISSUER] : []), ...workloads])];
 }
 
 export const accessRuleRoutes = [
-  route({
+  identityRoute({
     id: 'listAccessRules',
     method: 'GET',
     path: RULES,
@@ -40,7 +39,7 @@ export const accessRuleRoutes = [
       return readAnswer({ ...read, data: { ...read.data, issuers: await issuersOf(api) } });
     },
   }),
-  route<PageQuery>({
+  identityRoute<PageQuery>({
     id: 'accessRuleHistory',
     method: 'GET',
     path: `${RULES}/:name/history`,
@@ -53,7 +52,7 @@ export const accessRuleRoutes = [
     handle: async ({ api, call, params, query }) =>
       readAnswer(await accessRuleHistory(api.services, call, { name: params.name, ...query })),
   }),
-  route({
+  identityRoute({
     id: 'getAccessRule',
     method: 'GET',
     path: `${RULES}/:name`,
@@ -67,7 +66,7 @@ export const accessRuleRoutes = [
       return readAnswer(read, { etag: `"${read.data.revision}"` });
     },
   }),
-  route<LockOutQuery & DryRunQuery, people.PutAccessRuleRequest>({
+  identityRoute<LockOutQuery & DryRunQuery, people.PutAccessRuleRequest>({
     id: 'putAccessRule',
     method: 'PUT',
     path: `${RULES}/:name`,
@@ -91,7 +90,7 @@ export const accessRuleRoutes = [
       return wroteAnswer(written, written.data.revision === 1 ? 201 : 200);
     },
   }),
-  route<LockOutQuery>({
+  identityRoute<LockOutQuery>({
     id: 'deleteAccessRule',
     method: 'DELETE',
     path: `${RULES}/:name`,
@@ -112,7 +111,7 @@ export const accessRuleRoutes = [
         }),
       ),
   }),
-  route<Record<string, never>, people.TryAccessRequest>({
+  identityRoute<Record<string, never>, people.TryAccessRequest>({
     id: 'tryAccess',
     method: 'POST',
     path: `${RULES}/try`,

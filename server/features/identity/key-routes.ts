@@ -13,14 +13,13 @@ import { signOutPerson } from './sign-out.ts';
 import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
-import { route } from '../../http/route.ts';
 import type { RouteContext } from '../../http/route.ts';
-import type { ApiRuntime } from '../../http/runtime.ts';
 import { idTokenCookie } from './oidc-sign-in.ts';
 import { SignInLink } from '../../../lib/contract/schemas/users.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
+import { type IdentityRuntime, identityRoute } from './runtime.ts';
 
 /** Refuses to sign anybody in or out from a page of another site. Programs send no `Origin` and pass. */
 export function checkOrigin({ api, request }: RouteContext<never, never>): void {
@@ -34,7 +33,7 @@ export function isSecure({ api, request }: RouteContext<never, never>): boolean 
   return (request.headers.origin ?? api.settings.advertiseUrl).startsWith('https:');
 }
 
-function attempt(api: ApiRuntime, secret: string, address: string): SignedIn {
+function attempt(api: IdentityRuntime, secret: string, address: string): SignedIn {
   try {
     const signed = signIn(api.services, api.sessions, secret, address);
     api.metrics.signIn('accepted');
@@ -51,7 +50,7 @@ function attempt(api: ApiRuntime, secret: string, address: string): SignedIn {
 }
 
 /** The principal that signs out; null if the cookie belongs to nobody. It is removed in either case. */
-function whoSignsOut(api: ApiRuntime, { headers }: ApiRequest): Principal | null {
+function whoSignsOut(api: IdentityRuntime, { headers }: ApiRequest): Principal | null {
   try {
     const found = api.authenticator.authenticate({ authorization: undefined, apiKey: undefined, cookie: headers.cookie });
     return found.kind === 'known' ? found.principal : null;
@@ -61,7 +60,7 @@ function whoSignsOut(api: ApiRuntime, { headers }: ApiRequest): Principal | null
 }
 
 export const keyRoutes = [
-  route<queries.PageQuery>({
+  identityRoute<queries.PageQuery>({
     id: 'listKeys',
     method: 'GET',
     path: '/api/v1/keys',
@@ -73,7 +72,7 @@ export const keyRoutes = [
     answers: { 200: { description: 'A page of keys', schema: access.ApiKeyList } },
     handle: async ({ api, call, query }) => readAnswer(await listKeys(api.services, call, query)),
   }),
-  route<Record<string, never>, access.CreateKeyRequest>({
+  identityRoute<Record<string, never>, access.CreateKeyRequest>({
     id: 'createKey',
     method: 'POST',
     path: '/api/v1/keys',
@@ -85,7 +84,7 @@ export const keyRoutes = [
     answers: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
     handle: async ({ api, write, body }) => wroteAnswer(await createKey(api.services, write(), { body }), 201),
   }),
-  route<Record<string, never>, access.RecoverKeyRequest>({
+  identityRoute<Record<string, never>, access.RecoverKeyRequest>({
     id: 'recoverKey',
     method: 'POST',
     path: '/api/v1/keys/recover',
@@ -101,7 +100,7 @@ export const keyRoutes = [
       return wroteAnswer(await recoverKey(api.services, tools, write(), { body, address: request.ip }), 201);
     },
   }),
-  route({
+  identityRoute({
     id: 'revokeKey',
     method: 'DELETE',
     path: '/api/v1/keys/:id',
@@ -112,7 +111,7 @@ export const keyRoutes = [
     answers: { 200: { description: 'Revoked', schema: access.RevokeKeyAnswer } },
     handle: async ({ api, write, params }) => wroteAnswer(await revokeKey(api.services, write(), { id: params.id })),
   }),
-  route({
+  identityRoute({
     id: 'whoAmI',
     method: 'GET',
     path: '/api/v1/session',
@@ -123,7 +122,7 @@ export const keyRoutes = [
     answers: { 200: { description: 'The caller', schema: access.Session } },
     handle: ({ api, call }) => plainAnswer(whoAmI(api.services, call.principal)),
   }),
-  route<Record<string, never>, access.SignInRequest>({
+  identityRoute<Record<string, never>, access.SignInRequest>({
     id: 'signIn',
     method: 'POST',
     path: '/api/v1/session',
@@ -141,7 +140,7 @@ export const keyRoutes = [
       return { ...plainAnswer(signed.session, 200, { 'set-cookie': cookie, 'cache-control': 'private, no-store' }), seen: signed.applied };
     },
   }),
-  route({
+  identityRoute({
     id: 'createSignInLink',
     method: 'POST',
     path: '/api/v1/session/links',
@@ -161,7 +160,7 @@ export const keyRoutes = [
       return plainAnswer(link, 201, { 'cache-control': 'private, no-store' });
     },
   }),
-  route({
+  identityRoute({
     id: 'signOut',
     method: 'DELETE',
     path: '/api/v1/session',

@@ -12,8 +12,8 @@ import { readAnswer, wroteAnswer } from '../../http/response.ts';
 import type { Answer } from '../../http/response.ts';
 import { toServiceError } from '../../http/problem-body.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
-import { route } from '../../http/route.ts';
 import type { RouteContext } from '../../http/route.ts';
+import { type IdentityRuntime, identityRoute } from './runtime.ts';
 
 const CALLBACK = '/api/v1/session/callback';
 const SIGN_IN_PAGE = '/sign-in';
@@ -57,7 +57,7 @@ function goTo({ location, cookies }: Step, secure: boolean): Answer {
 }
 
 /** Returns to the sign-in page, which explains the problem and offers a form for API keys. */
-function goBack({ api, request }: RouteContext<never, never>, cause: unknown, returnTo: string): Answer {
+function goBack({ api, request }: RouteContext<never, never, IdentityRuntime>, cause: unknown, returnTo: string): Answer {
   const error = toServiceError(cause);
   api.metrics.signIn('refused');
   api.signIns.refused(`by account, ${error.code}`);
@@ -77,7 +77,7 @@ function goBack({ api, request }: RouteContext<never, never>, cause: unknown, re
 const GOES_ON = { 303: { description: 'To the provider, to the page that was asked for, or to the sign-in page with the reason' } };
 
 export const peopleRoutes = [
-  route<StartQuery>({
+  identityRoute<StartQuery>({
     id: 'startSignIn',
     method: 'GET',
     path: '/api/v1/session/start',
@@ -103,7 +103,7 @@ export const peopleRoutes = [
       }
     },
   }),
-  route<CallbackQuery>({
+  identityRoute<CallbackQuery>({
     id: 'finishSignIn',
     method: 'GET',
     path: CALLBACK,
@@ -131,7 +131,7 @@ export const peopleRoutes = [
       }
     },
   }),
-  route<PageQuery>({
+  identityRoute<PageQuery>({
     id: 'listPeople',
     method: 'GET',
     path: '/api/v1/people',
@@ -143,7 +143,7 @@ export const peopleRoutes = [
     answers: { 200: { description: 'A page of people', schema: people.PersonList } },
     handle: async ({ api, call, query }) => readAnswer(await listPeople(api.services, api.people, call, query)),
   }),
-  route({
+  identityRoute({
     id: 'endSessions',
     method: 'DELETE',
     path: '/api/v1/people/:id/sessions',
@@ -154,7 +154,7 @@ export const peopleRoutes = [
     answers: { 200: { description: 'They have ended', schema: people.EndSessionsAnswer } },
     handle: async ({ api, write, params }) => wroteAnswer(await endSessions(api.services, write(), params.id)),
   }),
-  route({
+  identityRoute({
     id: 'listOwnKeys',
     method: 'GET',
     path: '/api/v1/session/keys',
@@ -165,7 +165,7 @@ export const peopleRoutes = [
     answers: { 200: { description: 'All of them', schema: access.ApiKeyList } },
     handle: async ({ api, call }) => readAnswer(await listOwnKeys(api.services, call)),
   }),
-  route<Record<string, never>, access.CreateOwnKeyRequest>({
+  identityRoute<Record<string, never>, access.CreateOwnKeyRequest>({
     id: 'createOwnKey',
     method: 'POST',
     path: '/api/v1/session/keys',
@@ -177,7 +177,7 @@ export const peopleRoutes = [
     answers: { 201: { description: 'Created', schema: access.CreateKeyAnswer } },
     handle: async ({ api, write, body }) => wroteAnswer(await createOwnKey(api.services, write(), { body }), 201),
   }),
-  route({
+  identityRoute({
     id: 'revokeOwnKey',
     method: 'DELETE',
     path: '/api/v1/session/keys/:id',

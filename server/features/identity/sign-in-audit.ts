@@ -24,7 +24,7 @@ export class SignInAudit {
     this.#randomBytes = randomBytes;
   }
 
-  async tell(): Promise<void> {
+  async flush(): Promise<void> {
     if (this.#engine.view(CLUSTER_GROUP).level < PEOPLE_LEVEL) return;
     if (this.#open === null) {
       const body = this.#notes.due();

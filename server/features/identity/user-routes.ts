@@ -9,8 +9,8 @@ import { findOwnedResources } from './owned-resources.ts';
 import { localUserId } from './local-users.ts';
 import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
-import { route } from '../../http/route.ts';
 import { checkOrigin, isSecure } from './key-routes.ts';
+import { identityRoute } from './runtime.ts';
 
 const USERS = '/api/v1/users';
 const REMOVED = { 200: { description: 'Removed', schema: users.RemovedUser } };
@@ -20,7 +20,7 @@ function cookieHeaders({ name, value, maxAgeSeconds }: CookieChange, secure: boo
 }
 
 export const userRoutes = [
-  route({
+  identityRoute({
     id: 'listUsers',
     method: 'GET',
     path: USERS,
@@ -31,7 +31,7 @@ export const userRoutes = [
     answers: { 200: { description: 'All local users', schema: users.LocalUserList } },
     handle: async ({ api, call }) => readAnswer(await listUsers(api.services, call)),
   }),
-  route<Record<string, never>, users.InviteUserRequest>({
+  identityRoute<Record<string, never>, users.InviteUserRequest>({
     id: 'inviteUser',
     method: 'POST',
     path: USERS,
@@ -44,7 +44,7 @@ export const userRoutes = [
     handle: async ({ api, write, body, request }) =>
       wroteAnswer(await inviteUser(api.services, write(), body, publicUrlOf(api.settings, request)), 201),
   }),
-  route<Record<string, never>, users.ResetUserRequest>({
+  identityRoute<Record<string, never>, users.ResetUserRequest>({
     id: 'resetUser',
     method: 'POST',
     path: `${USERS}/:id/reset`,
@@ -64,7 +64,7 @@ export const userRoutes = [
         }),
       ),
   }),
-  route<Record<string, never>, users.ResetUserRequest>({
+  identityRoute<Record<string, never>, users.ResetUserRequest>({
     id: 'updateUser',
     method: 'PUT',
     path: `${USERS}/:id`,
@@ -76,7 +76,7 @@ export const userRoutes = [
     answers: { 200: { description: 'Changed', schema: users.ChangedUser } },
     handle: async ({ api, write, body, params }) => wroteAnswer(await updateUser(api.services, write(), params.id, body)),
   }),
-  route({
+  identityRoute({
     id: 'revokeInvitation',
     method: 'DELETE',
     path: `${USERS}/:id/invitation`,
@@ -87,7 +87,7 @@ export const userRoutes = [
     answers: { 200: { description: 'Revoked', schema: users.ChangedUser } },
     handle: async ({ api, write, params }) => wroteAnswer(await revokeInvitation(api.services, write(), params.id)),
   }),
-  route({
+  identityRoute({
     id: 'listOwnedResources',
     method: 'GET',
     path: `${USERS}/:id/leftovers`,
@@ -98,7 +98,7 @@ export const userRoutes = [
     answers: { 200: { description: 'API keys, invitations, rules, webhooks and change requests', schema: users.Leftovers } },
     handle: async ({ api, call, params }) => readAnswer(await findOwnedResources(api.services, call, params.id)),
   }),
-  route({
+  identityRoute({
     id: 'removeUser',
     method: 'DELETE',
     path: `${USERS}/:id`,
@@ -110,7 +110,7 @@ export const userRoutes = [
     answers: REMOVED,
     handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), localUserId(params.id))),
   }),
-  route({
+  identityRoute({
     id: 'removeAccess',
     method: 'DELETE',
     path: '/api/v1/people/:id',
@@ -121,7 +121,7 @@ export const userRoutes = [
     answers: REMOVED,
     handle: async ({ api, write, params }) => wroteAnswer(await removeUser(api.services, write(), params.id)),
   }),
-  route<Record<string, never>, users.PasswordSignInRequest>({
+  identityRoute<Record<string, never>, users.PasswordSignInRequest>({
     id: 'signInWithPassword',
     method: 'POST',
     path: '/api/v1/session/password',
@@ -147,7 +147,7 @@ export const userRoutes = [
       }
     },
   }),
-  route<Record<string, never>, users.ChangePasswordRequest>({
+  identityRoute<Record<string, never>, users.ChangePasswordRequest>({
     id: 'changePassword',
     method: 'PUT',
     path: '/api/v1/session/password',

@@ -6,7 +6,7 @@ import { dryRunPolicy, getPolicy, policyHistory, putPolicy } from './policies.ts
 import { checkNamespace } from '../schemas/stored-entries.ts';
 import { type Answer, readAnswer, wroteAnswer } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
-import { type AnyRoute, type RouteContext, route } from '../../http/route.ts';
+import { type RouteContext, route, type ApiRoute } from '../../http/route.ts';
 
 const POLICY_BYTES_MAX = 1024 * 1024;
 
@@ -34,7 +34,7 @@ function routesOf(
   suffix: string,
   of: string,
   pathOf: (params: { readonly namespace: string }) => string,
-): readonly AnyRoute[] {
+): readonly ApiRoute[] {
   return [
     route({
       id: `get${suffix}`,

@@ -17,15 +17,24 @@ import type { ReadResult, WriteCall } from '../../services/call.ts';
 import type { RequestName } from '../change-requests/errors.ts';
 import { findRequest } from '../change-requests/read.ts';
 import { type Submitted, stepBody, submit } from '../change-requests/submit.ts';
-import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { checkHealth } from './health.ts';
 import { isSelected } from './selections.ts';
 import { previewRollout, toPlan } from './status.ts';
+import type { RolloutServices } from './runtime.ts';
+import type { StagedPublisher } from '../change-requests/staged-publisher.ts';
+
+export function stagedPublisher(services: RolloutServices): StagedPublisher {
+  return {
+    startBody: async (...args) => startBody(services, ...args),
+    start: async (...args) => startRollout(services, ...args),
+    dryRun: async (...args) => dryRunRollout(services, ...args),
+  };
+}
 
 /** Returns the command that starts a rollout now. @throws ServiceError if it could not be published, or nothing could vouch for it */
-export async function startBody(services: Services, call: WriteCall, name: RequestName, iteration: number, plan: Plan): Promise<StepBody> {
+async function startBody(services: RolloutServices, call: WriteCall, name: RequestName, iteration: number, plan: Plan): Promise<StepBody> {
   const { namespace } = name;
   const body = stepBody(name, iteration, {
     kind: 'rollout-start',
@@ -46,7 +55,7 @@ export async function startBody(services: Services, call: WriteCall, name: Reque
 }
 
 async function prepare(
-  services: Services,
+  services: RolloutServices,
   call: WriteCall,
   name: RequestName,
   { iteration, whenApproved, rollout = {} }: RequestPublication,
@@ -61,13 +70,13 @@ async function prepare(
   ];
 }
 
-export async function startRollout(services: Services, call: WriteCall, name: RequestName, publication: RequestPublication): Submitted {
+async function startRollout(services: RolloutServices, call: WriteCall, name: RequestName, publication: RequestPublication): Submitted {
   const [body] = await prepare(services, call, name, publication);
   return submit(services, call, body, 'write');
 }
 
-export async function dryRunRollout(
-  services: Services,
+async function dryRunRollout(
+  services: RolloutServices,
   call: WriteCall,
   name: RequestName,
   publication: RequestPublication,
@@ -84,7 +93,7 @@ export async function dryRunRollout(
 }
 
 export async function controlRollout(
-  services: Services,
+  services: RolloutServices,
   call: WriteCall,
   name: RequestName,
   { id, action, emergency }: RolloutControl,
@@ -115,7 +124,7 @@ export interface InstanceReport {
   readonly reason: RejectionReason | null;
 }
 
-export async function reportRollout(services: Services, call: WriteCall, { namespace, ...report }: InstanceReport): Promise<void> {
+export async function reportRollout(services: RolloutServices, call: WriteCall, { namespace, ...report }: InstanceReport): Promise<void> {
   const { engine, map, remote, selections, instances } = services;
   const { id, instance, status } = report;
   const isCutOff = [CLUSTER_GROUP, map.place(namespace)].some((group) => remote.isHere(group) && engine.view(group).stale);

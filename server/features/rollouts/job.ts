@@ -5,12 +5,12 @@ import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
-import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
 import { type Decision, decide, stop } from './decide.ts';
 import { HealthMonitor } from './health.ts';
 import type { KnownRollout } from './selections.ts';
+import type { RolloutServices } from './runtime.ts';
 
 const OBSERVE_MS = 1_000;
 
@@ -30,7 +30,7 @@ interface Driven {
 }
 
 export class RolloutJob {
-  readonly #services: Services;
+  readonly #services: RolloutServices;
   readonly #stopping: AbortSignal;
   readonly #onFailure: (error: unknown) => void;
   readonly #ports: EngineGroupClient;
@@ -38,7 +38,7 @@ export class RolloutJob {
   readonly #searched = new Map<string, number>();
   readonly #driven = new Map<string, Driven>();
 
-  constructor(services: Services, stopping: AbortSignal, onFailure: (error: unknown) => void) {
+  constructor(services: RolloutServices, stopping: AbortSignal, onFailure: (error: unknown) => void) {
     this.#services = services;
     this.#stopping = stopping;
     this.#onFailure = onFailure;

@@ -3,7 +3,6 @@ import type { RolloutEvent } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
-import type { Services } from '../../services/context.ts';
 import type { ChangeFeed } from '../../services/streams/change-feed.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
 import type { Connected } from './decide.ts';
@@ -11,17 +10,18 @@ import { type Selection, isSelected, type KnownRollout } from './selections.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { Query } from '../../state/types.ts';
+import type { RolloutServices } from './runtime.ts';
 
 export class Offers {
   readonly close: () => void;
-  readonly #services: Services;
+  readonly #services: RolloutServices;
   readonly #feed: ChangeFeed;
   readonly #namespace: string;
   readonly #instance: string;
   #selection: Selection | null = null;
   #sent: RolloutEvent['id'] | undefined;
 
-  constructor(services: Services, feed: ChangeFeed, namespace: string, instance: Connected) {
+  constructor(services: RolloutServices, feed: ChangeFeed, namespace: string, instance: Connected) {
     this.#services = services;
     this.#feed = feed;
     this.#namespace = namespace;

@@ -13,6 +13,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Census } from './instances.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
+import type { RolloutServices } from './runtime.ts';
 
 /** The keys are in the order in which instances are listed. */
 const NO_COUNTS: Rollout['counts'] = { rejected: 0, silent: 0, applying: 0, selected: 0, accepted: 0, left: 0, unaffected: 0 };
@@ -24,7 +25,7 @@ export function toPlan(plan: Plan): Rollout['plan'] {
   return { ...plan, stages: [...plan.stages] };
 }
 
-export async function previewRollout(services: Services, call: Call, namespace: string): Promise<ReadResult<RolloutPreview>> {
+export async function previewRollout(services: RolloutServices, call: Call, namespace: string): Promise<ReadResult<RolloutPreview>> {
   await approvalsFor(services, call, namespace);
   const { plan, requiredBy } = services.rules.rollout(namespace);
   const none = { plan: toPlan(plan), required: requiredBy !== null, instances: 0, otherReaders: 0, latest: null };
@@ -73,7 +74,7 @@ function statusOf(head: RolloutHead, counts: Rollout['counts'], bakeRemainingMs:
 }
 
 export async function getRollout(
-  services: Services,
+  services: RolloutServices,
   call: Call,
   name: RequestName,
   { limit, cursor }: { readonly limit: number; readonly cursor: string | null },

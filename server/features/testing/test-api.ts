@@ -5,8 +5,9 @@ import { TEST_ADMIN_SECRET, TestCluster } from '../../engine/testing/test-cluste
 import type { TestClusterOptions } from '../../engine/testing/test-cluster.ts';
 import { LOG_REDACTION } from '../../http/logging.ts';
 import type { Sources } from '../../services/settings.ts';
-import { createApi, createRelayHandler } from '../create-api.ts';
+import { createApi } from '../create-api.ts';
 import type { ApiSettings } from '../../http/runtime.ts';
+import { createRelayHandler } from '../../http/create-app.ts';
 
 export interface TestApis {
   readonly cluster: TestCluster;

@@ -12,6 +12,7 @@ import type { ApiRequest } from '../../http/exchange.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { instanceOf } from '../rollouts/instances.ts';
 import { reportRollout } from '../rollouts/control.ts';
+import { rolloutRoute } from '../rollouts/runtime.ts';
 
 /** Name of the reader: its own if that is valid, otherwise that of its API key. A bad name never fails a read. */
 export function readerName(request: ApiRequest, call: Call): string {
@@ -40,7 +41,7 @@ export const readerRoutes = [
       );
     },
   }),
-  route<Record<string, never>, schemas.ReportReaderRequest>({
+  rolloutRoute<Record<string, never>, schemas.ReportReaderRequest>({
     id: 'reportReader',
     method: 'POST',
     path: '/api/v1/readers',

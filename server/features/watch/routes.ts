@@ -14,6 +14,7 @@ import { readerName } from './reader-routes.ts';
 import type { RouteContext } from '../../http/route.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { instanceOf } from '../rollouts/instances.ts';
+import { rolloutRoute } from '../rollouts/runtime.ts';
 
 const EVENT_STREAM = 'text/event-stream';
 
@@ -44,7 +45,7 @@ async function streaming(
 }
 
 export const streamRoutes = [
-  route<queries.WatchQuery>({
+  rolloutRoute<queries.WatchQuery>({
     id: 'watch',
     method: 'GET',
     path: '/api/v1/watch',

@@ -21,6 +21,7 @@ import { Alarm } from '../../services/streams/stream-event.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
 import type { Connected } from '../rollouts/decide.ts';
 import { Offers } from '../rollouts/offers.ts';
+import type { RolloutServices } from '../rollouts/runtime.ts';
 
 const BOOKMARK_MS = 5_000;
 const PAGE_ROWS = 200;
@@ -82,7 +83,7 @@ function requireKeys({ engine }: Services): void {
 
 /** Starts a watch. All errors of the request are thrown before the first event. */
 export async function startWatch(
-  services: Services,
+  services: RolloutServices,
   call: Call,
   input: WatchInput,
   stream: StreamContext,
@@ -96,7 +97,7 @@ export async function startWatch(
 
 /** Changes after a position, until the client leaves, loses access, or the history no longer reaches back. */
 async function* changeEvents(
-  services: Services,
+  services: RolloutServices,
   call: Call,
   input: Pick<WatchInput, 'namespace' | 'subtree' | 'prefix' | 'values' | 'instance'>,
   { authenticator, signal }: StreamContext,

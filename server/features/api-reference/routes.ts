@@ -1,0 +1,29 @@
+/** The route of the OpenAPI document. */
+import * as z from 'zod';
+import { routeWith } from '../../http/route.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
+
+export interface ApiReferenceRuntime extends ApiRuntime {
+  /** Returns the OpenAPI document, which is made once. */
+  readonly openapi: () => string;
+}
+
+export const apiReferenceRoutes = [
+  routeWith<ApiReferenceRuntime>()({
+    id: 'openapi',
+    method: 'GET',
+    path: '/api/v1/openapi.json',
+    right: 'read',
+    kind: 'node',
+    summary: 'Get the OpenAPI document',
+    description: 'OpenAPI 3.1, generated from the schemas that validate requests.',
+    answers: { 200: { description: 'The document', schema: z.looseObject({ openapi: z.string() }) } },
+    handle: ({ api }) => ({
+      status: 200,
+      body: { kind: 'text', text: api.openapi(), contentType: 'application/json; charset=utf-8' },
+      headers: null,
+      read: null,
+      wrote: null,
+    }),
+  }),
+];

@@ -1,0 +1,16 @@
+/** Publication in stages, as change requests use it. The feature `rollouts` implements it. */
+import type { Plan } from '../../../lib/contract/rollouts.ts';
+import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
+import type { RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
+import type { StepBody } from '../../state/types.ts';
+import type { ReadResult, WriteCall } from '../../services/call.ts';
+import type { RequestName } from './errors.ts';
+import type { Submitted } from './submit.ts';
+
+export interface StagedPublisher {
+  /** Returns the command that starts a rollout now. */
+  startBody(call: WriteCall, name: RequestName, iteration: number, plan: Plan): Promise<StepBody>;
+  /** Starts a rollout, now or once the request is approved. */
+  start(call: WriteCall, name: RequestName, publication: RequestPublication): Submitted;
+  dryRun(call: WriteCall, name: RequestName, publication: RequestPublication): Promise<ReadResult<RolloutPreview>>;
+}

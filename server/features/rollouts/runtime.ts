@@ -1,0 +1,17 @@
+/** The objects that rollouts add to the services and to the runtime. */
+import type { Instances } from './instances.ts';
+import type { Selections } from './selections.ts';
+import type { Services } from '../../services/context.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
+import { routeWith } from '../../http/route.ts';
+
+export interface RolloutServices extends Services {
+  readonly instances: Instances;
+  readonly selections: Selections;
+}
+
+export interface RolloutRuntime extends ApiRuntime {
+  readonly services: RolloutServices;
+}
+
+export const rolloutRoute = routeWith<RolloutRuntime>();
