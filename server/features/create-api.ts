@@ -43,7 +43,7 @@ import type { ApiSettings } from '../http/runtime.ts';
 import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
-import { EngineGroupClient } from '../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../services/routing/group-client.ts';
 import { Instances, CENSUS_METHOD } from './rollouts/instances.ts';
 import { Selections } from './rollouts/selections.ts';
 import { activeStates } from './rollouts/status.ts';

@@ -3,7 +3,7 @@ import { AutoPublishJob } from './change-requests/job.ts';
 import { WebhookJob } from './webhooks/job.ts';
 import type { MoveProgress } from './shards/move-attempt.ts';
 import { ShardJob } from './shards/job.ts';
-import { EngineGroupClient } from '../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../services/routing/group-client.ts';
 import { JobScheduler } from '../jobs/scheduler.ts';
 import { RolloutJob } from './rollouts/job.ts';
 import { EncryptionJob } from './encryption/job.ts';

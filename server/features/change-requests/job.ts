@@ -8,7 +8,7 @@ import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { Approvals } from './approvals.ts';
 import { placeOf } from './read.ts';
 import { driverCall, publishBody, stepBody, submit } from './submit.ts';

@@ -9,7 +9,7 @@ import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { type RequestName, outOfDate } from './errors.ts';
-import { systemCall } from '../../jobs/engine-group-client.ts';
+import { systemCall } from '../../services/routing/group-client.ts';
 
 export type Submitted = Promise<WriteResult<RequestReceipt>>;
 

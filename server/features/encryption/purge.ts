@@ -13,7 +13,7 @@ import type { Services } from '../../services/context.ts';
 import { beginInDefault, requireEncryptionLevel } from './begin.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { closeDrafts, draftsAmong } from './purge-drafts.ts';
 import { drivePurge } from './purge-job.ts';

@@ -15,7 +15,7 @@ import type { Call, ReadResult, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { requireDocuments } from '../../services/rules/documents.ts';
 
 /** Most searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing. */

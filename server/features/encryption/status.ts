@@ -8,7 +8,7 @@ import type { AnswerOf, EncryptionState } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireRight } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { webhookRewrite } from '../webhooks/reencrypt.ts';
 
 /** The encryption state of each group; null if it could not be read. */

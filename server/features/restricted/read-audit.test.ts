@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { TestCluster } from '../../engine/testing/test-cluster.ts';
-import { systemCall } from '../../jobs/engine-group-client.ts';
+import { systemCall } from '../../services/routing/group-client.ts';
 import { ReadAudit } from './read-audit.ts';
 
 test('reads of a service are recorded once per revision and day, also after a failed flush', async () => {

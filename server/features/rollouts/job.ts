@@ -6,7 +6,7 @@ import { historyOf } from '../../consistency/token-check.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient, systemCall } from '../../services/routing/group-client.ts';
 import { type Decision, decide, stop } from './decide.ts';
 import { HealthMonitor } from './health.ts';
 import type { KnownRollout } from './selections.ts';

@@ -5,7 +5,7 @@ import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { EngineGroupClient, systemCall } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient, systemCall } from '../../services/routing/group-client.ts';
 import { timeOf } from '../../services/rows.ts';
 import { deliver, type Message } from './message.ts';
 import { afterAttempt, DAY_MS, failureAt, type Progress, progressOf, stateOf, type StoredWebhook, withDelivery } from './model.ts';

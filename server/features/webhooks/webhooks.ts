@@ -13,7 +13,7 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/ca
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { urlFault } from '../../services/outbound/rules.ts';
 import { timeOf } from '../../services/rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';

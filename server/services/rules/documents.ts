@@ -12,7 +12,7 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { reachesLevel } from '../levels.ts';
-import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../routing/group-client.ts';
 import { broadcastEpoch } from './propagate-epoch.ts';
 
 /** Most attempts at a change that changes of other documents keep overtaking. */

@@ -3,7 +3,7 @@ import type { ConsensusNode } from '../../replica/consensus-node.ts';
 import { type Routing, createRouting } from '../../services/routing/routing.ts';
 import type { MoveProgress } from '../../features/shards/move-attempt.ts';
 import { ShardJob } from '../../features/shards/job.ts';
-import { EngineGroupClient } from '../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import type { RemoteGroups } from '../../services/routing/remote.ts';
 import type { ShardMap } from '../../services/routing/shard-map.ts';
 import type { SimNode } from '../sim-node.ts';

@@ -4,7 +4,7 @@ import type { EncryptionStatus } from '../../../../lib/contract/schemas/encrypti
 import { idOfKey } from '../../../encryption/keyring.ts';
 import { createRouting } from '../../../services/routing/routing.ts';
 import { EncryptionJob } from '../job.ts';
-import { EngineGroupClient } from '../../../jobs/engine-group-client.ts';
+import { EngineGroupClient } from '../../../services/routing/group-client.ts';
 import type { GroupClient } from '../../../jobs/group-client.ts';
 import { connectMemory } from '../../../state/database.ts';
 import { TestNamespace } from '../../change-requests/testing/review-fixture.ts';

@@ -1,12 +1,12 @@
 /** Connects the driver of moves to the groups: through a replica on this node, or else on another one. */
-import { DEFAULT_GROUP, EMPTY_TOKEN } from '../../lib/contract/token.ts';
-import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../engine/types.ts';
-import type { CommandBody, Query, QueryName, ReadAnswer } from '../state/types.ts';
-import type { Call } from '../services/call.ts';
-import { GroupMoved, LeaderRedirect, ServiceError } from '../services/errors.ts';
-import { wholeGroup } from '../services/routing/place.ts';
-import type { RemoteGroups } from '../services/routing/remote.ts';
-import type { GroupClient } from './group-client.ts';
+import { DEFAULT_GROUP, EMPTY_TOKEN } from '../../../lib/contract/token.ts';
+import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../../engine/types.ts';
+import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { Call } from '../call.ts';
+import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
+import { wholeGroup } from './place.ts';
+import type { RemoteGroups } from './remote.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 
 const PROPOSE_MS = 5_000;
 const WAIT_MS = 2_000;
