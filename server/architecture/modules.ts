@@ -40,6 +40,18 @@ const REPLICA = [
   'server/node/threads',
 ] as const;
 
+const SERVICES = [
+  ...LIB,
+  'server/engine',
+  'server/auth',
+  'server/consistency',
+  'server/shards',
+  'server/clock',
+  'server/metrics',
+  'server/encryption',
+  'server/schema-match',
+] as const;
+
 /** Table of all modules and the allowed imports between them. It is binding, and `docs/internals/architecture.md` explains it. */
 export const MODULES: readonly Module[] = [
   // These modules run anywhere: browser, node, command line.
@@ -52,23 +64,35 @@ export const MODULES: readonly Module[] = [
   },
   {
     path: 'lib/values',
-    holds: 'values and documents as text: judged, laid out, imported, exported',
+    holds: 'values and documents as text: validated, formatted, imported, exported',
     mayImport: ['lib/kernel', 'lib/contract'],
     instead: 'Values are text: whoever reads files or asks a cluster hands the text over.',
   },
   { path: 'lib/client', holds: 'the TypeScript client', mayImport: LIB, instead: 'The client speaks HTTP and knows the contract only.' },
+  {
+    path: 'lib/changes',
+    holds: 'edits, batches, imports, promotions and proposals, as the console and the command line build them',
+    mayImport: [...LIB, 'lib/client'],
+    instead: 'The console and the command line share it: take what only one of them has as an argument.',
+  },
 
   // These modules are the presentation.
   {
-    path: 'components',
-    holds: 'the console: shared widgets, the shell, and one folder per feature',
+    path: 'components/ui',
+    holds: 'widgets that know no feature and nothing of the shell',
     mayImport: [...LIB, 'lib/client'],
+    instead: 'Take it as a prop.',
+  },
+  {
+    path: 'components',
+    holds: 'the console: the shell, and one folder per feature',
+    mayImport: [...LIB, 'lib/client', 'lib/changes', 'components/ui'],
     instead: 'The console runs in the browser: it reads and writes through lib/client.',
   },
   {
     path: 'app',
     holds: 'Next.js routes: pages, layouts, route handlers',
-    mayImport: [...LIB, 'lib/client', 'components', 'server/http', 'server/engine', 'server/services', 'server/auth'],
+    mayImport: [...LIB, 'lib/client', 'components', 'components/ui', 'server/http', 'server/engine', 'server/services', 'server/auth'],
     instead: 'Routes use the API application, the services, or the engine port: never what is behind the port.',
   },
 
@@ -215,35 +239,38 @@ export const MODULES: readonly Module[] = [
   },
   {
     path: 'server/services',
-    holds: 'one verb per file: authorise, parse, call the engine, return',
-    mayImport: [
-      ...LIB,
-      'server/engine',
-      'server/auth',
-      'server/consistency',
-      'server/shards',
-      'server/clock',
-      'server/metrics',
-      'server/encryption',
-      'server/schema-match',
-    ],
+    holds: 'what the features share: routing of reads, the write pipeline, lists and streams',
+    mayImport: SERVICES,
     mayImportTypesOf: ['server/state'],
     instead: 'Services know the engine port (server/engine) only, never the engine behind it.',
   },
   {
+    path: 'server/jobs',
+    holds: 'the scheduler of background jobs, and what those jobs share',
+    mayImport: [...LIB, 'server/services', 'server/engine'],
+    mayImportTypesOf: ['server/state'],
+    instead: 'The scheduler knows no job: features declare them, and server/features/jobs.ts lists them.',
+  },
+  {
     path: 'server/http',
-    holds: 'routes as declarations, authentication, problem details, headers',
+    holds: 'the HTTP framework: route declarations, authentication, problem details, headers',
     mayImport: [...LIB, 'server/services', 'server/engine', 'server/auth', 'server/metrics', 'server/consistency', 'server/clock'],
     instead: 'Routes call services; what they need from deeper down goes through one.',
   },
+  {
+    path: 'server/features',
+    holds: 'one folder per feature with its routes, services and jobs, and the files that compose them',
+    mayImport: [...SERVICES, 'server/services', 'server/jobs', 'server/http'],
+    mayImportTypesOf: ['server/state'],
+    instead: 'Features know the engine port (server/engine) only, never the engine behind it.',
+  },
 
-  // This module judges histories that were recorded elsewhere.
+  // This module checks histories that were recorded elsewhere.
   {
     path: 'server/history',
-    holds: 'judges of recorded operation histories: linearizability, and what sessions were promised',
+    holds: 'checkers of recorded operation histories: linearizability, and what sessions were promised',
     mayImport: LIB,
-    instead:
-      'The checkers know what clients saw, never how the cluster works: a judge that shares code with the accused shares its mistakes.',
+    instead: 'The checkers know what clients saw, never how the cluster works: a checker that shares code with it shares its bugs.',
   },
 
   // These modules combine the whole program, start it, or look at all of it.
@@ -259,6 +286,7 @@ export const MODULES: readonly Module[] = [
     mayImport: [
       ...LIB,
       'lib/client',
+      'lib/changes',
       'server/auth',
       'server/config',
       'server/disk',
