@@ -39,6 +39,8 @@ export interface Connection {
   readonly read: ReadOptions;
   /** Options for every write, from the flags. */
   readonly write: WriteOptions;
+  /** Like `write`, for the calls to which the client gives more time by default. The flag `--timeout` limits them too. */
+  readonly slowWrite: WriteOptions;
   readonly state: StateFile;
   /** Saves what the client has seen, and closes it. */
   close(): Promise<void>;
@@ -100,6 +102,10 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
       onTimeout: values['on-timeout'] ?? undefined,
     },
     write: callOptions(values, io),
+    slowWrite: {
+      ...callOptions(values, io),
+      timeoutMs: flags['timeout'] !== undefined && values['max-wait'] === null ? values.timeout : undefined,
+    },
     state,
     close: async () => {
       await close();

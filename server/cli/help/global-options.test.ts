@@ -51,7 +51,8 @@ const OPTIONS: Readonly<Record<string, readonly [value: string, effect: Effect]>
   'max-wait': ['7s', sends('x-confman-max-wait', '7000ms')],
   // A command that streams first asks which node its endpoint is.
   node: ['n1', (asked, ended) => sends('x-confman-node', 'n1')(asked, ended) || asked[0]?.path === '/api/v1/session'],
-  timeout: ['1ms', (_, { stderr }) => /deadline|unreachable|no node/.test(stderr)],
+  // A command that ignores the option also fails in the end, but names a limit of seconds.
+  timeout: ['1ms', (_, { stderr }) => /deadline|unreachable|no node/.test(stderr) && !/within \d{4}/.test(stderr)],
 };
 
 test('the table has every global option', () => {

@@ -24,15 +24,15 @@ export async function redact(run: Run): Promise<undefined> {
   const file = textOption(run, 'textFile');
   if (file === undefined) throw new UsageError('give the text with --text-file FILE, or with --text-file - on standard input');
   const body = { text: (await readValueFile(io, file)).replace(/\r?\n$/, ''), message: textOption(run, 'message') };
-  await withClient(run, async ({ client, write, output }) => {
+  await withClient(run, async ({ client, slowWrite, output }) => {
     if (flagOption(run, 'dryRun') || !flagOption(run, 'yes')) {
-      const { data: plan } = await client.cluster.dryRunRedact(body, write);
+      const { data: plan } = await client.cluster.dryRunRedact(body, slowWrite);
       if (flagOption(run, 'dryRun')) return print(io, output, plan, () => textOf(plan));
       const canAsk = io.stdin.isTerminal && file !== '-';
       if (!canAsk || !(await confirm(io, `${textOf(plan)}This cannot be undone. Redact?`)))
         throw new CommandError(canAsk ? 'nothing was redacted' : 'without a terminal to ask on, a redaction needs --yes');
     }
-    const { data } = await client.cluster.redact(body, write);
+    const { data } = await client.cluster.redact(body, slowWrite);
     await print(io, output, data, () => textOf(data));
     return io.stderr.write(
       'confman: if the text is a credential, change it: older backups and the receivers of webhooks still have it\n' +

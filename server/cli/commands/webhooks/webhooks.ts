@@ -42,8 +42,8 @@ export async function deliveries(run: Run, [name = '']: readonly string[]): Prom
 }
 
 export async function sendTest(run: Run, [name = '']: readonly string[]): Promise<number> {
-  return withClient(run, async ({ client, write, output }) => {
-    const { data } = await client.webhooks.test(name, write);
+  return withClient(run, async ({ client, slowWrite, output }) => {
+    const { data } = await client.webhooks.test(name, slowWrite);
     await print(run.io, output, data, () => `${resultOf(data)}\n`);
     return data.ok ? 0 : 1;
   });
