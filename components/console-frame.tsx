@@ -1,13 +1,10 @@
 'use client';
 
-import { useTheme } from 'next-themes';
-import { usePathname } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { Suspense, useState } from 'react';
 import { ReviewHost } from './entries/review/review-host.tsx';
 import { InboxCount } from './change-requests/inbox-count.tsx';
 import { paths } from './shell/paths.ts';
-import type { ThemeName } from './shell/navigation/account-menu.tsx';
 import { AccountMenu } from './shell/navigation/account-menu.tsx';
 import { PaletteButton } from './shell/navigation/palette-button.tsx';
 import { ReadingMenu } from './shell/reads/reading-menu.tsx';
@@ -17,7 +14,6 @@ import { lazyPart, sidePart } from './ui/lazy-part.ts';
 import { MissingNotice } from './ui/missing-notice.tsx';
 import { ToastHost } from './ui/toast-host.tsx';
 import { useConsole } from './shell/console-provider.tsx';
-import { useLive } from './shell/live/live-provider.tsx';
 import { LiveStatus } from './cluster/live-status.tsx';
 
 const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
@@ -25,10 +21,7 @@ const RestoredNotice = sidePart(async () => (await import('./shell/reads/restore
 
 /** Frame of every page: the bar, the strip and important notices. */
 export function Shell({ children }: { readonly children: ReactNode }): ReactElement {
-  const { clusterId, clusterName, session, choice, setChoice, dropped, dismissDropped, reader } = useConsole();
-  const path = usePathname();
-  const { theme, setTheme } = useTheme();
-  const { status } = useLive();
+  const { dropped, dismissDropped, reader } = useConsole();
   const [commanding, setCommanding] = useState(false);
   const [typed, setTyped] = useState('');
   const close = (): void => {
@@ -56,17 +49,11 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactElem
       >
         Skip to content
       </a>
-      <TopBar inbox={<InboxCount />} clusterName={clusterName} clusterId={clusterId} path={path} role={session.role}>
+      <TopBar inbox={<InboxCount />}>
         <LiveStatus place="bar" />
         <PaletteButton onOpen={() => setCommanding(true)} />
-        <ReadingMenu choice={choice} nodes={status?.nodes.map(({ id }) => id) ?? []} onChange={setChoice} />
-        <AccountMenu
-          session={session}
-          theme={themeName(theme)}
-          onTheme={setTheme}
-          onSignOut={() => void signOut()}
-          onSignOutAtProvider={() => void signOut(true)}
-        />
+        <ReadingMenu />
+        <AccountMenu onSignOut={() => void signOut()} onSignOutAtProvider={() => void signOut(true)} />
       </TopBar>
       <LiveStatus place="strip" />
       {dropped.length === 0 ? null : (
@@ -87,8 +74,4 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactElem
       ) : null}
     </div>
   );
-}
-
-function themeName(theme: string | undefined): ThemeName {
-  return theme === 'light' || theme === 'dark' ? theme : 'system';
 }

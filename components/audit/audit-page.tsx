@@ -1,6 +1,6 @@
 'use client';
 
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useInfiniteQuery } from '@tanstack/react-query';
 import { Download, Eraser, Radio } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { Suspense, useMemo, useRef, useState } from 'react';
@@ -11,7 +11,6 @@ import { AuditFilters } from './audit-filters.tsx';
 import { AuditTable } from './audit-table.tsx';
 import type { NamedField } from './describe.ts';
 import { FILTER_LABELS, filterText, mergeEvents, NAMED_FIELDS, namesLike } from './describe.ts';
-import type { Change } from './event-detail.tsx';
 import { EventDetail } from './event-detail.tsx';
 import { EmptyState } from '../ui/empty-state.tsx';
 import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
@@ -23,10 +22,9 @@ import { lazyPart } from '../ui/lazy-part.ts';
 import { Page } from '../ui/page.tsx';
 import { isForPage, usePageKeys } from '../ui/page-keys.ts';
 import { SkeletonLines } from '../ui/skeleton.tsx';
-import type { AuditEvent } from '../../lib/contract/model.ts';
 import type { AuditFilter } from './filter.ts';
 import { AUDIT_FIELDS, auditFilterFrom } from './filter.ts';
-import { auditQuery, revisionQuery } from './queries.ts';
+import { auditQuery } from './queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
@@ -35,8 +33,6 @@ import { readState } from '../shell/reads/read-state.ts';
 import { useLoadMore } from '../shell/queries/use-load-more.ts';
 import { useAuditTail } from './use-audit-tail.ts';
 import { useExport } from './use-export.tsx';
-import { useDocumentChange } from './use-document-change.ts';
-import { isConfmanError } from '../../lib/client/errors.ts';
 
 const RedactDialog = lazyPart(async () => (await import('./redact-dialog.tsx')).RedactDialog);
 
@@ -109,7 +105,7 @@ export function AuditPage({ failure }: { readonly failure: FirstFailure | null }
               grouped={groups > 1}
               open={open}
               onOpen={setOpen}
-              renderDetail={(event) => <Detail event={event} filter={filter} onFilter={change} />}
+              renderDetail={(event) => <EventDetail event={event} filter={filter} onFilter={change} />}
             />
             <End
               found={events.length > 0}
@@ -283,56 +279,4 @@ function End({ found, filtered, oldestKept, loading, onMore }: EndProps): ReactE
       )}
     </div>
   );
-}
-
-interface DetailProps {
-  readonly event: AuditEvent;
-  readonly filter: AuditFilter;
-  readonly onFilter: (part: AuditFilter) => void;
-}
-
-function Detail({ event, filter, onFilter }: DetailProps): ReactElement {
-  const ofEntry = useChange(event);
-  const change = useDocumentChange(event) ?? ofEntry;
-  const { namespace, key } = event;
-  // Several people may have the same name, so people are filtered by their id.
-  const actor = event.actorEmail === undefined ? event.actor : (event.actorId ?? event.actor);
-  return (
-    <EventDetail
-      event={event}
-      change={change}
-      actions={
-        <>
-          {namespace !== null && key !== null && filter.key !== key ? (
-            <Button size="sm" look="quiet" onClick={() => onFilter({ namespace, key })}>
-              Only this key
-            </Button>
-          ) : null}
-          {filter.actor === actor ? null : (
-            <Button size="sm" look="quiet" onClick={() => onFilter({ actor })}>
-              Only this actor
-            </Button>
-          )}
-        </>
-      }
-    />
-  );
-}
-
-/** Returns both sides of the change that an event describes. */
-function useChange({ action, namespace, key, oldRevision, newRevision }: AuditEvent): Change {
-  const { reader } = useConsole();
-  const about = namespace !== null && key !== null && newRevision !== null;
-  const after = useQuery({ ...revisionQuery(reader, namespace ?? '', key ?? '', newRevision ?? 0), enabled: about });
-  const before = useQuery({
-    ...revisionQuery(reader, namespace ?? '', key ?? '', oldRevision ?? 0),
-    enabled: about && oldRevision !== null,
-  });
-  if (oldRevision !== null && (action === 'config.purged' || isConfmanError(before.error, 'revision-purged')))
-    return { kind: 'purged', revision: oldRevision };
-  if (!about) return { kind: 'none' };
-  if (isConfmanError(after.error, 'revision-purged')) return { kind: 'purged', revision: newRevision };
-  if (after.error !== null || before.error !== null) return { kind: 'gone' };
-  if (after.data === undefined || (oldRevision !== null && before.data === undefined)) return { kind: 'loading' };
-  return { kind: 'change', before: before.data?.data ?? null, after: after.data.data };
 }

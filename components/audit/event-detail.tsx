@@ -3,39 +3,33 @@
 import { formatNumber } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
-import type { AuditEvent, Revision } from '../../lib/contract/model.ts';
+import type { AuditEvent } from '../../lib/contract/model.ts';
 import { MaskedDiff } from '../policies/masked-diff.tsx';
 import { Secret } from '../policies/secret-masking.tsx';
 import { DiffView } from '../ui/editor/diff-view.tsx';
 import { paths } from '../shell/paths.ts';
 import { Moment } from '../ui/time.tsx';
-import { buttonStyle } from '../ui/button.tsx';
+import { Button, buttonStyle } from '../ui/button.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { actorText } from './describe.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { PurgedNotice } from '../restricted/purged.tsx';
-
-/** Values before and after a change, or the reason why they cannot be shown. */
-export type Change =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'loading' }
-  | { readonly kind: 'gone' }
-  | { readonly kind: 'purged'; readonly revision: number }
-  | { readonly kind: 'failed'; readonly reason: string }
-  /** An access rule or a policy as JSON; empty where it did not exist. */
-  | { readonly kind: 'document'; readonly revision: number; readonly before: string; readonly after: string }
-  | { readonly kind: 'change'; readonly before: Revision | null; readonly after: Revision };
+import type { AuditFilter } from './filter.ts';
+import { useEventChange } from './use-document-change.ts';
+import type { Change } from './use-document-change.ts';
 
 export interface EventDetailProps {
   readonly event: AuditEvent;
-  readonly change: Change;
-  /** Links and buttons at the top right that narrow the list down. */
-  readonly actions: ReactNode;
+  readonly filter: AuditFilter;
+  readonly onFilter: (part: AuditFilter) => void;
 }
 
 /** Details of an audit event. */
-export function EventDetail({ event, change, actions }: EventDetailProps): ReactElement {
+export function EventDetail({ event, filter, onFilter }: EventDetailProps): ReactElement {
+  const change = useEventChange(event);
   const { namespace, key } = event;
+  // Several people may have the same name, so people are filtered by their id.
+  const actor = event.actorEmail === undefined ? event.actor : (event.actorId ?? event.actor);
   return (
     <div className="flex flex-col gap-3">
       <div className="flex flex-wrap items-start gap-x-6 gap-y-3">
@@ -83,7 +77,16 @@ export function EventDetail({ event, change, actions }: EventDetailProps): React
               Deleted keys in this namespace
             </Link>
           ) : null}
-          {actions}
+          {namespace !== null && key !== null && filter.key !== key ? (
+            <Button size="sm" look="quiet" onClick={() => onFilter({ namespace, key })}>
+              Only this key
+            </Button>
+          ) : null}
+          {filter.actor === actor ? null : (
+            <Button size="sm" look="quiet" onClick={() => onFilter({ actor })}>
+              Only this actor
+            </Button>
+          )}
         </div>
       </div>
       <Difference change={change} />

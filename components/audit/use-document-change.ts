@@ -2,11 +2,29 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { useConsole } from '../shell/console-provider.tsx';
-import type { Change } from './event-detail.tsx';
-import type { AuditEvent } from '../../lib/contract/model.ts';
+import type { AuditEvent, Revision } from '../../lib/contract/model.ts';
+import { revisionQuery } from './queries.ts';
+import { isConfmanError } from '../../lib/client/errors.ts';
+
+/** Values before and after a change, or the reason why they cannot be shown. */
+export type Change =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'loading' }
+  | { readonly kind: 'gone' }
+  | { readonly kind: 'purged'; readonly revision: number }
+  | { readonly kind: 'failed'; readonly reason: string }
+  /** An access rule or a policy as JSON; empty where it did not exist. */
+  | { readonly kind: 'document'; readonly revision: number; readonly before: string; readonly after: string }
+  | { readonly kind: 'change'; readonly before: Revision | null; readonly after: Revision };
+
+/** Returns the values before and after an event. */
+export function useEventChange(event: AuditEvent): Change {
+  const ofEntry = useEntryChange(event);
+  return useDocumentChange(event) ?? ofEntry;
+}
 
 /** Returns an access rule or a policy before and after an event; null for other events. */
-export function useDocumentChange({ id, action, namespace, message, newRevision, version }: AuditEvent): Change | null {
+function useDocumentChange({ id, action, namespace, message, newRevision, version }: AuditEvent): Change | null {
   const { client } = useConsole().reader;
   const isRule = action.startsWith('access-rule.');
   const enabled = isRule || action.startsWith('policy.');
@@ -25,4 +43,22 @@ export function useDocumentChange({ id, action, namespace, message, newRevision,
   if (!enabled) return null;
   if (error !== null) return { kind: 'failed', reason: error.message };
   return data === undefined ? { kind: 'loading' } : { kind: 'document', revision, after: data[0] ?? '', before: data[1] ?? '' };
+}
+
+/** Returns an entry before and after an event. */
+function useEntryChange({ action, namespace, key, oldRevision, newRevision }: AuditEvent): Change {
+  const { reader } = useConsole();
+  const about = namespace !== null && key !== null && newRevision !== null;
+  const after = useQuery({ ...revisionQuery(reader, namespace ?? '', key ?? '', newRevision ?? 0), enabled: about });
+  const before = useQuery({
+    ...revisionQuery(reader, namespace ?? '', key ?? '', oldRevision ?? 0),
+    enabled: about && oldRevision !== null,
+  });
+  if (oldRevision !== null && (action === 'config.purged' || isConfmanError(before.error, 'revision-purged')))
+    return { kind: 'purged', revision: oldRevision };
+  if (!about) return { kind: 'none' };
+  if (isConfmanError(after.error, 'revision-purged')) return { kind: 'purged', revision: newRevision };
+  if (after.error !== null || before.error !== null) return { kind: 'gone' };
+  if (after.data === undefined || (oldRevision !== null && before.data === undefined)) return { kind: 'loading' };
+  return { kind: 'change', before: before.data?.data ?? null, after: after.data.data };
 }

@@ -1,20 +1,18 @@
 'use client';
 
-import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Download, Plus } from 'lucide-react';
 import { Link } from '../ui/link.tsx';
 import type { ReactElement } from 'react';
-import { Suspense, useEffect, useState, useSyncExternalStore } from 'react';
+import { Suspense, useState, useSyncExternalStore } from 'react';
 import { GroupsOverview } from './groups-overview.tsx';
 import { JoinProgress } from './join-progress.tsx';
 import { joiningNodes } from './joining.ts';
 import { LagCharts } from './lag-charts.tsx';
-import { formatList, joiningTitle, STANDBY_HINT } from './page-strings.ts';
+import { joiningTitle, STANDBY_HINT } from './page-strings.ts';
 import { ReplicationDiagram } from './replication-diagram.tsx';
 import { NodeTable, ReplicaTable } from './replica-table.tsx';
 import { firstGroup } from '../shell/live/cluster-summary.ts';
-import { timelineOf } from './timeline.ts';
-import { TimelineList } from './timeline-list.tsx';
+import { TimelinePanel } from './timeline-list.tsx';
 import { HealthCard } from './health-card.tsx';
 import { paths } from '../shell/paths.ts';
 import { ageText, useNow } from '../ui/time.tsx';
@@ -23,15 +21,12 @@ import { Notice } from '../ui/notice.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
-import { clusterAuditQuery, journalsQuery } from './queries.ts';
-import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import type { LiveState } from '../shell/live/live-stream.ts';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { useVisible } from '../ui/use-visible.ts';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { EncryptionPanel } from '../encryption/encryption-panel.tsx';
-import { encryptionQuery } from '../encryption/queries.ts';
 import { useMayAct } from '../shell/permissions.ts';
 
 const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).BackupDialog);
@@ -151,8 +146,8 @@ function GroupView({
       </Panel>
       <LagCharts samples={live.samples} group={group.id} nodes={nodes} nowMs={nowMs} visible={visible} />
       <Members status={status} mayAct={mayAct} />
-      <Encryption />
-      <Timeline status={status} group={group} />
+      <EncryptionPanel />
+      <TimelinePanel status={status} group={group} />
       {handTo === null ? null : (
         <Suspense>
           <TransferDialog group={group.id} from={group.leader} to={handTo} onClose={() => setHandTo(null)} />
@@ -160,12 +155,6 @@ function GroupView({
       )}
     </>
   );
-}
-
-function Encryption(): ReactElement {
-  const { data, error } = useQuery(encryptionQuery(useConsole().reader));
-  const fallback = error === null ? <SkeletonLines lines={3} /> : <p className="text-sm text-ink-soft">{error.message}</p>;
-  return <EncryptionPanel status={error === null ? data : undefined} fallback={fallback} />;
 }
 
 /** The nodes, the progress of newly added ones, and actions for administrators. */
@@ -243,43 +232,4 @@ function useBusy(group: GroupStatus, nowMs: number): boolean {
   if (last.id !== group.id || last.commit !== group.commitIndex)
     setLast({ id: group.id, commit: group.commitIndex, atMs: last.id === group.id ? nowMs : 0 });
   return nowMs - last.atMs < BUSY_MS;
-}
-
-function Timeline({ status, group }: { readonly status: ClusterStatus; readonly group: GroupStatus }): ReactElement {
-  const { reader } = useConsole();
-  const queries = useQueryClient();
-  const nodes = status.nodes.map(({ id }) => id);
-  const journals = useQuery(journalsQuery(reader, group.id, nodes));
-  const audit = useQuery(clusterAuditQuery(reader));
-
-  // A change in the status means that the journals of the nodes contain new events.
-  const news = [
-    group.term,
-    group.leader,
-    ...status.nodes.map(({ id, state }) => `${id}=${state}`),
-    ...group.members.map(({ node, role, voter }) => `${node}=${role}/${voter}`),
-  ].join(' ');
-  const [told, setTold] = useState(news);
-  useEffect(() => {
-    if (told === news) return;
-    // oxlint-disable-next-line react/set-state-in-effect -- remembers the value that the effect has handled
-    setTold(news);
-    void queries.invalidateQueries({ queryKey: keys.journals(group.id) });
-    void queries.invalidateQueries({ queryKey: keys.clusterAudit() });
-  }, [told, news, queries, group.id]);
-
-  const silent = journals.data?.filter(({ journal }) => journal === null).map(({ node }) => node) ?? [];
-  return (
-    <Panel title="Events" flush>
-      {journals.data === undefined && audit.data === undefined ? (
-        <SkeletonLines lines={5} className="p-4" />
-      ) : (
-        <TimelineList items={timelineOf(journals.data ?? [], audit.data ?? [])} />
-      )}
-      <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
-        Elections and restarts since each node last started, and membership changes from the audit log.{' '}
-        {silent.length === 0 ? null : `No answer from ${formatList(silent)}.`}
-      </p>
-    </Panel>
-  );
 }

@@ -4,7 +4,6 @@ import { usePathname } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useEffect } from 'react';
 import { needsAttention } from './attention.ts';
-import { StatusButton } from './status-button.tsx';
 import { ClusterStrip } from './status-strip.tsx';
 import { paths } from '../shell/paths.ts';
 import { useNow } from '../ui/time.tsx';
@@ -13,6 +12,12 @@ import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
 import { hasCaughtUp } from '../shell/live/cluster-summary.ts';
 import { setNodeBehind, useNodeBehind } from '../shell/reads/node-behind.ts';
+import { Button } from '../ui/button.tsx';
+import { OnDemand } from '../ui/on-demand.tsx';
+import { HealthDot } from './health-dot.tsx';
+import { VERDICT_LABELS } from './strings.ts';
+
+const loadDetails = () => import('./status-popup.tsx');
 
 /** Time span of the chart in the strip. */
 const STRIP_MS = 60_000;
@@ -59,6 +64,31 @@ function LeaderReads({ status }: { readonly status: ClusterStatus | null }): Rea
   return (
     <section aria-label="Read from the leader" className="shrink-0 border-b border-warn/30 bg-warn-wash px-3 py-1.5 text-xs sm:px-4">
       <output>Reading from the leader until {node} has caught up. Live updates are delayed until then.</output>
+    </section>
+  );
+}
+
+/** Status of a healthy cluster in one word. A click shows every node and its version. */
+function StatusButton({ status, live }: { readonly status: ClusterStatus | null; readonly live: boolean }): ReactElement {
+  return (
+    <section aria-label="Cluster status" className="flex items-center">
+      {status === null ? (
+        <span className="px-2 text-xs text-ink-faint">connecting</span>
+      ) : (
+        <OnDemand
+          kind="dialog"
+          load={loadDetails}
+          popup={{ status }}
+          trigger={
+            <Button look="quiet" size="sm" className="text-ink-soft">
+              <HealthDot verdict={status.cluster.verdict} live={false} />
+              <span className="max-sm:sr-only">{VERDICT_LABELS[status.cluster.verdict]}</span>
+              <span className="sr-only">Status of all nodes</span>
+            </Button>
+          }
+        />
+      )}
+      <span className="sr-only">{live ? 'live' : 'connecting'}</span>
     </section>
   );
 }

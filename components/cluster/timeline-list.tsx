@@ -3,12 +3,21 @@
 import type { LucideIcon } from 'lucide-react';
 import { CircleAlert, CircleHelp, Copy, Crown, Play, Users, Vote } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { useEffect, useState } from 'react';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { actionText } from '../audit/describe.ts';
 import { formatNumber } from '../ui/format.ts';
 import { Ago, Moment } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
 import { formatList } from './page-strings.ts';
 import type { TimelineItem } from './timeline.ts';
+import { timelineOf } from './timeline.ts';
+import { Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
+import { clusterAuditQuery, journalsQuery } from './queries.ts';
+import { keys } from '../shell/queries/keys.ts';
+import { useConsole } from '../shell/console-provider.tsx';
 
 const icons: Readonly<Record<TimelineItem['kind'], LucideIcon>> = {
   leader: Crown,
@@ -21,8 +30,48 @@ const icons: Readonly<Record<TimelineItem['kind'], LucideIcon>> = {
   audit: Users,
 };
 
+/** Panel with the events of a group, from the nodes' journals and the audit. */
+export function TimelinePanel({ status, group }: { readonly status: ClusterStatus; readonly group: GroupStatus }): ReactElement {
+  const { reader } = useConsole();
+  const queries = useQueryClient();
+  const nodes = status.nodes.map(({ id }) => id);
+  const journals = useQuery(journalsQuery(reader, group.id, nodes));
+  const audit = useQuery(clusterAuditQuery(reader));
+
+  // A change in the status means that the journals of the nodes contain new events.
+  const news = [
+    group.term,
+    group.leader,
+    ...status.nodes.map(({ id, state }) => `${id}=${state}`),
+    ...group.members.map(({ node, role, voter }) => `${node}=${role}/${voter}`),
+  ].join(' ');
+  const [told, setTold] = useState(news);
+  useEffect(() => {
+    if (told === news) return;
+    // oxlint-disable-next-line react/set-state-in-effect -- remembers the value that the effect has handled
+    setTold(news);
+    void queries.invalidateQueries({ queryKey: keys.journals(group.id) });
+    void queries.invalidateQueries({ queryKey: keys.clusterAudit() });
+  }, [told, news, queries, group.id]);
+
+  const silent = journals.data?.filter(({ journal }) => journal === null).map(({ node }) => node) ?? [];
+  return (
+    <Panel title="Events" flush>
+      {journals.data === undefined && audit.data === undefined ? (
+        <SkeletonLines lines={5} className="p-4" />
+      ) : (
+        <TimelineList items={timelineOf(journals.data ?? [], audit.data ?? [])} />
+      )}
+      <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
+        Elections and restarts since each node last started, and membership changes from the audit log.{' '}
+        {silent.length === 0 ? null : `No answer from ${formatList(silent)}.`}
+      </p>
+    </Panel>
+  );
+}
+
 /** List of elections, restarts and changes of members, the newest first. */
-export function TimelineList({ items }: { readonly items: readonly TimelineItem[] }): ReactElement {
+function TimelineList({ items }: { readonly items: readonly TimelineItem[] }): ReactElement {
   if (items.length === 0) return <p className="px-4 py-3 text-sm text-ink-soft">No events yet.</p>;
   return (
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too

@@ -1,4 +1,7 @@
-import type { ReactElement, ReactNode } from 'react';
+'use client';
+
+import type { ReactElement } from 'react';
+import { useQuery } from '@tanstack/react-query';
 import { encryptionWarnings, missingText } from '../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../lib/contract/schemas/encryption.ts';
 import { Badge } from '../ui/badge.tsx';
@@ -6,6 +9,9 @@ import { pluralize } from '../ui/format.ts';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { encryptionQuery } from './queries.ts';
 
 const SETUP_STEPS = [
   ['Create a key with', 'confman encryption keygen FILE'],
@@ -33,15 +39,15 @@ const SCRUB_STATE_LABELS = {
 const KEY_TONES = { active: 'ok', 'in-use': 'warn', unused: 'neutral' } as const;
 const SCRUB_TONES = { done: 'ok', queued: 'neutral', copying: 'accent', 'cleaning-log': 'accent', blocked: 'bad' } as const;
 
-export interface EncryptionPanelProps {
-  readonly status: EncryptionStatus | undefined;
-  /** Shown while there is no status. */
-  readonly fallback: ReactNode;
-}
-
 /** Keys, and the progress of rewrites, purges and scrubs. An unencrypted cluster has the last two as well. */
-export function EncryptionPanel({ status, fallback }: EncryptionPanelProps): ReactElement {
-  if (status === undefined) return <Panel title="Encryption at rest">{fallback}</Panel>;
+export function EncryptionPanel(): ReactElement {
+  const { data: status, error } = useQuery(encryptionQuery(useConsole().reader));
+  if (status === undefined || error !== null)
+    return (
+      <Panel title="Encryption at rest">
+        {error === null ? <SkeletonLines lines={3} /> : <p className="text-sm text-ink-soft">{error.message}</p>}
+      </Panel>
+    );
   const { activeKeyId, phase, rowsLeft, keys, nodes, waitingFor } = status;
   const isOn = activeKeyId !== null;
   const hasAsideFiles = nodes.some(({ asideFiles }) => asideFiles.length > 0);

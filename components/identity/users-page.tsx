@@ -5,19 +5,26 @@ import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { grantLines } from '../shell/grant-lines.ts';
 import { USER_ACTION_LABELS } from './strings.ts';
-import { type UserAction, type UserRow, UsersTable, userRows } from './users-table.tsx';
 import { Button } from '../ui/button.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
 import { toast } from '../ui/toast.ts';
 import { revokeLeftover } from '../../lib/client/revoke-leftover.ts';
-import type { Invitation, InviteUserRequest, Leftover, Leftovers, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
+import type { Invitation, InviteUserRequest, Leftover, Leftovers, LocalUser, ResetUserRequest } from '../../lib/contract/schemas/users.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { AccessTabs } from './access-tabs.tsx';
+import type { Person } from '../../lib/contract/schemas/people.ts';
+import { LOCAL_ISSUER } from '../../lib/contract/users.ts';
+import { Ago } from '../ui/time.tsx';
+import { Badge } from '../ui/badge.tsx';
+import { Table, tableStyle, Td, Th } from '../ui/table.tsx';
+import { CARDS_ON_PHONES } from './phone-table-style.ts';
+
+const USER_STATE_LABELS = { invited: 'invited', 'invitation-expired': 'invitation expired' } as const;
 
 const InviteDialog = lazyPart(async () => (await import('./invite-dialog.tsx')).InviteDialog);
 const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
@@ -71,8 +78,7 @@ function useUserChanges(refetch: () => void) {
 
 /** Page with all users, and their permissions under the current rules. */
 export function UsersPage(): ReactElement {
-  const { reader, session } = useConsole();
-  const { client } = reader;
+  const { client } = useConsole().reader;
   const list = useQuery({
     queryKey: keys.people(),
     queryFn: async ({ signal }) => {
@@ -107,11 +113,7 @@ export function UsersPage(): ReactElement {
         <p className="text-ink-soft">No users yet.</p>
       ) : (
         <Panel flush>
-          <UsersTable
-            users={people}
-            own={session.actor.id}
-            onAction={(action, user) => (action === 'end' ? end.mutate(user) : show({ action, user }))}
-          />
+          <UsersTable users={people} onAction={(action, user) => (action === 'end' ? end.mutate(user) : show({ action, user }))} />
         </Panel>
       )}
       <Suspense>
@@ -152,4 +154,74 @@ export function UsersPage(): ReactElement {
       </Suspense>
     </Page>
   );
+}
+
+type UserRow = (Person | LocalUser) & { readonly signedInAt: string | null };
+type UserAction = 'end' | 'edit' | 'reset' | 'remove';
+
+/** Lists local users and SSO users together, by name. */
+function userRows(people: readonly Person[], local: readonly LocalUser[]): readonly UserRow[] {
+  const signIns = new Map(people.map(({ id, signedInAt }) => [id, signedInAt]));
+  return [
+    ...people.filter(({ issuer }) => issuer !== LOCAL_ISSUER),
+    ...local.map((user) => ({ ...user, signedInAt: signIns.get(user.id) ?? null })),
+  ].toSorted((a, b) => a.name.localeCompare(b.name));
+}
+
+interface UsersTableProps {
+  readonly users: readonly UserRow[];
+  readonly onAction: (action: UserAction, user: UserRow) => void;
+}
+
+function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
+  const own = useConsole().session.actor.id;
+  const button = (action: UserAction, user: UserRow): ReactElement => (
+    <Button size="sm" onClick={() => onAction(action, user)} aria-label={`${USER_ACTION_LABELS[action]} of ${user.name}`}>
+      {USER_ACTION_LABELS[action]}
+    </Button>
+  );
+  return (
+    <Table label="Users" className={CARDS_ON_PHONES}>
+      <thead>
+        <tr>
+          <Th>Name</Th>
+          <Th>Permissions</Th>
+          <Th>Last sign-in</Th>
+          <Th>
+            <span className="sr-only">Actions</span>
+          </Th>
+        </tr>
+      </thead>
+      <tbody>
+        {users.map((user) => (
+          <tr key={user.id} className={tableStyle.row}>
+            <Td>
+              <p className="font-medium">{user.name}</p>
+              <p className="text-xs text-ink-faint">{'username' in user ? localUserText(user.username, user.groups) : user.email}</p>
+            </Td>
+            <Td>{grantLines(user.grants).join('; ')}</Td>
+            <Td className="text-ink-soft">
+              {'state' in user && user.state !== 'active' ? (
+                <Badge tone={user.state === 'invited' ? 'accent' : 'warn'}>{USER_STATE_LABELS[user.state]}</Badge>
+              ) : user.signedInAt === null ? null : (
+                <Ago time={user.signedInAt} />
+              )}
+            </Td>
+            <Td>
+              <div className="flex flex-wrap gap-1.5 md:justify-end">
+                {user.signedInAt === null ? null : button('end', user)}
+                {'username' in user ? button('edit', user) : null}
+                {'username' in user ? button('reset', user) : null}
+                {user.id === own ? null : button('remove', user)}
+              </div>
+            </Td>
+          </tr>
+        ))}
+      </tbody>
+    </Table>
+  );
+}
+
+function localUserText(username: string, groups: readonly string[]): string {
+  return `${username} · local user${groups.length === 0 ? '' : ` · ${groups.join(', ')}`}`;
 }

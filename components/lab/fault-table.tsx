@@ -1,10 +1,10 @@
 import type { ReactElement } from 'react';
-import type { LabState } from '../../lib/contract/schemas/cluster.ts';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect } from '../ui/field.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { Switch } from '../ui/switch.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
+import type { Faults } from './use-faults.ts';
 
 const CLOCK_LABELS = {
   '0': 'right',
@@ -14,28 +14,9 @@ const CLOCK_LABELS = {
   '-3600000': '1 h behind',
 } as const;
 
-export interface FaultNode {
-  readonly id: string;
-  readonly leads: boolean;
-  /** State of the node's faults; null if the node cannot be asked now, so that its faults are unknown. */
-  readonly lab: LabState | null;
-  /** Whether the other nodes refuse its connections. */
-  readonly cut: boolean;
-}
-
-export interface FaultTableProps {
-  readonly nodes: readonly FaultNode[];
-  /** Whether the nodes have been asked for their state. Before that nothing can be changed, because no node would receive the change. */
-  readonly asked: boolean;
-  readonly busy: boolean;
-  readonly onHold: (node: string, held: boolean) => void;
-  readonly onCut: (node: string, cut: boolean) => void;
-  readonly onClock: (node: string, offsetMs: number) => void;
-  readonly onReset: () => void;
-}
-
 /** Table of the faults that this page causes on the nodes: delayed entries, broken connections and wrong clocks. */
-export function FaultTable({ nodes, asked, busy, onHold, onCut, onClock, onReset }: FaultTableProps): ReactElement {
+export function FaultTable({ faults }: { readonly faults: Faults }): ReactElement {
+  const { nodes, asked, busy } = faults;
   const anything = nodes.some(
     ({ lab, cut }) => cut || (lab !== null && (lab.holdApply || lab.clockOffsetMs !== 0 || lab.dropPeers.length > 0)),
   );
@@ -66,7 +47,7 @@ export function FaultTable({ nodes, asked, busy, onHold, onCut, onClock, onReset
                     label={`Applying on ${node.id}`}
                     checked={!node.lab.holdApply}
                     disabled={busy}
-                    onChange={(runs) => onHold(node.id, !runs)}
+                    onChange={(runs) => faults.hold(node.id, !runs)}
                     warns={node.lab.holdApply}
                     words={node.lab.holdApply ? 'paused' : 'running'}
                   />
@@ -77,12 +58,12 @@ export function FaultTable({ nodes, asked, busy, onHold, onCut, onClock, onReset
                   label={`Network of ${node.id}`}
                   checked={!node.cut}
                   disabled={busy || !asked}
-                  onChange={(connected) => onCut(node.id, !connected)}
+                  onChange={(connected) => faults.cut(node.id, !connected)}
                   warns={node.cut}
                   words={asked ? (node.cut ? 'cut off' : 'connected') : 'loading …'}
                 />
               </Td>
-              <Td>{node.lab === null ? null : <ClockChoice node={node.id} offsetMs={node.lab.clockOffsetMs} onClock={onClock} />}</Td>
+              <Td>{node.lab === null ? null : <ClockChoice node={node.id} offsetMs={node.lab.clockOffsetMs} onClock={faults.clock} />}</Td>
             </tr>
           ))}
         </tbody>
@@ -91,7 +72,7 @@ export function FaultTable({ nodes, asked, busy, onHold, onCut, onClock, onReset
         <p className="text-sm text-warn">
           {heldLeader === undefined ? null : `${heldLeader.id} is the leader: while applying is paused there, no write is confirmed.`}
         </p>
-        <Button size="sm" onClick={onReset} disabled={busy || !asked || !anything}>
+        <Button size="sm" onClick={faults.reset} disabled={busy || !asked || !anything}>
           Remove all faults
         </Button>
       </div>

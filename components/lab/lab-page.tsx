@@ -155,15 +155,7 @@ function LabFaults({
           {faults.error}
         </Notice>
       )}
-      <FaultTable
-        nodes={faults.nodes}
-        asked={faults.asked}
-        busy={faults.busy}
-        onHold={faults.hold}
-        onCut={faults.cut}
-        onClock={faults.clock}
-        onReset={faults.reset}
-      />
+      <FaultTable faults={faults} />
     </Panel>
   );
 }

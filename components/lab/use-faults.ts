@@ -1,14 +1,22 @@
 'use client';
 
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
-import type { FaultNode } from './fault-table.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
-import type { LabRequest } from '../../lib/contract/schemas/cluster.ts';
+import type { LabRequest, LabState } from '../../lib/contract/schemas/cluster.ts';
 import { keys } from '../shell/queries/keys.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { labQuery } from './queries.ts';
 
 const SET_MS = 3_000;
+
+export interface FaultNode {
+  readonly id: string;
+  readonly leads: boolean;
+  /** State of the node's faults; null if the node cannot be asked now, so that its faults are unknown. */
+  readonly lab: LabState | null;
+  /** Whether the other nodes refuse its connections. */
+  readonly cut: boolean;
+}
 
 export interface Faults {
   readonly nodes: readonly FaultNode[];

@@ -10,61 +10,73 @@ import type { Mark } from './marks.ts';
 import { PARTITIONS } from './ranges.ts';
 import { whyKept } from './preconditions.ts';
 import { GROUP_STATE_LABELS } from './strings.ts';
+import { Panel } from '../ui/page.tsx';
+import type { ShardWork } from './shard-dialog.tsx';
 
-export interface GroupsTableProps {
+export interface GroupsPanelProps {
   readonly registry: Registry;
-  /** Current status; null if it is not known. */
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
-  /** Retires a group; null if the reader may not do this. */
-  readonly onRetire: ((group: string) => void) | null;
+  /** Opens the dialog of a change; null if the reader may not make changes, or none are possible. */
+  readonly onWork: ((work: ShardWork) => void) | null;
 }
 
-/** Table of all groups that have replicas: their leaders, their nodes, and how much is routed to them. */
-export function GroupsTable({ registry, status, marks, onRetire }: GroupsTableProps): ReactElement {
+/** All groups that have replicas: their leaders, their nodes, and how much is routed to them. */
+export function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProps): ReactElement {
+  const ended = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
+  const retiring = registry.groups.some(({ state }) => state === 'retiring');
   return (
-    <Table label="Raft groups" className="[&_tbody>tr:last-child>td]:border-b-0">
-      <thead>
-        <tr>
-          <Th>Group</Th>
-          <Th>State</Th>
-          <Th>Leader</Th>
-          <Th>Nodes</Th>
-          <Th>Partitions</Th>
-          <Th className="text-right">Routes</Th>
-          {onRetire === null ? null : <Th>Actions</Th>}
-        </tr>
-      </thead>
-      <tbody>
-        {registry.groups
-          .filter(({ state }) => state !== 'retired')
-          .map((group) => (
-            <tr key={group.id}>
-              <Td>
-                <GroupName id={group.id} marks={marks} />
-              </Td>
-              <Td>
-                <Badge tone={group.state === 'retiring' ? 'warn' : 'neutral'}>{GROUP_STATE_LABELS[group.state]}</Badge>
-              </Td>
-              <Td className="font-mono text-xs whitespace-nowrap">
-                <Leader group={group.id} status={status} />
-              </Td>
-              <Td className="text-xs whitespace-nowrap">
-                {group.members === null ? 'all' : <span className="font-mono">{group.members.join(', ')}</span>}
-              </Td>
-              <Td className="text-xs whitespace-nowrap">
-                <Share group={group} />
-              </Td>
-              <Td className="tnum text-right text-xs">{group.routes}</Td>
-              {onRetire === null ? null : (
-                <Td className="py-0.5">
-                  <Retire group={group} registry={registry} onRetire={onRetire} />
+    <Panel title="Groups" flush>
+      <Table label="Raft groups" className="[&_tbody>tr:last-child>td]:border-b-0">
+        <thead>
+          <tr>
+            <Th>Group</Th>
+            <Th>State</Th>
+            <Th>Leader</Th>
+            <Th>Nodes</Th>
+            <Th>Partitions</Th>
+            <Th className="text-right">Routes</Th>
+            {onWork === null ? null : <Th>Actions</Th>}
+          </tr>
+        </thead>
+        <tbody>
+          {registry.groups
+            .filter(({ state }) => state !== 'retired')
+            .map((group) => (
+              <tr key={group.id}>
+                <Td>
+                  <GroupName id={group.id} marks={marks} />
                 </Td>
-              )}
-            </tr>
-          ))}
-      </tbody>
-    </Table>
+                <Td>
+                  <Badge tone={group.state === 'retiring' ? 'warn' : 'neutral'}>{GROUP_STATE_LABELS[group.state]}</Badge>
+                </Td>
+                <Td className="font-mono text-xs whitespace-nowrap">
+                  <Leader group={group.id} status={status} />
+                </Td>
+                <Td className="text-xs whitespace-nowrap">
+                  {group.members === null ? 'all' : <span className="font-mono">{group.members.join(', ')}</span>}
+                </Td>
+                <Td className="text-xs whitespace-nowrap">
+                  <Share group={group} />
+                </Td>
+                <Td className="tnum text-right text-xs">{group.routes}</Td>
+                {onWork === null ? null : (
+                  <Td className="py-0.5">
+                    <Retire group={group} registry={registry} onRetire={(id) => onWork({ kind: 'retire', group: id })} />
+                  </Td>
+                )}
+              </tr>
+            ))}
+        </tbody>
+      </Table>
+
+      {retiring || ended.length > 0 ? (
+        <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
+          {retiring ? 'No namespace uses this group any more. It will be removed once its history has been moved to default. ' : null}
+          {ended.length === 0 ? null : `Retired: ${ended.join(', ')}. Their names cannot be reused.`}
+        </p>
+      ) : null}
+    </Panel>
   );
 }
 

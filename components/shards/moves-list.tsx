@@ -9,7 +9,8 @@ import { Step } from '../ui/step.tsx';
 import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
-import { stayRequest, waitsFor } from './preconditions.ts';
+import { stayRequest, underWay, waitsFor } from './preconditions.ts';
+import type { ShardWork } from './shard-dialog.tsx';
 
 const STEP_LABELS = {
   announced: 'Announced',
@@ -18,24 +19,16 @@ const STEP_LABELS = {
   taken: 'Moved',
 } as const;
 
-export interface MoveActions {
-  readonly onAbort: (move: ShardMove) => void;
-  readonly onRetry: () => void;
-  readonly onStay: (move: ShardMove) => void;
-  /** Whether another change has to end first. */
-  readonly disabled: boolean;
-}
-
 export interface MovesListProps {
   readonly registry: Registry;
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
-  /** Actions on a move; null if the reader may not take them. */
-  readonly actions: MoveActions | null;
+  /** Opens the dialog of a change; null if the reader may not make changes. */
+  readonly onWork: ((work: ShardWork) => void) | null;
 }
 
 /** List of unfinished moves: how far each is, and what it waits for. */
-export function MovesList({ registry, status, marks, actions }: MovesListProps): ReactElement {
+export function MovesList({ registry, status, marks, onWork }: MovesListProps): ReactElement {
   return (
     <ul aria-label="Moves in progress" className="flex flex-col divide-y">
       {registry.moves.map((move) => (
@@ -50,7 +43,7 @@ export function MovesList({ registry, status, marks, actions }: MovesListProps):
               <RangeText range={move.range} />
             </p>
             <Note move={move} registry={registry} status={status} />
-            {actions === null ? null : <Actions move={move} registry={registry} actions={actions} />}
+            {onWork === null ? null : <Actions move={move} registry={registry} onWork={onWork} />}
           </div>
           {move.phase === 'voided' ? null : <Progress move={move} />}
         </li>
@@ -85,26 +78,27 @@ function Note({
 function Actions({
   move,
   registry,
-  actions,
+  onWork,
 }: {
   readonly move: ShardMove;
   readonly registry: Registry;
-  readonly actions: MoveActions;
+  readonly onWork: (work: ShardWork) => void;
 }): ReactElement {
+  const moving = underWay(registry) !== null;
   return (
     <div className="flex flex-wrap gap-1.5 pt-1 empty:hidden">
       {move.phase === 'announced' && !move.abort ? (
-        <Button size="sm" look="danger" aria-label={`Cancel ${move.id}`} onClick={() => actions.onAbort(move)}>
+        <Button size="sm" look="danger" aria-label={`Cancel ${move.id}`} onClick={() => onWork({ kind: 'abort', move })}>
           Cancel move
         </Button>
       ) : null}
       {move.phase === 'voided' ? (
         <>
-          <Button size="sm" disabled={actions.disabled} onClick={actions.onRetry}>
+          <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'retry' })}>
             Try again
           </Button>
           {stayRequest(move, registry) === null ? null : (
-            <Button size="sm" disabled={actions.disabled} onClick={() => actions.onStay(move)}>
+            <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'stay', move })}>
               Keep it in {move.from}
             </Button>
           )}

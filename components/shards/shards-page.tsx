@@ -9,11 +9,11 @@ import { useAddress } from '../shell/navigation/use-address.ts';
 import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { FinishedMovesTable } from './finished-moves-table.tsx';
-import { GroupsTable } from './groups-table.tsx';
+import { GroupsPanel } from './groups-table.tsx';
 import type { Mark } from './marks.ts';
 import { marksOf } from './marks.ts';
 import { MovesList } from './moves-list.tsx';
-import { RoutesTable } from './routes-table.tsx';
+import { RoutesPanel } from './routes-table.tsx';
 import { isAlone, underWay } from './preconditions.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
@@ -21,7 +21,6 @@ import { Notice } from '../ui/notice.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { namespaceFault } from '../../lib/contract/names.ts';
-import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
 import { moveTimesQuery, placementQuery, registryQuery } from './queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
@@ -137,21 +136,7 @@ function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentP
       )}
       {registry.moves.length === 0 ? null : (
         <Panel title="Moves in progress">
-          <MovesList
-            registry={registry}
-            status={status}
-            marks={marks}
-            actions={
-              mayAct
-                ? {
-                    onAbort: (move) => onWork({ kind: 'abort', move }),
-                    onRetry: () => onWork({ kind: 'retry' }),
-                    onStay: (move) => onWork({ kind: 'stay', move }),
-                    disabled: moving,
-                  }
-                : null
-            }
-          />
+          <MovesList registry={registry} status={status} marks={marks} onWork={mayAct ? onWork : null} />
         </Panel>
       )}
       {alone ? (
@@ -174,82 +159,6 @@ function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentP
         </Panel>
       )}
     </>
-  );
-}
-
-interface GroupsPanelProps {
-  readonly registry: Registry;
-  readonly status: ClusterStatus | null;
-  readonly marks: ReadonlyMap<string, Mark>;
-  /** Opens the dialog of a change; null if the reader may not make changes, or none are possible. */
-  readonly onWork: ((work: ShardWork) => void) | null;
-}
-
-function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProps): ReactElement {
-  const ended = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
-  const retiring = registry.groups.some(({ state }) => state === 'retiring');
-  return (
-    <Panel title="Groups" flush>
-      <GroupsTable
-        registry={registry}
-        status={status}
-        marks={marks}
-        onRetire={onWork === null ? null : (group) => onWork({ kind: 'retire', group })}
-      />
-      {retiring || ended.length > 0 ? (
-        <p className="border-t px-4 py-2.5 text-xs text-ink-faint">
-          {retiring ? 'No namespace uses this group any more. It will be removed once its history has been moved to default. ' : null}
-          {ended.length === 0 ? null : `Retired: ${ended.join(', ')}. Their names cannot be reused.`}
-        </p>
-      ) : null}
-    </Panel>
-  );
-}
-
-interface RoutesPanelProps {
-  readonly registry: Registry;
-  readonly marks: ReadonlyMap<string, Mark>;
-  /** Whether another change has to end first. */
-  readonly moving: boolean;
-  /** Opens the dialog of a change; null if the reader may not make changes. */
-  readonly onWork: ((work: ShardWork) => void) | null;
-}
-
-function RoutesPanel({ registry: { routes }, marks, moving, onWork }: RoutesPanelProps): ReactElement {
-  return (
-    <Panel
-      title="Prefix routes"
-      flush
-      actions={
-        onWork === null ? undefined : (
-          <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'route', route: null })}>
-            <Plus aria-hidden />
-            Add route
-          </Button>
-        )
-      }
-    >
-      {routes.length === 0 ? (
-        <p className="px-4 pt-3 text-sm">No prefix routes. All namespaces are placed by partition.</p>
-      ) : (
-        <RoutesTable
-          routes={routes}
-          marks={marks}
-          actions={
-            onWork === null
-              ? null
-              : {
-                  onMove: (route) => onWork({ kind: 'route', route }),
-                  onRemove: (route) => onWork({ kind: 'unroute', route }),
-                  disabled: moving,
-                }
-          }
-        />
-      )}
-      <p className="px-4 py-2.5 text-xs text-ink-faint">
-        The longest matching prefix wins. teams/payments matches itself and everything below it, but not teams/payments-eu.
-      </p>
-    </Panel>
   );
 }
 

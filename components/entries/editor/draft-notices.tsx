@@ -3,16 +3,17 @@
 import type { ReactElement } from 'react';
 import { useState } from 'react';
 import { appliedOn } from '../../shell/live/cluster-summary.ts';
-import { ChangedNotice } from './changed-notice.tsx';
 import type { Seen } from './changed-since.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { Ago } from '../../ui/time.tsx';
 import type { SaveOutcome } from '../review/save-outcome.ts';
-import { SavedNotice } from './saved-notice.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { parseToken } from '../../../lib/contract/token.ts';
 import { useLive } from '../../shell/live/live-provider.tsx';
+import { Secret } from '../../policies/secret-masking.tsx';
+import { DiffView } from '../../ui/editor/diff-view.tsx';
+import { TYPE_LABELS } from '../strings.ts';
 
 export interface DraftNoticesProps {
   readonly readOnly: boolean;
@@ -139,5 +140,67 @@ function Saved({ version, replayed, overtaken }: SavedProps): ReactElement | nul
   if (overtaken && !restored) return null;
   const element = parseToken(version)[0];
   const spread = status === null || element === undefined ? null : appliedOn(status, element.group, Number(element.index));
-  return <SavedNotice version={version} replayed={replayed} restored={restored} spread={spread} />;
+  if (restored)
+    return (
+      <Notice
+        look="warn"
+        live="polite"
+        title={<span className="tnum">Saved as version {version}, but the cluster has been restored since</span>}
+      >
+        Check whether your change is still there, and save it again if it is missing.
+      </Notice>
+    );
+  return (
+    <Notice
+      look="ok"
+      live="polite"
+      title={
+        <span className="tnum" data-testid="saved" title={`Version ${version}`}>
+          Saved
+          {spread === null || spread.of === 0 ? null : `, on ${spread.applied} of ${spread.of} nodes`}
+        </span>
+      }
+    >
+      {replayed ? 'The first attempt had already saved it.' : undefined}
+    </Notice>
+  );
+}
+
+interface ChangedNoticeProps {
+  /** Version of the entry that the reader knows. */
+  readonly seen: Seen;
+  /** Current version, saved by somebody else. */
+  readonly entry: Entry;
+  readonly onSeen: () => void;
+}
+
+/** Notice that somebody else has changed the entry while it was open: who, when, why, and what is different. */
+function ChangedNotice({ seen, entry, onSeen }: ChangedNoticeProps): ReactElement {
+  const { value = '', type, updatedBy, updatedAt, message } = entry;
+  return (
+    <div className="flex shrink-0 flex-col gap-2">
+      <Notice
+        look="info"
+        live="polite"
+        title={
+          <>
+            {updatedBy} changed this entry <Ago time={updatedAt} />
+          </>
+        }
+        actions={
+          <Button size="sm" onClick={onSeen}>
+            Dismiss
+          </Button>
+        }
+      >
+        {message === '' ? null : `“${message}”`}
+        {type === seen.type ? null : ` Type: ${TYPE_LABELS[seen.type]} → ${TYPE_LABELS[type]}`}
+      </Notice>
+      {value === seen.value ? null : (
+        <Secret namespace={entry.namespace} entryKey={entry.key} values={[seen.value, value]}>
+          <DiffView before={seen.value} after={value} beforeLabel="As you last saw it" afterLabel="As it is now" type={type} />
+        </Secret>
+      )}
+    </div>
+  );
 }

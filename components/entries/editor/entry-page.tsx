@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
+import { Copy, Ellipsis, PencilLine, Trash2 } from 'lucide-react';
 import { formatNumber } from '../../ui/format.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
 import { EntryTabs } from '../entry-tabs.tsx';
@@ -17,10 +18,9 @@ import { useMay } from '../../shell/permissions.ts';
 import { useEnvironment } from '../../policies/environment.tsx';
 import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
-import { EntryMenu } from './entry-menu.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
-import { buttonStyle } from '../../ui/button.tsx';
+import { Button, buttonStyle } from '../../ui/button.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { Link } from '../../ui/link.tsx';
 import type { Entry } from '../../../lib/contract/model.ts';
@@ -29,6 +29,7 @@ import { MissingKey } from '../missing-key.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { EntryDetails } from './entry-details.tsx';
 import { RestrictedEntry } from './restricted-entry.tsx';
+import { Menu } from '../../ui/menu.tsx';
 
 const ActionDialog = lazyPart(async () => (await import('../actions/action-dialog.tsx')).ActionDialog);
 
@@ -57,15 +58,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
     <>
       <Breadcrumbs
         namespace={namespace}
-        actions={
-          entry === undefined || missing || !writes ? null : (
-            <EntryMenu
-              onCopy={() => setWork({ kind: 'copy', key: entryKey })}
-              onRename={() => setWork({ kind: 'rename', key: entryKey })}
-              onDelete={() => setWork({ kind: 'delete', entries: [entry] })}
-            />
-          )
-        }
+        actions={entry === undefined || missing || !writes ? null : <EntryMenu entry={entry} onWork={setWork} />}
       >
         <h1 className="font-mono text-base font-semibold break-words">{entryKey}</h1>
         <EntryTabs namespace={namespace} entryKey={entryKey} current="value" />
@@ -103,7 +96,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
       ) : (
         <div className="flex min-h-0 flex-1 flex-col gap-3 px-4 py-3 sm:py-4">
           {notices}
-          {state.failure === null ? <WorkbenchSkeleton /> : null}
+          {state.failure === null ? <EditorSkeleton /> : null}
         </div>
       )}
       <VersionLine read={query.data?.meta} namespaces={[namespace]}>
@@ -134,7 +127,7 @@ function About({ entry }: { readonly entry: Entry }): ReactElement {
   );
 }
 
-function WorkbenchSkeleton(): ReactElement {
+function EditorSkeleton(): ReactElement {
   return (
     <div className="flex min-h-48 flex-1 flex-col gap-3 rounded-lg border bg-surface p-4" aria-hidden>
       <span className="skeleton h-3 w-40" />
@@ -142,5 +135,24 @@ function WorkbenchSkeleton(): ReactElement {
       <span className="skeleton h-3 w-52" />
       <span className="skeleton h-3 w-24" />
     </div>
+  );
+}
+
+/** Menu with actions on an entry as a whole. */
+function EntryMenu({ entry, onWork }: { readonly entry: Entry; readonly onWork: (work: Work) => void }): ReactElement {
+  return (
+    <Menu
+      parts={[
+        { kind: 'action', label: 'Duplicate', Icon: Copy, onChoose: () => onWork({ kind: 'copy', key: entry.key }) },
+        { kind: 'action', label: 'Rename', Icon: PencilLine, onChoose: () => onWork({ kind: 'rename', key: entry.key }) },
+        { kind: 'line' },
+        { kind: 'action', label: 'Delete', Icon: Trash2, onChoose: () => onWork({ kind: 'delete', entries: [entry] }) },
+      ]}
+      trigger={
+        <Button size="icon" aria-label="More actions" title="More actions">
+          <Ellipsis aria-hidden />
+        </Button>
+      }
+    />
   );
 }

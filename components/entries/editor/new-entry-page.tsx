@@ -10,8 +10,12 @@ import { paths } from '../../shell/paths.ts';
 import { Field, TextInput } from '../../ui/field.tsx';
 import { keyFault } from '../../../lib/contract/names.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
-import { NewNamespaceNote } from './new-namespace-note.tsx';
 import { EntryEditor } from './entry-editor.tsx';
+import { Link } from '../../ui/link.tsx';
+import { useNamespaceNames } from '../../shell/queries/use-namespace-names.ts';
+import { nearNames } from '../near-names.ts';
+import { buttonStyle } from '../../ui/button.tsx';
+import { Notice } from '../../ui/notice.tsx';
 
 /**
  * Page that creates an entry. It asks for the key, and is otherwise like the page of an existing entry. The address keeps the key, as this
@@ -36,7 +40,7 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
         entryKey={key}
         entry={null}
         blocked={keyFault(key)}
-        notices={<NewNamespaceNote namespace={namespace} hrefOf={(other) => paths.newEntry(other, key === '' ? undefined : key)} />}
+        notices={<NewNamespaceNote namespace={namespace} entryKey={key} />}
         onSaved={() => router.replace(paths.entry(namespace, key))}
         about={
           <Field label="Key" hint="For example db/url" error={fault} className="order-first w-full max-w-xl">
@@ -55,5 +59,26 @@ export function NewEntryPage({ namespace }: { readonly namespace: string }): Rea
         }
       />
     </>
+  );
+}
+
+/** Notice that a save will create the namespace, with similar names that may be meant. It shows nothing if the namespace exists. */
+function NewNamespaceNote({ namespace, entryKey }: { readonly namespace: string; readonly entryKey: string }): ReactElement | null {
+  const names = useNamespaceNames();
+  if (names === undefined || names.includes(namespace)) return null;
+  const near = nearNames(namespace, names);
+  return (
+    <Notice
+      look="warn"
+      live="polite"
+      title={`${namespace} is a new namespace`}
+      actions={near.map((name) => (
+        <Link key={name} href={paths.newEntry(name, entryKey === '' ? undefined : entryKey)} className={buttonStyle({ size: 'sm' })}>
+          Use {name}
+        </Link>
+      ))}
+    >
+      {near.length === 0 ? 'It will be created when you save.' : 'It will be created when you save. Did you mean one of these?'}
+    </Notice>
   );
 }

@@ -11,7 +11,6 @@ import { useMay } from '../../shell/permissions.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
 import { EmptyState } from '../../ui/empty-state.tsx';
 import { formatNumber, pluralize } from '../../ui/format.ts';
-import { DeletedTable } from './deleted-table.tsx';
 import { Button } from '../../ui/button.tsx';
 import { TextInput } from '../../ui/field.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
@@ -20,6 +19,12 @@ import { deletedQuery } from '../queries/history.ts';
 import { NamespaceHeader } from '../namespace-header.tsx';
 import { VersionLine } from '../version-line.tsx';
 import { LastValue, RestoreLast } from './last-value.tsx';
+import { Link } from '../../ui/link.tsx';
+import { TypeTag } from '../type-tag.tsx';
+import { paths } from '../../shell/paths.ts';
+import { Ago } from '../../ui/time.tsx';
+import { cx } from '../../ui/cx.ts';
+import { Table, tableStyle, Td, Th } from '../../ui/table.tsx';
 
 /** Page with the deleted keys of a namespace: their last values, a button that restores them, and links to their histories. */
 export function DeletedPage({ namespace, failure }: { readonly namespace: string; readonly failure: FirstFailure | null }): ReactElement {
@@ -63,12 +68,7 @@ export function DeletedPage({ namespace, failure }: { readonly namespace: string
           {shown.length === 0 && wanted !== '' ? (
             <p className="p-4 text-sm text-ink-soft">No deleted key matches “{filter.trim()}”.</p>
           ) : (
-            <DeletedTable
-              namespace={namespace}
-              deletions={shown}
-              renderValue={(deletion) => <LastValue key={deletion.revision} deletion={deletion} />}
-              onRestore={writes ? setRestoring : null}
-            />
+            <DeletedTable namespace={namespace} deletions={shown} onRestore={writes ? setRestoring : null} />
           )}
           {more.load === null ? null : (
             <div className="p-3">
@@ -89,4 +89,69 @@ function countText(shown: number, all: number, more: boolean): string {
   return shown === all
     ? `${pluralize(all, 'deleted key', 'deleted keys')}${more ? ' so far' : ''}`
     : `${formatNumber(shown)} of ${pluralize(all, 'deleted key', 'deleted keys')}`;
+}
+
+interface DeletedTableProps {
+  readonly namespace: string;
+  readonly deletions: readonly Revision[];
+  /** Restores a key; null if the reader may not do this. */
+  readonly onRestore: ((deletion: Revision) => void) | null;
+}
+
+/** Table of deleted keys with their last values, and links to their histories. */
+function DeletedTable({ namespace, deletions, onRestore }: DeletedTableProps): ReactElement {
+  return (
+    <Table label={`Deleted keys of ${namespace}`} className="table-fixed">
+      <thead>
+        <tr>
+          <Th>Key</Th>
+          <Th className="max-sm:hidden">Last value</Th>
+          <Th className="w-24 max-sm:hidden">Type</Th>
+          <Th className="w-28">Deleted</Th>
+          <Th className="w-36 max-md:hidden">By</Th>
+          <Th className="max-xl:hidden">Message</Th>
+          <Th className="w-24">
+            <span className="sr-only">Restore</span>
+          </Th>
+        </tr>
+      </thead>
+      <tbody>
+        {deletions.map((deletion) => (
+          <tr key={deletion.key} className={cx('relative focus-within:bg-ink/5', tableStyle.row)}>
+            <Td className="truncate">
+              <Link
+                href={paths.history(namespace, deletion.key, deletion.revision > 1 ? { to: deletion.revision - 1 } : undefined)}
+                title={deletion.key}
+                className="font-mono text-[0.8125rem] after:absolute after:inset-0 focus-visible:outline-none focus-visible:after:rounded-sm focus-visible:after:outline-2 focus-visible:after:-outline-offset-2 focus-visible:after:outline-accent"
+              >
+                {deletion.key}
+              </Link>
+            </Td>
+            <Td className="max-sm:hidden">
+              <LastValue key={deletion.revision} deletion={deletion} />
+            </Td>
+            <Td className="max-sm:hidden">
+              <TypeTag type={deletion.type} />
+            </Td>
+            <Td className="tnum text-ink-soft">
+              <Ago time={deletion.time} />
+            </Td>
+            <Td className="truncate text-ink-soft max-md:hidden" title={deletion.author}>
+              {deletion.author}
+            </Td>
+            <Td className="truncate text-ink-soft max-xl:hidden" title={deletion.message}>
+              {deletion.message}
+            </Td>
+            <Td className="text-right">
+              {onRestore === null || deletion.revision < 2 ? null : (
+                <Button size="sm" className="relative z-1" aria-label={`Restore ${deletion.key}`} onClick={() => onRestore(deletion)}>
+                  Restore
+                </Button>
+              )}
+            </Td>
+          </tr>
+        ))}
+      </tbody>
+    </Table>
+  );
 }

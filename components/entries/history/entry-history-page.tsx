@@ -17,7 +17,6 @@ import type { Side } from './revision-comparison.tsx';
 import { Comparison } from './revision-comparison.tsx';
 import { EarlierHistory } from './earlier-history.tsx';
 import type { Pair } from './restore-plan.ts';
-import { RestrictedValue } from '../../restricted/restricted-value.tsx';
 import { pairFrom, planRestore, sourceOf } from './restore-plan.ts';
 import { Timeline } from './timeline.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -144,7 +143,6 @@ function History({ namespace, entryKey, revisions, newest, oldestKept, notices, 
         ) : null}
         {writes ? null : <Notice look="info" title="As a viewer, you can compare revisions but not restore them." />}
         <Comparison
-          renderRestricted={(revision) => <RestrictedValue key={revision.version} of={revision} />}
           pair={pair}
           before={before}
           after={after}

@@ -14,6 +14,7 @@ import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { TYPE_LABELS } from '../strings.ts';
 import type { Pair } from './restore-plan.ts';
 import { PurgedNotice } from '../../restricted/purged.tsx';
+import { RestrictedValue } from '../../restricted/restricted-value.tsx';
 
 /** One side of a comparison; null for the time before the first revision. */
 export type Side =
@@ -30,8 +31,6 @@ export interface ComparisonProps {
   readonly after: Side;
   /** Revisions that can be selected, the newest first. */
   readonly choices: readonly number[];
-  /** Shows a revision with a restricted value, in place of the diff. */
-  readonly renderRestricted: (revision: Revision) => ReactElement;
   /** Called when the reader selects the revision of one side. The other side does not change. */
   readonly onPair: (change: Partial<Pair>) => void;
   /** Restores the revision on the right; null if it cannot be restored, or the reader may not do this. */
@@ -41,7 +40,7 @@ export interface ComparisonProps {
 }
 
 /** Compares any two revisions. */
-export function Comparison({ pair, before, after, choices, renderRestricted, onPair, onRestore, onPurge }: ComparisonProps): ReactElement {
+export function Comparison({ pair, before, after, choices, onPair, onRestore, onPurge }: ComparisonProps): ReactElement {
   const restricted = (pair.from === pair.to ? [after] : [before, after]).flatMap((side) =>
     side.kind === 'revision' && side.revision.restricted === true ? [side.revision] : [],
   );
@@ -68,7 +67,11 @@ export function Comparison({ pair, before, after, choices, renderRestricted, onP
       </div>
       {before.kind === 'purged' && pair.from !== pair.to ? <PurgedNotice revision={pair.from} /> : null}
       {after.kind === 'purged' ? <PurgedNotice revision={pair.to} /> : null}
-      {restricted.length > 0 ? restricted.map(renderRestricted) : <Difference pair={pair} before={before} after={after} />}
+      {restricted.length > 0 ? (
+        restricted.map((revision) => <RestrictedValue key={revision.version} of={revision} />)
+      ) : (
+        <Difference pair={pair} before={before} after={after} />
+      )}
     </section>
   );
 }

@@ -1,6 +1,7 @@
 'use client';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import type { UseInfiniteQueryResult } from '@tanstack/react-query';
 import { Columns3, Plus } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import type { ReactElement, ReactNode, RefObject } from 'react';
@@ -63,15 +64,8 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const missing = aboutState.failure?.code === 'namespace-not-found';
   const writes = useMay('editor', namespace);
 
-  const { hasNextPage, isFetching, fetchNextPage } = list;
-  const more = useCallback(() => {
-    if (hasNextPage && !isFetching) void fetchNextPage();
-  }, [hasNextPage, isFetching, fetchNextPage]);
   // Filtering and sorting need every key, so the whole list is loaded for them.
-  const whole = deferredFilter !== '' || view.sorting !== null;
-  useEffect(() => {
-    if (whole) more();
-  }, [whole, more]);
+  const more = useNextPage(list, deferredFilter !== '' || view.sorting !== null);
 
   const filterInput = useShortcuts(namespace, writes);
 
@@ -113,7 +107,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
                   ? pluralize(total, 'entry', 'entries')
                   : countText(entries.length, total)
             }
-            loading={deferredFilter !== '' && hasNextPage ? loaded.length : null}
+            loading={deferredFilter !== '' && list.hasNextPage ? loaded.length : null}
             view={view}
             onView={change}
             writes={writes}
@@ -302,4 +296,15 @@ function useShortcuts(namespace: string, writes: boolean): RefObject<HTMLInputEl
 
 function countText(shown: number, total: number): string {
   return shown === total ? pluralize(total, 'entry', 'entries') : `${formatNumber(shown)} of ${pluralize(total, 'entry', 'entries')}`;
+}
+
+/** Returns a function that loads the next page of a list. With `whole`, all pages are loaded, one after the other. */
+function useNextPage({ hasNextPage, isFetching, fetchNextPage }: UseInfiniteQueryResult, whole: boolean): () => void {
+  const more = useCallback(() => {
+    if (hasNextPage && !isFetching) void fetchNextPage();
+  }, [hasNextPage, isFetching, fetchNextPage]);
+  useEffect(() => {
+    if (whole) more();
+  }, [whole, more]);
+  return more;
 }

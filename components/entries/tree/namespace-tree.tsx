@@ -21,7 +21,7 @@ export interface NamespaceTreeProps {
   /** Whether more namespaces are still being loaded. */
   readonly partial: boolean;
   readonly selected: string | null;
-  readonly onOpen?: (() => void) | undefined;
+  readonly onOpen: () => void;
   /** Button beside the filter. */
   readonly action?: ReactNode;
 }
@@ -122,7 +122,7 @@ interface TreeLineProps {
   readonly index: number;
   readonly selected: boolean;
   readonly onToggle: (path: string, open: boolean) => void;
-  readonly onOpen: (() => void) | undefined;
+  readonly onOpen: () => void;
 }
 
 function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): ReactElement {
@@ -155,7 +155,7 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
           data-main
           href={paths.service(row.path)}
           aria-current={selected ? 'page' : undefined}
-          {...(onOpen === undefined ? {} : { onClick: onOpen })}
+          onClick={onOpen}
           className={cx(lineStyle, 'font-medium', selected && 'text-accent')}
         >
           <Folder className="size-3.5 shrink-0 text-ink-faint" aria-hidden />
@@ -167,7 +167,7 @@ function TreeLine({ row, index, selected, onToggle, onOpen }: TreeLineProps): Re
           href={paths.namespace(row.path)}
           title={row.path}
           aria-current={selected ? 'page' : undefined}
-          {...(onOpen === undefined ? {} : { onClick: onOpen })}
+          onClick={onOpen}
           className={cx(lineStyle, selected && 'font-medium text-accent')}
         >
           <span className="flex w-3.5 shrink-0 justify-center">

@@ -2,6 +2,7 @@
 
 import { KeyRound, LogOut } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { useTheme } from 'next-themes';
 import { useZoneChoice } from '../../ui/time.tsx';
 import { choiceOf } from '../../ui/menu.tsx';
 import { Popup as MenuPopup } from '../../ui/menu-popup.tsx';
@@ -10,13 +11,15 @@ import { grantLines } from '../grant-lines.ts';
 import type { AccountMenuProps } from './account-menu.tsx';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { THEME_LABELS, ZONE_LABELS } from './strings.ts';
+import { useConsole } from '../console-provider.tsx';
 
 const CHANGE_PASSWORD = '/sign-in/password';
 
 /** Popup with the choices of `AccountMenu`. */
-export function Popup({ trigger, session, theme, onTheme, onSignOut, onSignOutAtProvider }: AccountMenuProps & PopupProps): ReactElement {
+export function Popup({ trigger, onSignOut, onSignOutAtProvider }: AccountMenuProps & PopupProps): ReactElement {
   const { choice, choose } = useZoneChoice();
-  const { key, grants, issuer } = session;
+  const { key, grants, issuer } = useConsole().session;
+  const { theme, setTheme } = useTheme();
   return (
     <MenuPopup
       trigger={trigger}
@@ -29,8 +32,8 @@ export function Popup({ trigger, session, theme, onTheme, onSignOut, onSignOutAt
         { kind: 'line' },
         choiceOf({
           label: 'Theme',
-          value: theme,
-          onChoose: onTheme,
+          value: theme === 'light' || theme === 'dark' ? theme : 'system',
+          onChoose: setTheme,
           choices: (['light', 'dark', 'system'] as const).map((value) => ({ value, label: THEME_LABELS[value] })),
         }),
         { kind: 'line' },

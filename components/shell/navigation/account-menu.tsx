@@ -2,17 +2,12 @@
 
 import { CircleUserRound } from 'lucide-react';
 import type { ReactElement } from 'react';
-import type { Session } from '../../../lib/contract/schemas/access.ts';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
 import { ROLE_LABELS } from '../strings.ts';
-
-export type ThemeName = 'light' | 'dark' | 'system';
+import { useConsole } from '../console-provider.tsx';
 
 export interface AccountMenuProps {
-  readonly session: Session;
-  readonly theme: ThemeName;
-  readonly onTheme: (theme: ThemeName) => void;
   readonly onSignOut: () => void;
   /** Signs out here and at the provider whose account was used to sign in. */
   readonly onSignOutAtProvider: () => void;
@@ -22,7 +17,7 @@ const load = () => import('./account-menu-popup.tsx');
 
 /** Menu that shows who is signed in. It changes the theme and signs out. */
 export function AccountMenu(props: AccountMenuProps): ReactElement {
-  const { key, role } = props.session;
+  const { key, role } = useConsole().session;
   return (
     <OnDemand
       kind="menu"

@@ -5,6 +5,7 @@ import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
+import { usePathname } from 'next/navigation';
 import { paths } from '../paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -14,8 +15,11 @@ import type { PopupProps } from '../../ui/on-demand.tsx';
 import type { NavDrawerProps } from './nav-drawer.tsx';
 import { iconOf } from './nav-icons.ts';
 import { covers, pagesFor } from './nav.ts';
+import { useConsole } from '../console-provider.tsx';
 
-export function Popup({ trigger, path, role, inbox, clusterName, clusterId }: NavDrawerProps & PopupProps): ReactElement {
+export function Popup({ trigger, inbox }: NavDrawerProps & PopupProps): ReactElement {
+  const { clusterName, clusterId, session } = useConsole();
+  const path = usePathname();
   // The drawer is open from the start, because it is loaded only when the reader opens it. It closes on the next page.
   const [open, setOpen] = useState(true);
   return (
@@ -34,7 +38,7 @@ export function Popup({ trigger, path, role, inbox, clusterName, clusterId }: Na
               </Base.Close>
             </div>
             <nav aria-label="Main" className="scroll-thin flex flex-col gap-0.5 overflow-auto p-2">
-              {pagesFor(role).map((page) => {
+              {pagesFor(session.role).map((page) => {
                 const current = covers(page, path);
                 const Icon = iconOf(page);
                 return (

@@ -2,17 +2,12 @@
 
 import { Menu } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
-import type { Role } from '../../../lib/contract/model.ts';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
 
 export interface NavDrawerProps {
-  readonly path: string;
-  readonly role: Role;
   /** Number of change requests that wait for the user. */
   readonly inbox: ReactNode;
-  readonly clusterName: string;
-  readonly clusterId: string;
 }
 
 const load = () => import('./nav-drawer-popup.tsx');

@@ -1,34 +1,33 @@
 import { Link } from '../../ui/link.tsx';
 import type { ReactElement, ReactNode } from 'react';
+import { usePathname } from 'next/navigation';
 import { paths } from '../paths.ts';
 import { cx } from '../../ui/cx.ts';
-import type { Role } from '../../../lib/contract/model.ts';
 import { Mark } from '../../ui/logo.tsx';
 import { covers, pagesFor } from './nav.ts';
 import { NavDrawer } from './nav-drawer.tsx';
+import { useConsole } from '../console-provider.tsx';
 
 export interface TopBarProps {
-  readonly clusterName: string;
-  readonly clusterId: string;
-  readonly path: string;
-  readonly role: Role;
   /** Number of change requests that wait for the user. */
   readonly inbox: ReactNode;
   /** Menus at the right end of the bar. */
   readonly children: ReactNode;
 }
 
-export function TopBar({ clusterName, clusterId, path, role, inbox, children }: TopBarProps): ReactElement {
+export function TopBar({ inbox, children }: TopBarProps): ReactElement {
+  const { clusterName, clusterId, session } = useConsole();
+  const path = usePathname();
   return (
     <header className="flex h-12 shrink-0 items-center gap-3 border-b bg-surface px-3 sm:px-4">
-      <NavDrawer inbox={inbox} path={path} role={role} clusterName={clusterName} clusterId={clusterId} />
+      <NavDrawer inbox={inbox} />
       <Link href={paths.home} className="flex min-w-0 items-center gap-2 rounded-sm" aria-label={`Confman, ${clusterName}`}>
         <Mark className="size-6 shrink-0" />
         <span className="truncate font-semibold">{clusterName}</span>
         <span className="hidden font-mono text-xs text-ink-faint xl:inline">{clusterId}</span>
       </Link>
       <nav aria-label="Main" className="ml-2 hidden h-full items-stretch gap-1 lg:flex">
-        {pagesFor(role).map((page) => {
+        {pagesFor(session.role).map((page) => {
           const current = covers(page, path);
           return (
             <Link

@@ -5,7 +5,8 @@ import { choiceOf } from '../../ui/menu.tsx';
 import { Popup as MenuPopup } from '../../ui/menu-popup.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { ANY_NODE, READ_MODE_LABELS } from '../navigation/strings.ts';
-import type { ReadingMenuProps } from './reading-menu.tsx';
+import { useConsole } from '../console-provider.tsx';
+import { useLive } from '../live/live-provider.tsx';
 
 const READ_MODE_HINTS = {
   session: 'read-your-writes: waits until the node has your latest changes',
@@ -16,7 +17,9 @@ const READ_MODE_HINTS = {
 const ANY = '*';
 
 /** Popup with the choices of `ReadingMenu`. */
-export function Popup({ trigger, choice, nodes, onChange }: ReadingMenuProps & PopupProps): ReactElement {
+export function Popup({ trigger }: PopupProps): ReactElement {
+  const { choice, setChoice } = useConsole();
+  const nodes = useLive().status?.nodes.map(({ id }) => id) ?? [];
   const { mode, node } = choice;
   const all = node === null || nodes.includes(node) ? nodes : [...nodes, node];
   return (
@@ -26,7 +29,7 @@ export function Popup({ trigger, choice, nodes, onChange }: ReadingMenuProps & P
         choiceOf({
           label: 'Read mode',
           value: mode,
-          onChoose: (next) => onChange({ ...choice, mode: next }),
+          onChoose: (next) => setChoice({ ...choice, mode: next }),
           choices: (['session', 'eventual', 'linearizable'] as const).map((value) => ({
             value,
             label: READ_MODE_LABELS[value],
@@ -37,7 +40,7 @@ export function Popup({ trigger, choice, nodes, onChange }: ReadingMenuProps & P
         choiceOf({
           label: 'Read from',
           value: node ?? ANY,
-          onChoose: (next) => onChange({ ...choice, node: next === ANY ? null : next }),
+          onChoose: (next) => setChoice({ ...choice, node: next === ANY ? null : next }),
           choices: [{ value: ANY, label: ANY_NODE }, ...all.map((value) => ({ value, label: value }))],
         }),
       ]}
