@@ -1,7 +1,7 @@
 import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, test } from 'vitest';
-import { statusOf } from '../shell/live/status-fixture.ts';
+import { statusOf } from '../shell/testing/status-fixture.ts';
 import { HealthCard } from './health-card.tsx';
 
 test.each([

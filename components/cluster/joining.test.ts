@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { joiningNodes, joiningOf, removalEffect } from './joining.ts';
-import { statusOf } from '../shell/live/status-fixture.ts';
+import { statusOf } from '../shell/testing/status-fixture.ts';
 
 const replicas = ['n1', 'n2', 'n3'].map((node) => ({ node, last: 90, applied: 90 }));
 const well = statusOf({ commit: 90, replicas });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { layoutReplication, NARROW, WIDE } from './replication-layout.ts';
-import { statusOf } from '../shell/live/status-fixture.ts';
+import { statusOf } from '../shell/testing/status-fixture.ts';
 
 describe('the picture', () => {
   test('lines up what each replica has applied, holds and lacks', () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Registry, ShardMove } from '../../lib/contract/schemas/shards.ts';
 import { moveTimesOf } from './queries.ts';
-import { statusOf } from '../shell/live/status-fixture.ts';
+import { statusOf } from '../shell/testing/status-fixture.ts';
 import { marksOf } from './marks.ts';
 import { partitionsOf, partitionsText, rangeLines } from './ranges.ts';
 import { heldPartitions, isAlone, stayRequest, underWay, waitsFor, whyKept } from './preconditions.ts';

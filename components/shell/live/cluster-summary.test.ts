@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterStatus, ReplicaRow } from '../../../lib/contract/cluster.ts';
 import { parseToken } from '../../../lib/contract/token.ts';
 import { appliedOn, hasCaughtUp, summarize } from './cluster-summary.ts';
-import { statusOf as sketched } from './status-fixture.ts';
+import { statusOf as sketched } from '../testing/status-fixture.ts';
 
 function replica(node: string, appliedIndex: number, change: Partial<ReplicaRow> = {}): ReplicaRow {
   return {

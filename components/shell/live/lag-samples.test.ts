@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Sample } from './lag-samples.ts';
 import { HISTORY_MS, lagRows, sampleOf, SAMPLES_MAX, seriesOf, withSample } from './lag-samples.ts';
-import { statusOf } from './status-fixture.ts';
+import { statusOf } from '../testing/status-fixture.ts';
 
 const at = (atMs: number, applied: number, silent: readonly string[] = []): Sample =>
   sampleOf(
