@@ -1,4 +1,4 @@
-import { decodeText as decode } from '../../../lib/values/decode-text.ts';
+import { decodeText } from '../../../lib/values/decode-text.ts';
 import type { ParsedEntry } from '../../../lib/values/entry.ts';
 import { isLeftOut, typeOfFile, valueOfFile } from '../../../lib/values/file-type.ts';
 import { entryOfPath, MANIFEST_NAME, parseManifest } from '../../../lib/values/manifest.ts';
@@ -57,10 +57,5 @@ async function archiveEntries(path: string, bytes: Uint8Array): Promise<readonly
 
 export function readTextFile(path: string, bytes: ArrayBuffer): TextFile {
   if (/\.zip$/i.test(path)) return { path, text: null, archive: new Uint8Array(bytes) };
-  return { path, ...decode(new Uint8Array(bytes)) };
-}
-
-/** Decodes a file exactly, including a byte order mark; null if it is not text. */
-export function decodeText(bytes: ArrayBuffer): string | null {
-  return readTextFile('', bytes).text;
+  return { path, ...decodeText(new Uint8Array(bytes)) };
 }

@@ -1,6 +1,6 @@
 import { strToU8, zipSync } from 'fflate';
 import { expect, test } from 'vitest';
-import { decodeText, fileEntries, readTextFile } from './file-entries.ts';
+import { fileEntries, readTextFile } from './file-entries.ts';
 
 test('files become entries of the type that their content has', async () => {
   expect(
@@ -31,7 +31,7 @@ test('a folder that the command line has exported comes back with its keys and t
     await fileEntries([
       { path: '.confman.json', text },
       { path: 'db%2Furl', text: 'postgres://db' },
-      { path: 'sub/pool', text: decodeText(new Uint8Array([0x35]).buffer) },
+      readTextFile('sub/pool', new Uint8Array([0x35]).buffer),
     ]),
   ).toMatchObject([
     { key: 'db/url', value: 'postgres://db', type: 'text' },
