@@ -43,7 +43,6 @@ import type { ApiSettings } from '../http/runtime.ts';
 import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
-import { EngineGroupClient } from '../services/routing/group-client.ts';
 import { Instances, CENSUS_METHOD } from './rollouts/instances.ts';
 import { Selections } from './rollouts/selections.ts';
 import { activeStates } from './rollouts/status.ts';
@@ -161,7 +160,7 @@ function runtimeOf(
     encryption: COMMAND_ENCRYPTION,
     readAudit,
     instances: new Instances(engine, readers, tickMs),
-    selections: new Selections(access, new EngineGroupClient({ engine, remote: access.remote, tickMs, stopping })),
+    selections: new Selections(access, access.groupClient(stopping)),
     settings,
     sources,
     accessRules,

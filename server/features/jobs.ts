@@ -1,16 +1,14 @@
-/** Starts what the leader of `default` drives: moves, rewrites, purges, webhooks, rollouts, and the automatic publication of change requests. */
+/** The background jobs of all features. */
 import { AutoPublishJob } from './change-requests/job.ts';
 import { WebhookJob } from './webhooks/job.ts';
 import type { MoveProgress } from './shards/move-attempt.ts';
 import { ShardJob } from './shards/job.ts';
-import { EngineGroupClient } from '../services/routing/group-client.ts';
-import { JobScheduler } from '../jobs/scheduler.ts';
+import { type Job, JobScheduler } from '../jobs/scheduler.ts';
 import { RolloutJob } from './rollouts/job.ts';
 import { EncryptionJob } from './encryption/job.ts';
 import type { RolloutServices } from './rollouts/runtime.ts';
 import { stagedPublisher } from './rollouts/control.ts';
 
-/** Log of the driver. */
 export interface JobLog {
   info(fields: object, event: string): void;
   warn(fields: object, event: string): void;
@@ -18,10 +16,10 @@ export interface JobLog {
 
 /** @param stopping aborts when the node stops; call the returned `stop` as well */
 export function startJobs(services: RolloutServices, log: JobLog, stopping: AbortSignal, consoleUrl: string): { stop(): void } {
-  const { engine, remote, sources } = services;
+  const { engine } = services;
   const steps = new Map<string, MoveProgress['step']>();
-  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping });
-  const driver = new ShardJob({
+  const ports = services.groupClient(stopping);
+  const shards = new ShardJob({
     ports,
     onProgress: (progress) => {
       const { move, step } = progress;
@@ -33,17 +31,20 @@ export function startJobs(services: RolloutServices, log: JobLog, stopping: Abor
     onRetired: (group) => log.info({ group }, 'group-retired'),
     onFailure: (move, error) => log.warn({ move, error: String(error) }, 'move-failed'),
   });
-  const rolloutFailed = (error: unknown): void => log.warn({ error: String(error) }, 'rollout-failed');
+  const failed =
+    (event: string) =>
+    (error: unknown): void =>
+      log.warn({ error: String(error) }, event);
   const webhooks = new WebhookJob({ services, origin: consoleUrl, warn: (fields, event) => log.warn(fields, event) }, stopping);
-  const loops = [
-    new JobScheduler(engine, webhooks, (error) => log.warn({ error: String(error) }, 'webhooks-failed')),
-    new JobScheduler(engine, new RolloutJob(services, stopping, rolloutFailed), rolloutFailed),
-    new JobScheduler(engine, driver, (error) => log.warn({ error: String(error) }, 'moves-failed')),
-    new JobScheduler(engine, new EncryptionJob(engine, ports), (error) => log.warn({ error: String(error) }, 'rewrite-failed')),
-    new JobScheduler(engine, new AutoPublishJob(services, stagedPublisher(services), stopping), (error) =>
-      log.warn({ error: String(error) }, 'auto-publish-failed'),
-    ),
-  ];
-  for (const loop of loops) loop.start();
-  return { stop: () => loops.forEach((loop) => loop.stop()) };
+  // Each job is listed under the log event of a failed round.
+  const jobs: Readonly<Record<string, Job>> = {
+    'webhooks-failed': webhooks,
+    'rollout-failed': new RolloutJob(services, stopping, failed('rollout-failed')),
+    'moves-failed': shards,
+    'rewrite-failed': new EncryptionJob(engine, ports),
+    'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopping),
+  };
+  const schedulers = Object.entries(jobs).map(([event, job]) => new JobScheduler(engine, job, failed(event)));
+  for (const scheduler of schedulers) scheduler.start();
+  return { stop: () => schedulers.forEach((scheduler) => scheduler.stop()) };
 }

@@ -1,9 +1,9 @@
-/** Functions that the driver of moves needs from the groups, wherever their replicas are. */
+/** Reads and proposals that a node makes by itself, wherever the replicas of a group are. */
 import type { ProposeOutcome } from '../engine/types.ts';
 import type { CommandBody, Query, QueryName, ReadAnswer } from '../state/types.ts';
 
 export interface GroupClient {
-  /** Whether this node leads `default`, as far as it knows. Only then it drives. Two nodes that both believe it do no harm. */
+  /** Whether this node leads `default`, as far as it knows. Only then do its jobs act. Two nodes may both believe it. */
   leads(): boolean;
   /** Proposes a command to the group's leader, once and for a bounded time. */
   propose(group: string, body: CommandBody): Promise<ProposeOutcome>;

@@ -1,20 +1,23 @@
-/**
- * Runs the driver of moves for as long as a node's API runs: at the leader of `default` when its state has changed, and again while anything
- * is left to do.
- */
+/** Runs one job for as long as a node's API runs: at the leader of `default` when its state has changed, and again while work is left. */
 import type { Engine } from '../engine/types.ts';
-import type { ShardJob } from '../features/shards/job.ts';
 
-/** Shortest interval between two checks for moves: the state of `default` changes with every write to it. */
+export interface Job {
+  /** Whether this node leads `default`. */
+  leads(): boolean;
+  /** Makes one round. It is called on every node, so that a former leader can drop its work. @returns whether work is left */
+  step(): Promise<boolean>;
+}
+
+/** Shortest interval between two rounds: the state of `default` changes with every write to it. */
 const PAUSE_MS = 50;
-/** Interval between two rounds while a step of a move waits to be retried. */
+/** Interval between two rounds while work is left. */
 const AGAIN_MS = 250;
-/** Interval between two rounds when nothing is left to do. A new leader finds unfinished moves this way, even if nothing changes. */
+/** Interval between two rounds when nothing is left to do. A new leader finds unfinished work this way, even if nothing changes. */
 const IDLE_MS = 1_000;
 
 export class JobScheduler {
   readonly #engine: Pick<Engine, 'onApplied'>;
-  readonly #driver: Pick<ShardJob, 'leads' | 'step'>;
+  readonly #job: Job;
   readonly #onFailure: (error: unknown) => void;
   #timer: NodeJS.Timeout | null = null;
   #unsubscribe: (() => void) | null = null;
@@ -24,9 +27,9 @@ export class JobScheduler {
   /** Failure of the last round; empty if it had none. A failure that repeats, as on a full disk, is reported once. */
   #failure = '';
 
-  constructor(engine: Pick<Engine, 'onApplied'>, driver: Pick<ShardJob, 'leads' | 'step'>, onFailure: (error: unknown) => void) {
+  constructor(engine: Pick<Engine, 'onApplied'>, job: Job, onFailure: (error: unknown) => void) {
     this.#engine = engine;
-    this.#driver = driver;
+    this.#job = job;
     this.#onFailure = onFailure;
   }
 
@@ -61,10 +64,10 @@ export class JobScheduler {
     if (this.#isRunning || this.#isStopped) return;
     this.#isRunning = true;
     this.#isWanted = false;
-    if (this.#driver.leads()) this.#listen();
+    if (this.#job.leads()) this.#listen();
     let isLeft = true;
     try {
-      isLeft = await this.#driver.step();
+      isLeft = await this.#job.step();
       this.#failure = '';
     } catch (error) {
       if (!this.#isStopped && this.#failure !== String(error)) this.#onFailure(error);

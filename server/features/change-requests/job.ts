@@ -1,22 +1,21 @@
 /**
- * Publishes requests with `whenApproved` once they are approved. It runs on the node that drives moves. Each command names the step that it
+ * Publishes requests with `whenApproved` once they are approved. Each command names the step that it
  * follows, so two nodes that both believe they lead do no harm, and a cancellation that comes first wins.
  */
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { ChangeDetector } from '../../jobs/change-detector.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
-import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { Approvals } from './approvals.ts';
 import { placeOf } from './read.ts';
 import { driverCall, publishBody, stepBody, submit } from './submit.ts';
 import type { StagedPublisher } from './staged-publisher.ts';
 
 const PAGE_ROWS = 100;
-/** Interval at which a group without a replica on this node is polled. */
-const POLL_MS = 1_000;
 
 /** Errors that a retry would not cure. They turn `whenApproved` off, with the reason on record. */
 const PERMANENT: ReadonlySet<ProblemCode> = new Set([
@@ -37,15 +36,15 @@ export class AutoPublishJob {
   readonly #services: Services;
   readonly #rollouts: StagedPublisher;
   readonly #stopping: AbortSignal;
-  readonly #ports: EngineGroupClient;
-  /** For each group, the state in which it last had nothing to publish. */
-  readonly #settled = new Map<string, string>();
+  readonly #ports: GroupClient;
+  readonly #changes: ChangeDetector;
 
   constructor(services: Services, rollouts: StagedPublisher, stopping: AbortSignal) {
     this.#services = services;
     this.#rollouts = rollouts;
     this.#stopping = stopping;
-    this.#ports = new EngineGroupClient({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
+    this.#ports = services.groupClient(stopping);
+    this.#changes = new ChangeDetector(services, 'commonIndex');
   }
 
   leads(): boolean {
@@ -54,16 +53,16 @@ export class AutoPublishJob {
 
   /** @returns whether anything has to be retried */
   async step(): Promise<boolean> {
-    const { engine, map, remote, sources } = this.#services;
+    const { engine, map } = this.#services;
     const { level, commonIndex } = engine.view(CLUSTER_GROUP);
     if (!this.leads() || level < REVIEW_LEVEL) return false;
     map.refresh();
     const settled = await Promise.all(
       map.groups.map(async (group) => {
         // Plain writes approve nothing, and do not move the common index.
-        const state = `${commonIndex} ${remote.isHere(group) ? engine.view(group).commonIndex : Math.floor(sources.tickMs() / POLL_MS)}`;
-        if (this.#settled.get(group) !== state && !(await this.#publishIn(group))) return false;
-        this.#settled.set(group, state);
+        const version = `${commonIndex} ${this.#changes.versionOf(group)}`;
+        if (this.#changes.hasChanged(group, version) && !(await this.#publishIn(group))) return false;
+        this.#changes.markHandled(group, version);
         return true;
       }),
     );

@@ -1,6 +1,7 @@
 /** Erases the values of old revisions of a key. It needs no review, because no live value changes. */
 import { hash } from 'node:crypto';
 import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import type { PurgeDryRun, Purged } from '../../../lib/contract/schemas/encryption.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { must } from '../../../lib/kernel/assert.ts';
@@ -13,7 +14,6 @@ import type { Services } from '../../services/context.ts';
 import { beginInDefault, requireEncryptionLevel } from './begin.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import { closeDrafts, draftsAmong } from './purge-drafts.ts';
 import { drivePurge } from './purge-job.ts';
@@ -85,13 +85,13 @@ export async function dryRunPurge(services: Services, call: Call, target: PurgeO
   return { ...plan, data: { dryRun: true, revisions, openRequests, finishedRequests, drafts: listed(services, drafts), sameValue } };
 }
 
-async function latestPositions(ports: EngineGroupClient, groups: readonly string[]): Promise<Map<string, LogPosition>> {
+async function latestPositions(ports: GroupClient, groups: readonly string[]): Promise<Map<string, LogPosition>> {
   const reads = await Promise.all(groups.map(async (group) => ({ group, read: await ports.readLatest(group, { type: 'encryption' }) })));
   return new Map(reads.flatMap(({ group, read }) => (read === null ? [] : [[group, read.applied] as const])));
 }
 
 export async function purge(services: Services, call: WriteCall, order: PurgeOrder, reason: string): Promise<WriteResult<Purged>> {
-  const { engine, remote, sources, waits } = services;
+  const { waits } = services;
   const { data: before } = await planPurge(services, call, order);
   const target = { namespace: order.namespace, key: order.key, revisions: before.revisions };
   if (call.write.confirmed !== target.namespace)
@@ -107,7 +107,7 @@ export async function purge(services: Services, call: WriteCall, order: PurgeOrd
   const message = discarded.length === 0 ? reason : reason === '' ? note : `${reason} (${note})`;
   const written = await beginInDefault(services, call, { type: 'begin-purge', target, message });
   const stopping = AbortSignal.timeout(Math.ceil(Math.max(1, waits.restMs(written.deadlineMs))));
-  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping });
+  const ports = services.groupClient(stopping);
   const unfinished = (await ports.read(written.group, { type: 'purges' }, written.position.index))?.data;
   const recorded = unfinished?.find(({ id }) => id === written.position.index);
   const isFinished = unfinished !== undefined && recorded === undefined;

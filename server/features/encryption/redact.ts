@@ -3,6 +3,7 @@
  * its caller repeats it.
  */
 import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { REDACTION_PLACES_MAX } from '../../../lib/contract/redaction.ts';
 import type { Redaction, RedactionRequest } from '../../../lib/contract/schemas/redaction.ts';
@@ -15,7 +16,6 @@ import type { Call, ReadResult, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { requireDocuments } from '../../services/rules/documents.ts';
 
 /** Most searches of one group. A publication can copy a title while it is being masked, so the last search has to find nothing. */
@@ -84,7 +84,7 @@ async function begin(services: Services, call: Call): ReturnType<typeof readGrou
 }
 
 /** Yields the pages of a group that have rows. */
-async function* search(ports: EngineGroupClient, group: string, text: string): AsyncGenerator<Rows> {
+async function* search(ports: GroupClient, group: string, text: string): AsyncGenerator<Rows> {
   let [from, index]: [TextCursor | null, number] = [null, 0];
   do {
     const query: Query<'textRows'> = { type: 'textRows', text, from };
@@ -96,9 +96,8 @@ async function* search(ports: EngineGroupClient, group: string, text: string): A
 }
 
 export async function dryRunRedaction(services: Services, call: Call, text: string): Promise<ReadResult<Redaction>> {
-  const { engine, remote, sources } = services;
   const read = await begin(services, call);
-  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  const ports = services.groupClient(call.gone());
   const tally = new Tally();
   for (const group of read.data.groups) for await (const rows of search(ports, group, text)) tally.add(rows);
   return { ...read, data: tally.result(true) };
@@ -112,11 +111,10 @@ export async function redact(
   { text, message = '' }: RedactionRequest,
   isConfirmed: boolean,
 ): Promise<WriteResult<Redaction>> {
-  const { engine, remote, sources } = services;
   const { epoch, groups } = (await begin(services, call)).data;
   if (!isConfirmed)
     throw new ServiceError('confirmation-needed', 'a redaction cannot be undone: it needs ?confirm=true; nothing was redacted');
-  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: AbortSignal.timeout(REDACTION_MS) });
+  const ports = services.groupClient(AbortSignal.timeout(REDACTION_MS));
   const by = { keyId: call.principal.keyId, name: call.principal.name };
   const propose = async (group: string, rows: readonly TextRow[], note: string): Promise<LogPosition> => {
     const outcome = await ports.propose(group, { type: 'redact', by, message: note, length: text.length, rows });

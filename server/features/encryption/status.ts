@@ -1,5 +1,6 @@
 /** The status of encryption, rewrites, purges and scrubs, from the states of the groups and the reports of the nodes. */
 import type { ClusterStatus, NodeRow } from '../../../lib/contract/cluster.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
 import type { EncryptionStatus } from '../../../lib/contract/schemas/encryption.ts';
 import { mayAdminister } from '../../auth/principal.ts';
@@ -8,7 +9,6 @@ import type { AnswerOf, EncryptionState } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { requireRight } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { webhookRewrite } from '../webhooks/reencrypt.ts';
 
 /** The encryption state of each group; null if it could not be read. */
@@ -59,7 +59,7 @@ function scrubDelay(node: NodeRow, { cluster }: ClusterStatus): string | null {
 }
 
 /** Reads the page at which a rewrite stands, as the driver does, to find a value that stops it. */
-async function rewriteDelays(ports: EngineGroupClient, call: Call, states: GroupStates): Promise<readonly string[]> {
+async function rewriteDelays(ports: GroupClient, call: Call, states: GroupStates): Promise<readonly string[]> {
   for (const [group, state] of states) {
     try {
       if (state !== null && state.cursor !== null) await ports.read(group, { type: 'rewritePage' }, 0);
@@ -75,11 +75,11 @@ async function rewriteDelays(ports: EngineGroupClient, call: Call, states: Group
 
 export async function encryptionStatus(services: Services, call: Call): Promise<ReadResult<EncryptionStatus>> {
   requireRight(call.principal, 'read');
-  const { engine, reads, remote, sources, map } = services;
+  const { engine, reads, map } = services;
   const read = await reads.ofCluster({ type: 'encryption' }, call);
   const { keyId, epoch, cursor, isScrubDue } = read.data;
   const isPurging = engine.read(read.group, { type: 'purges' }).data.length > 0;
-  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  const ports = services.groupClient(call.gone());
   const query = { type: 'encryption', epoch: cursor === null ? 0 : epoch } as const;
   const states: GroupStates = new Map(
     await Promise.all(

@@ -1,12 +1,14 @@
-/** Observes every active rollout once a second, and proposes what `decide` returns. It runs on the node that drives moves. */
+/** Observes every active rollout once a second, and proposes what `decide` returns. */
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { ChangeDetector } from '../../jobs/change-detector.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { EngineGroupClient, systemCall } from '../../services/routing/group-client.ts';
+import { systemCall } from '../../services/routing/group-client.ts';
 import { type Decision, decide, stop } from './decide.ts';
 import { HealthMonitor } from './health.ts';
 import type { KnownRollout } from './selections.ts';
@@ -33,16 +35,16 @@ export class RolloutJob {
   readonly #services: RolloutServices;
   readonly #stopping: AbortSignal;
   readonly #onFailure: (error: unknown) => void;
-  readonly #ports: EngineGroupClient;
-  /** For each group, the state in which it was last searched for rollouts. */
-  readonly #searched = new Map<string, number>();
+  readonly #ports: GroupClient;
+  readonly #changes: ChangeDetector;
   readonly #driven = new Map<string, Driven>();
 
   constructor(services: RolloutServices, stopping: AbortSignal, onFailure: (error: unknown) => void) {
     this.#services = services;
     this.#stopping = stopping;
     this.#onFailure = onFailure;
-    this.#ports = new EngineGroupClient({ engine: services.engine, remote: services.remote, tickMs: services.sources.tickMs, stopping });
+    this.#ports = services.groupClient(stopping);
+    this.#changes = new ChangeDetector(services, 'commonIndex');
   }
 
   leads(): boolean {
@@ -53,7 +55,7 @@ export class RolloutJob {
   async step(): Promise<boolean> {
     const { engine, map, instances, sources } = this.#services;
     if (!this.leads() || engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL) {
-      for (const memory of [this.#searched, this.#driven, instances.timers]) memory.clear();
+      for (const memory of [this.#changes, this.#driven, instances.timers]) memory.clear();
       return false;
     }
     map.refresh();
@@ -64,12 +66,11 @@ export class RolloutJob {
   }
 
   async #search(group: string): Promise<void> {
-    const { engine, remote, sources } = this.#services;
-    const state = remote.isHere(group) ? engine.view(group).commonIndex : -Math.floor(sources.tickMs() / OBSERVE_MS);
-    if (this.#searched.get(group) === state) return;
+    const version = this.#changes.versionOf(group);
+    if (!this.#changes.hasChanged(group, version)) return;
     const read = await this.#ports.read(group, { type: 'activeRollouts' }, 0);
     if (read === null) return;
-    this.#searched.set(group, state);
+    this.#changes.markHandled(group, version);
     for (const { namespace } of read.data)
       if (!this.#driven.has(namespace)) this.#driven.set(namespace, { dueMs: -Infinity, health: null });
   }
@@ -95,7 +96,7 @@ export class RolloutJob {
       instances.timers.delete(namespace);
       driven.health = null;
       // The next rollout may have started since the read, so the groups are searched again.
-      if (selection !== null && this.#driven.delete(namespace)) this.#searched.clear();
+      if (selection !== null && this.#driven.delete(namespace)) this.#changes.clear();
       return false;
     }
     const { head } = rollout;

@@ -1,25 +1,25 @@
 /** Keeps one sender per webhook while this node leads `default`. It never waits for a sender, so a slow receiver delays no other. */
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import { WEBHOOK_DOCUMENTS } from './model.ts';
 import { type Revision, Sender, type SenderOptions } from './sender.ts';
 import { readableOf } from './storage.ts';
 
 export class WebhookJob {
   readonly #options: SenderOptions;
-  readonly #stopping: AbortSignal;
+  readonly #ports: GroupClient;
   /** Senders by the id of their webhook. */
   readonly #senders = new Map<string, Sender>();
   #read: { readonly commonIndex: number; readonly all: readonly Revision[] } | null = null;
 
   constructor(options: SenderOptions, stopping: AbortSignal) {
     this.#options = options;
-    this.#stopping = stopping;
+    this.#ports = options.services.groupClient(stopping);
     stopping.addEventListener('abort', () => this.#keepOnly([]), { once: true });
   }
 
   leads(): boolean {
-    const { role, condition } = this.#options.services.engine.view(CLUSTER_GROUP);
-    return role === 'leader' && condition === 'ok' && !this.#stopping.aborted;
+    return this.#ports.leads();
   }
 
   /** @returns whether there are webhooks, for which the groups have to be checked again soon */

@@ -1,11 +1,13 @@
 /** Delivers the events of one webhook, one request at a time. A cursor passes an event only after its delivery, so any recorded one is safe to resume from. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { historyOf } from '../../consistency/token-check.ts';
+import { ChangeDetector } from '../../jobs/change-detector.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/place.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { EngineGroupClient, systemCall } from '../../services/routing/group-client.ts';
+import { systemCall } from '../../services/routing/group-client.ts';
 import { timeOf } from '../../services/rows.ts';
 import { deliver, type Message } from './message.ts';
 import { afterAttempt, DAY_MS, failureAt, type Progress, progressOf, stateOf, type StoredWebhook, withDelivery } from './model.ts';
@@ -15,8 +17,6 @@ import { pauseAfterFailures } from './webhooks.ts';
 
 /** Shortest time between two records of the progress: after a delivery, and if events were only skipped. */
 const RECORD_MS = { delivered: 5_000, skipped: 60_000 } as const;
-/** Interval at which a group without a replica on this node is polled. */
-const POLL_MS = 1_000;
 
 export interface SenderOptions {
   readonly services: Services;
@@ -34,9 +34,8 @@ export interface Revision {
 export class Sender {
   readonly #options: SenderOptions;
   readonly #stop = new AbortController();
-  readonly #ports: EngineGroupClient;
-  /** For each group, the state in which it last had nothing to deliver. */
-  readonly #settled = new Map<string, string>();
+  readonly #ports: GroupClient;
+  readonly #changes: ChangeDetector;
   #current: Revision;
   #progress: Progress;
   #unrecorded: keyof typeof RECORD_MS | null = null;
@@ -44,10 +43,11 @@ export class Sender {
   #isRunning = false;
 
   constructor(options: SenderOptions, current: Revision) {
-    const { engine, remote, sources } = options.services;
+    const { engine, groupClient } = options.services;
     this.#options = options;
     this.#current = current;
-    this.#ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: this.#stop.signal });
+    this.#ports = groupClient(this.#stop.signal);
+    this.#changes = new ChangeDetector(options.services, 'appliedIndex');
     this.#progress = progressOf(current.hook, engine.read(CLUSTER_GROUP, { type: 'webhookProgress', name: current.name }).data);
   }
 
@@ -101,13 +101,8 @@ export class Sender {
 
   /** Delivers one page of a group's events. @returns whether the next page can follow at once */
   async #page(group: string, isRetired: boolean): Promise<boolean> {
-    const { engine, remote } = this.#options.services;
-    const state = isRetired
-      ? 'retired'
-      : remote.isHere(group)
-        ? `at ${engine.view(group).appliedIndex}`
-        : `poll ${Math.floor(this.#ports.nowMs() / POLL_MS)}`;
-    if (this.#settled.get(group) === state) return false;
+    const version = isRetired ? 'retired' : this.#changes.versionOf(group);
+    if (!this.#changes.hasChanged(group, version)) return false;
     const query = { type: 'eventsAfter', after: this.#cursor(group) ?? 'start', of: isRetired ? group : null } as const;
     const page = (await this.#ports.read(isRetired ? CLUSTER_GROUP : group, query, 0))?.data;
     if (page === undefined) return false;
@@ -130,7 +125,7 @@ export class Sender {
     }
     if (held !== -1 || page.more) return held === -1;
     this.#advance(group, page.next);
-    this.#settled.set(group, state);
+    this.#changes.markHandled(group, version);
     return false;
   }
 

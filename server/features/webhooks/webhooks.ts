@@ -13,7 +13,6 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/ca
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
-import { EngineGroupClient } from '../../services/routing/group-client.ts';
 import { urlFault } from '../../services/outbound/rules.ts';
 import { timeOf } from '../../services/rows.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
@@ -122,8 +121,8 @@ async function change(
 }
 
 /** The present end of every group's events, where a new webhook begins. */
-async function ends({ engine, remote, sources, map }: Services, call: Call): Promise<Cursors> {
-  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+async function ends({ groupClient, map }: Services, call: Call): Promise<Cursors> {
+  const ports = groupClient(call.gone());
   map.refresh();
   const all = map.registry.groups.map(async ({ id, state }) => {
     const of = state === 'retired' ? id : null;

@@ -1,4 +1,4 @@
-/** Connects the driver of moves to the groups: through a replica on this node, or else on another one. */
+/** The group client of a node. It reaches a group through a replica on this node, or else on another one. */
 import { DEFAULT_GROUP, EMPTY_TOKEN } from '../../../lib/contract/token.ts';
 import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../../engine/types.ts';
 import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';

@@ -1,5 +1,7 @@
 /** Builds the objects through which every request reads and writes the state. */
 import type { Engine } from '../../engine/types.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
+import { EngineGroupClient } from './group-client.ts';
 import type { ServiceSettings } from '../settings.ts';
 import { Places } from './place.ts';
 import { Reads } from './read.ts';
@@ -22,6 +24,8 @@ export interface Routing {
   readonly replicas: ReplicaReads;
   /** Reads and proposals for groups that have a replica on other nodes only. */
   readonly remote: RemoteGroups;
+  /** Returns a client that reads and proposes as the node itself, without access checks, until `stopping` aborts. */
+  readonly groupClient: (stopping: AbortSignal) => GroupClient;
   readonly rules: Rules;
   /** Enforces restricted values. Only values that do not come from `reads` have to be passed through it. */
   readonly gate: ReadGate;
@@ -46,5 +50,6 @@ export function createRouting(
   const rules = new Rules(engine, tickMs);
   const gate = createGate(rules, waits);
   const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
-  return { engine, waits, map, places, reads, replicas, remote, rules, gate };
+  const groupClient = (stopping: AbortSignal): GroupClient => new EngineGroupClient({ engine, remote, tickMs, stopping });
+  return { engine, groupClient, waits, map, places, reads, replicas, remote, rules, gate };
 }

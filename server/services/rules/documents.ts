@@ -12,7 +12,6 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import { reachesLevel } from '../levels.ts';
-import { EngineGroupClient } from '../routing/group-client.ts';
 import { broadcastEpoch } from './propagate-epoch.ts';
 
 /** Most attempts at a change that changes of other documents keep overtaking. */
@@ -71,14 +70,14 @@ export interface DocumentChanged {
 
 /** @returns the groups that did not confirm the epoch in time; the leader of `default` keeps telling them */
 export async function propagateEpoch(
-  { engine, remote, sources, map }: Services,
+  { groupClient, map, sources }: Services,
   call: Call,
   epoch: number,
   deadlineMs: number,
   restricts = false,
 ): Promise<readonly string[]> {
   if (map.groups.length === 1) return [];
-  const ports = new EngineGroupClient({ engine, remote, tickMs: sources.tickMs, stopping: call.gone() });
+  const ports = groupClient(call.gone());
   return broadcastEpoch(ports, map.groups, epoch, Math.max(0, deadlineMs - sources.tickMs()), restricts);
 }
 

@@ -4,7 +4,6 @@ import type { EncryptionStatus } from '../../../../lib/contract/schemas/encrypti
 import { idOfKey } from '../../../encryption/keyring.ts';
 import { createRouting } from '../../../services/routing/routing.ts';
 import { EncryptionJob } from '../job.ts';
-import { EngineGroupClient } from '../../../services/routing/group-client.ts';
 import type { GroupClient } from '../../../jobs/group-client.ts';
 import { connectMemory } from '../../../state/database.ts';
 import { TestNamespace } from '../../change-requests/testing/review-fixture.ts';
@@ -68,8 +67,8 @@ export class EncryptionFixture extends TestNamespace {
   /** Makes one round with a new driver, as after a change of leader. @param before runs between each read and its proposal */
   async step(before?: (...proposal: Parameters<GroupClient['propose']>) => unknown): Promise<boolean> {
     const engine = this.bed.apis.cluster.engine('n1');
-    const { remote } = createRouting(engine, TEST_SETTINGS, () => 0, valueGate(new ReadAudit(engine, () => 0)));
-    const ports = new EngineGroupClient({ engine, remote, tickMs: () => 0, stopping: new AbortController().signal });
+    const { groupClient } = createRouting(engine, TEST_SETTINGS, () => 0, valueGate(new ReadAudit(engine, () => 0)));
+    const ports = groupClient(new AbortController().signal);
     const propose = ports.propose.bind(ports);
     ports.propose = async (group, body) => {
       await before?.(group, body);
