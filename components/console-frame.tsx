@@ -20,7 +20,7 @@ const Palette = lazyPart(async () => (await import('./palette.tsx')).Palette);
 const RestoredNotice = sidePart(async () => (await import('./shell/reads/restored-notice.tsx')).RestoredNotice);
 
 /** Frame of every page: the bar, the strip and important notices. */
-export function Shell({ children }: { readonly children: ReactNode }): ReactElement {
+export function ConsoleFrame({ children }: { readonly children: ReactNode }): ReactElement {
   const { dropped, dismissDropped, reader } = useConsole();
   const [commanding, setCommanding] = useState(false);
   const [typed, setTyped] = useState('');

@@ -8,7 +8,7 @@ import { firstStatus } from '../_server/first-status.ts';
 import { nodeHandle } from '../_server/node-handle.ts';
 import { serverReader } from '../_server/reader.ts';
 import { signedIn } from '../_server/signed-in.ts';
-import { Shell } from '@/components/console-frame.tsx';
+import { ConsoleFrame } from '@/components/console-frame.tsx';
 import { LiveUpdates } from '@/components/live-updates.tsx';
 
 /** Layout of all pages for people who are signed in. */
@@ -27,7 +27,7 @@ export default async function ConsoleLayout({ children }: { readonly children: R
     >
       <LiveProvider first={status} renderedAt={Date.now()}>
         <LiveUpdates />
-        <Shell>{children}</Shell>
+        <ConsoleFrame>{children}</ConsoleFrame>
       </LiveProvider>
     </ConsoleProvider>
   );

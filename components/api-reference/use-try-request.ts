@@ -6,7 +6,7 @@ import { SHOWN_BYTES_MAX } from './response-panel.tsx';
 import type { TriedRequest } from './request.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 
-export interface Attempting {
+export interface TryRequestState {
   readonly attempt: Attempt;
   readonly running: boolean;
   readonly send: (request: TriedRequest) => void;
@@ -18,7 +18,7 @@ export interface Attempting {
  * The request is not repeated and demands no version, so that the page shows exactly what the node has answered. The token of the answer
  * counts as seen.
  */
-export function useTryRequest(): Attempting {
+export function useTryRequest(): TryRequestState {
   const { reader } = useConsole();
   const [attempt, setAttempt] = useState<Attempt>({ kind: 'none' });
   const running = useRef<AbortController | null>(null);

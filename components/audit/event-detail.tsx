@@ -15,8 +15,8 @@ import { actorText } from './describe.ts';
 import { RestrictedTag } from '../restricted/restricted-tag.tsx';
 import { PurgedNotice } from '../restricted/purged.tsx';
 import type { AuditFilter } from './filter.ts';
-import { useEventChange } from './use-document-change.ts';
-import type { Change } from './use-document-change.ts';
+import { useEventChange } from './use-event-change.ts';
+import type { Change } from './use-event-change.ts';
 
 export interface EventDetailProps {
   readonly event: AuditEvent;

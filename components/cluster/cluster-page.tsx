@@ -12,7 +12,7 @@ import { joiningTitle, STANDBY_HINT } from './page-strings.ts';
 import { ReplicationDiagram } from './replication-diagram.tsx';
 import { NodeTable, ReplicaTable } from './replica-table.tsx';
 import { firstGroup } from '../shell/live/cluster-summary.ts';
-import { TimelinePanel } from './timeline-list.tsx';
+import { TimelinePanel } from './timeline-panel.tsx';
 import { HealthCard } from './health-card.tsx';
 import { paths } from '../shell/paths.ts';
 import { ageText, useNow } from '../ui/time.tsx';
@@ -35,7 +35,7 @@ const AddDialog = lazyPart(async () => (await import('./add-node-dialog.tsx')).A
 const RemoveDialog = lazyPart(async () => (await import('./remove-node-dialog.tsx')).RemoveDialog);
 
 /** A change of members whose dialog is open. */
-type MemberWork = { readonly kind: 'add' } | { readonly kind: 'replace' | 'remove'; readonly node: string };
+type MemberAction = { readonly kind: 'add' } | { readonly kind: 'replace' | 'remove'; readonly node: string };
 
 /** Time for which the picture shows that an entry was committed. */
 const BUSY_MS = 2_000;
@@ -160,7 +160,7 @@ function GroupView({
 /** The nodes, the progress of newly added ones, and actions for administrators. */
 function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly mayAct: boolean }): ReactElement {
   const { command } = useConsole();
-  const [work, setWork] = useState<MemberWork | null>(null);
+  const [work, setWork] = useState<MemberAction | null>(null);
   const close = (): void => setWork(null);
   return (
     <>

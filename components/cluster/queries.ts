@@ -9,7 +9,7 @@ export const NODE_MS = 1500;
 const AGAIN_MS = 30_000;
 
 /** The journal of one node, and the time at which it was read. */
-export interface HeardJournal {
+export interface NodeJournal {
   readonly node: string;
   /** The journal; null if the node could not be asked. */
   readonly journal: ReplicaJournal | null;
@@ -22,7 +22,7 @@ export function journalsQuery(reader: Reader, group: string, nodes: readonly str
   return queryOptions({
     queryKey: keys.journals(group),
     refetchInterval: AGAIN_MS,
-    queryFn: ({ signal }): Promise<readonly HeardJournal[]> =>
+    queryFn: ({ signal }): Promise<readonly NodeJournal[]> =>
       Promise.all(
         nodes.map(async (node) => {
           try {

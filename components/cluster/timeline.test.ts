@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../lib/contract/schemas/journal.ts';
-import type { HeardJournal } from './queries.ts';
+import type { NodeJournal } from './queries.ts';
 import { timelineOf } from './timeline.ts';
 
 const event = (ageMs: number, change: Partial<JournalEvent>): JournalEvent => ({
@@ -15,7 +15,7 @@ const event = (ageMs: number, change: Partial<JournalEvent>): JournalEvent => ({
   learners: [],
   ...change,
 });
-const heard = (node: string, heardAtMs: number, events: JournalEvent[]): HeardJournal => ({
+const heard = (node: string, heardAtMs: number, events: JournalEvent[]): NodeJournal => ({
   node,
   heardAtMs,
   journal: { node, group: 'default', events, entry: null },

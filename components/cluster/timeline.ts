@@ -3,7 +3,7 @@
  * functions.
  */
 import type { AuditEvent } from '../../lib/contract/model.ts';
-import type { HeardJournal } from './queries.ts';
+import type { NodeJournal } from './queries.ts';
 
 const ITEMS_MAX = 100;
 
@@ -16,7 +16,7 @@ export type TimelineItem = { readonly id: string; readonly atMs: number; readonl
 );
 
 /** Returns the timeline, the newest item first. An event that several nodes have seen is listed once, with the earliest time. */
-export function timelineOf(journals: readonly HeardJournal[], audit: readonly AuditEvent[]): readonly TimelineItem[] {
+export function timelineOf(journals: readonly NodeJournal[], audit: readonly AuditEvent[]): readonly TimelineItem[] {
   const items = new Map<string, TimelineItem>();
   const add = (item: TimelineItem): void => {
     const before = items.get(item.id);

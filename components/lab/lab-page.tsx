@@ -20,7 +20,7 @@ import type { ClusterStatus, GroupStatus } from '../../lib/contract/cluster.ts';
 import { placementQuery } from '../shards/queries.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useLive } from '../shell/live/live-provider.tsx';
-import type { Experimenting } from './use-experiment.ts';
+import type { ExperimentControls } from './use-experiment.ts';
 import { useExperiment } from './use-experiment.ts';
 import type { Faults } from './use-faults.ts';
 import { useFaults } from './use-faults.ts';
@@ -166,7 +166,7 @@ function Outcome({
   group,
   faults,
 }: {
-  readonly experiment: Experimenting;
+  readonly experiment: ExperimentControls;
   readonly group: GroupStatus | undefined;
   /** Faults that can be caused on the nodes; null if the reader may not change them. */
   readonly faults: Faults | null;

@@ -24,7 +24,7 @@ export type Experiment =
   | { readonly kind: 'done'; readonly run: Run }
   | { readonly kind: 'failed'; readonly message: string };
 
-export interface Experimenting {
+export interface ExperimentControls {
   readonly state: Experiment;
   readonly run: (plan: Plan) => void;
 }
@@ -37,7 +37,7 @@ export interface Experimenting {
  * @param via the node that serves this page
  * @param status latest status that the page knows
  */
-export function useExperiment(nodes: readonly string[], via: string, status: ClusterStatus | null): Experimenting {
+export function useExperiment(nodes: readonly string[], via: string, status: ClusterStatus | null): ExperimentControls {
   // The status at the end of a run is needed, and not the one at its start.
   const statusNow = useRef(status);
   useEffect(() => {

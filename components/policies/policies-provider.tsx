@@ -17,7 +17,7 @@ const MASK_ALL: ReadonlyMap<string, PolicyContent> = new Map([['', { secret: ['*
  * Loads the policies of all paths for components that show or change values. They contain labels and colours, and tell which values are
  * hidden.
  */
-export function Environments({ children }: { readonly children: ReactNode }): ReactElement {
+export function PoliciesProvider({ children }: { readonly children: ReactNode }): ReactElement {
   const { reader } = useConsole();
   const { data, isPending } = useQuery(policiesQuery(reader));
   const policies = useMemo(

@@ -27,7 +27,7 @@ const COLOUR_LABELS = {
   grey: 'Grey',
 } as const;
 
-export interface PolicyDialogProps extends PolicyWork {
+export interface PolicyDialogProps extends PolicyMutation {
   readonly path: string;
   /** Current policy of exactly this path, without inherited settings. */
   readonly policy: Policy;
@@ -35,7 +35,7 @@ export interface PolicyDialogProps extends PolicyWork {
   readonly onClose: () => void;
 }
 
-export interface PolicyWork {
+export interface PolicyMutation {
   readonly pending: boolean;
   readonly error: string | null;
   /** What the dry run has found. Submitting the same policy again saves it. */

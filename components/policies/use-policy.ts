@@ -3,7 +3,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRef } from 'react';
 import { pluralize } from '../ui/format.ts';
-import type { PolicyWork } from './policy-dialog.tsx';
+import type { PolicyMutation } from './policy-dialog.tsx';
 import { byStage } from '../../lib/changes/stages.ts';
 import { isWithin } from '../../lib/contract/names.ts';
 import { matchLines } from '../../lib/contract/policy-text.ts';
@@ -37,7 +37,7 @@ function findingsOf({ weaker, warnings = [], approvers, matches, mismatches }: P
  * @param stored the revision that the user edits. A concurrent change is never overwritten
  * @param readEntries reads the entries from which a schema can be derived
  */
-export function usePolicy(path: string, stored: PolicyRevision | null, readEntries: ReadEntries, onDone: () => void): PolicyWork {
+export function usePolicy(path: string, stored: PolicyRevision | null, readEntries: ReadEntries, onDone: () => void): PolicyMutation {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const names = useNamespaceNames() ?? [];

@@ -10,7 +10,7 @@ import { activeGroups, heldPartitions } from './preconditions.ts';
 import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
 import type { Registry } from '../../lib/contract/schemas/shards.ts';
-import type { ShardWork } from './shard-dialog.tsx';
+import type { ShardAction } from './shard-dialog.tsx';
 import { GroupMark } from './group-mark.tsx';
 import { partitionsText } from './ranges.ts';
 
@@ -22,13 +22,13 @@ export interface MapPanelProps {
   /** Partition that the reader has searched for; null if there is none. */
   readonly found: number | null;
   /** Opens the dialog of a change; null if the reader may not make changes. */
-  readonly onWork: ((work: ShardWork) => void) | null;
+  readonly onAction: ((work: ShardAction) => void) | null;
   /** Whether another change has to end first. */
   readonly moving: boolean;
 }
 
 /** The partitions as a map and as a list. Some of them can be selected and moved. */
-export function MapPanel({ registry, marks, found, onWork, moving }: MapPanelProps): ReactElement {
+export function MapPanel({ registry, marks, found, onAction, moving }: MapPanelProps): ReactElement {
   const [picked, setPicked] = useState(NOTHING);
   // After a change of the registry, no partition is selected.
   const [epoch, setEpoch] = useState(registry.epoch);
@@ -42,7 +42,7 @@ export function MapPanel({ registry, marks, found, onWork, moving }: MapPanelPro
     <Panel
       title="Hash partitions"
       actions={
-        onWork === null ? undefined : (
+        onAction === null ? undefined : (
           <div className="flex flex-wrap items-center gap-2">
             <output className="tnum text-xs text-ink-soft">
               {picked.size === 0 ? null : `${pluralize(picked.size, 'partition', 'partitions')} selected`}
@@ -52,11 +52,11 @@ export function MapPanel({ registry, marks, found, onWork, moving }: MapPanelPro
                 Clear
               </Button>
             )}
-            <Button size="sm" disabled={moving || activeGroups(registry).length < 2} onClick={() => onWork({ kind: 'rebalance' })}>
+            <Button size="sm" disabled={moving || activeGroups(registry).length < 2} onClick={() => onAction({ kind: 'rebalance' })}>
               <Scale aria-hidden />
               Rebalance
             </Button>
-            <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'partitions', picked: [...picked] })}>
+            <Button size="sm" disabled={moving} onClick={() => onAction({ kind: 'partitions', picked: [...picked] })}>
               Move partitions
             </Button>
           </div>
@@ -66,7 +66,7 @@ export function MapPanel({ registry, marks, found, onWork, moving }: MapPanelPro
       <p className="mb-3 max-w-3xl text-sm text-ink-soft">
         If no prefix route applies, a namespace is placed by the first byte of its SHA-256 hash: row and column below. Letter and colour
         show the group.{' '}
-        {onWork === null
+        {onAction === null
           ? 'Use the arrow keys, Home and End to navigate.'
           : 'Click partitions or press Space to select them for a move; hold Shift to select a range. Use the arrow keys, Home and End to navigate.'}
       </p>
@@ -76,14 +76,14 @@ export function MapPanel({ registry, marks, found, onWork, moving }: MapPanelPro
           held={heldPartitions(registry)}
           marks={marks}
           found={found}
-          picking={onWork === null ? null : { picked, onPick: setPicked }}
+          picking={onAction === null ? null : { picked, onPick: setPicked }}
         />
         <MapLegend
           groups={shown}
           partitions={partitions}
           marks={marks}
           onPickAll={
-            onWork === null
+            onAction === null
               ? null
               : (group) => setPicked(new Set(partitions.flatMap((owner, partition) => (owner === group ? [partition] : []))))
           }

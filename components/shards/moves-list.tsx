@@ -10,7 +10,7 @@ import { FromTo } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { RangeText } from './range-text.tsx';
 import { stayRequest, underWay, waitsFor } from './preconditions.ts';
-import type { ShardWork } from './shard-dialog.tsx';
+import type { ShardAction } from './shard-dialog.tsx';
 
 const STEP_LABELS = {
   announced: 'Announced',
@@ -24,11 +24,11 @@ export interface MovesListProps {
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
   /** Opens the dialog of a change; null if the reader may not make changes. */
-  readonly onWork: ((work: ShardWork) => void) | null;
+  readonly onAction: ((work: ShardAction) => void) | null;
 }
 
 /** List of unfinished moves: how far each is, and what it waits for. */
-export function MovesList({ registry, status, marks, onWork }: MovesListProps): ReactElement {
+export function MovesList({ registry, status, marks, onAction }: MovesListProps): ReactElement {
   return (
     <ul aria-label="Moves in progress" className="flex flex-col divide-y">
       {registry.moves.map((move) => (
@@ -43,7 +43,7 @@ export function MovesList({ registry, status, marks, onWork }: MovesListProps): 
               <RangeText range={move.range} />
             </p>
             <Note move={move} registry={registry} status={status} />
-            {onWork === null ? null : <Actions move={move} registry={registry} onWork={onWork} />}
+            {onAction === null ? null : <Actions move={move} registry={registry} onAction={onAction} />}
           </div>
           {move.phase === 'voided' ? null : <Progress move={move} />}
         </li>
@@ -78,27 +78,27 @@ function Note({
 function Actions({
   move,
   registry,
-  onWork,
+  onAction,
 }: {
   readonly move: ShardMove;
   readonly registry: Registry;
-  readonly onWork: (work: ShardWork) => void;
+  readonly onAction: (work: ShardAction) => void;
 }): ReactElement {
   const moving = underWay(registry) !== null;
   return (
     <div className="flex flex-wrap gap-1.5 pt-1 empty:hidden">
       {move.phase === 'announced' && !move.abort ? (
-        <Button size="sm" look="danger" aria-label={`Cancel ${move.id}`} onClick={() => onWork({ kind: 'abort', move })}>
+        <Button size="sm" look="danger" aria-label={`Cancel ${move.id}`} onClick={() => onAction({ kind: 'abort', move })}>
           Cancel move
         </Button>
       ) : null}
       {move.phase === 'voided' ? (
         <>
-          <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'retry' })}>
+          <Button size="sm" disabled={moving} onClick={() => onAction({ kind: 'retry' })}>
             Try again
           </Button>
           {stayRequest(move, registry) === null ? null : (
-            <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'stay', move })}>
+            <Button size="sm" disabled={moving} onClick={() => onAction({ kind: 'stay', move })}>
               Keep it in {move.from}
             </Button>
           )}

@@ -14,7 +14,7 @@ import type { ChangeDialogProps, ShardRequest } from './change-dialog.tsx';
 import { ChangeDialog } from './change-dialog.tsx';
 
 /** A change whose dialog is open. */
-export type ShardWork =
+export type ShardAction =
   | { readonly kind: 'create' }
   | { readonly kind: 'retire'; readonly group: string }
   | { readonly kind: 'route'; readonly route: ShardRoute | null }
@@ -26,7 +26,7 @@ export type ShardWork =
   | { readonly kind: 'stay'; readonly move: ShardMove };
 
 export interface ShardDialogProps {
-  readonly work: ShardWork;
+  readonly work: ShardAction;
   readonly registry: Registry;
   readonly nodes: readonly string[];
   readonly marks: ReadonlyMap<string, Mark>;
@@ -49,7 +49,7 @@ export function ShardDialog(props: ShardDialogProps): ReactElement {
   }
 }
 
-type AskedWork = Exclude<ShardWork, { readonly kind: 'create' | 'route' | 'partitions' }>;
+type AskedWork = Exclude<ShardAction, { readonly kind: 'create' | 'route' | 'partitions' }>;
 
 type Asked = Pick<ChangeDialogProps, 'title' | 'submit' | 'submitting' | 'done' | 'danger' | 'confirm' | 'idle' | 'plain' | 'request'> & {
   readonly body: string;

@@ -9,11 +9,11 @@ import { useAddress } from '../shell/navigation/use-address.ts';
 import { FreshnessBadge } from '../shell/reads/freshness-badge.tsx';
 import { formatNumber } from '../ui/format.ts';
 import { FinishedMovesTable } from './finished-moves-table.tsx';
-import { GroupsPanel } from './groups-table.tsx';
+import { GroupsPanel } from './groups-panel.tsx';
 import type { Mark } from './marks.ts';
 import { marksOf } from './marks.ts';
 import { MovesList } from './moves-list.tsx';
-import { RoutesPanel } from './routes-table.tsx';
+import { RoutesPanel } from './routes-panel.tsx';
 import { isAlone, underWay } from './preconditions.ts';
 import { Button } from '../ui/button.tsx';
 import { lazyPart } from '../ui/lazy-part.ts';
@@ -28,7 +28,7 @@ import { useLive } from '../shell/live/live-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../shell/reads/read-state.ts';
 import { readState } from '../shell/reads/read-state.ts';
-import type { ShardWork } from './shard-dialog.tsx';
+import type { ShardAction } from './shard-dialog.tsx';
 import { MapPanel } from './map-panel.tsx';
 import { PlacementPanel } from './placement-panel.tsx';
 import { useMayAct } from '../shell/permissions.ts';
@@ -43,7 +43,7 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
   const { status } = useLive();
   const { query: address } = useAddress();
   const mayAct = useMayAct();
-  const [work, setWork] = useState<ShardWork | null>(null);
+  const [work, setWork] = useState<ShardAction | null>(null);
   const options = registryQuery(reader);
   const read = useQuery({ ...options, enabled: session.scope === null });
   const state = readState(read, session.scope === null ? failure : null);
@@ -86,7 +86,7 @@ export function ShardsPage({ failure }: { readonly failure: FirstFailure | null 
           </Notice>
         )}
         {registry !== null ? (
-          <Content registry={registry} alone={alone} marks={marks} namespace={namespace} mayAct={mayAct} onWork={setWork} />
+          <Content registry={registry} alone={alone} marks={marks} namespace={namespace} mayAct={mayAct} onAction={setWork} />
         ) : state.failure === null && session.scope === null ? (
           <Panel>
             <SkeletonLines lines={8} />
@@ -115,10 +115,10 @@ interface ContentProps {
   readonly marks: ReadonlyMap<string, Mark>;
   readonly namespace: string | null;
   readonly mayAct: boolean;
-  readonly onWork: (work: ShardWork) => void;
+  readonly onAction: (work: ShardAction) => void;
 }
 
-function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentProps): ReactElement {
+function Content({ registry, alone, marks, namespace, mayAct, onAction }: ContentProps): ReactElement {
   const { reader } = useConsole();
   const { status } = useLive();
   const times = useQuery(moveTimesQuery(reader));
@@ -136,21 +136,21 @@ function Content({ registry, alone, marks, namespace, mayAct, onWork }: ContentP
       )}
       {registry.moves.length === 0 ? null : (
         <Panel title="Moves in progress">
-          <MovesList registry={registry} status={status} marks={marks} onWork={mayAct ? onWork : null} />
+          <MovesList registry={registry} status={status} marks={marks} onAction={mayAct ? onAction : null} />
         </Panel>
       )}
       {alone ? (
         <Alone
           raises={status !== null && status.cluster.level < SHARDS_LEVEL}
-          onCreate={mayAct ? () => onWork({ kind: 'create' }) : null}
+          onCreate={mayAct ? () => onAction({ kind: 'create' }) : null}
         />
       ) : null}
-      <GroupsPanel registry={registry} status={status} marks={marks} onWork={mayAct && !alone ? onWork : null} />
+      <GroupsPanel registry={registry} status={status} marks={marks} onAction={mayAct && !alone ? onAction : null} />
       <PlacementPanel namespace={namespace} marks={marks} />
       {alone ? null : (
         <>
-          <MapPanel registry={registry} marks={marks} found={found} onWork={mayAct ? onWork : null} moving={moving} />
-          <RoutesPanel registry={registry} marks={marks} moving={moving} onWork={mayAct ? onWork : null} />
+          <MapPanel registry={registry} marks={marks} found={found} onAction={mayAct ? onAction : null} moving={moving} />
+          <RoutesPanel registry={registry} marks={marks} moving={moving} onAction={mayAct ? onAction : null} />
         </>
       )}
       {registry.ledger.length === 0 ? null : (

@@ -1,5 +1,5 @@
 import type { ReactElement, ReactNode } from 'react';
-import { Mark } from './logo.tsx';
+import { Logo } from './logo.tsx';
 
 export interface EmptyStateProps {
   readonly title: string;
@@ -14,7 +14,7 @@ export function EmptyState({ title, lead, heading: Heading = 'h2', children }: E
   return (
     <div className="flex flex-1 items-center justify-center p-6">
       <div className="flex max-w-md flex-col items-center text-center">
-        <Mark className="mb-4 size-10 opacity-60" />
+        <Logo className="mb-4 size-10 opacity-60" />
         <Heading className="text-lg font-semibold">{title}</Heading>
         <p className="mb-4 text-ink-soft">{lead}</p>
         {children}

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { patiently } from './lazy-part.ts';
+import { loadWithRetry } from './lazy-part.ts';
 import { isAnyMissing, listenToMissing, loadMissing, reportMissing } from './missing-parts.ts';
 
 beforeEach(() => {
@@ -14,7 +14,7 @@ test('a part that cannot be loaded is reported until it has come, by itself or w
   const stop = listenToMissing(() => said.push(isAnyMissing()));
   let works = false;
   const load = vi.fn<() => Promise<string>>(() => (works ? Promise.resolve('part') : Promise.reject(new Error('gone'))));
-  const coming = patiently(load, reportMissing);
+  const coming = loadWithRetry(load, reportMissing);
   await vi.advanceTimersByTimeAsync(0);
   expect([load.mock.calls.length, isAnyMissing()]).toEqual([1, true]);
   await vi.advanceTimersByTimeAsync(2000);

@@ -24,12 +24,12 @@ export function sidePart<P extends object>(load: () => Promise<ComponentType<P>>
 }
 
 function partOf<P extends object>(load: () => Promise<ComponentType<P>>, report: typeof reportMissing): LazyPart<P> {
-  const part = lazy(async () => ({ default: await patiently(load, report) }));
+  const part = lazy(async () => ({ default: await loadWithRetry(load, report) }));
   return Object.assign(part, { preload: () => void load().catch(() => undefined) });
 }
 
 /** Loads a part, however many attempts that takes. Each one begins after a pause, or when the reader asks for it. */
-export async function patiently<T>(load: () => Promise<T>, report: typeof reportMissing): Promise<T> {
+export async function loadWithRetry<T>(load: () => Promise<T>, report: typeof reportMissing): Promise<T> {
   let hurry = (): void => undefined;
   let takeBack: (() => void) | null = null;
   for (;;) {

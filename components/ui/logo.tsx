@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 
 /** Logo of the product: three replicas that agree. */
-export function Mark({ className }: { readonly className?: string | undefined }): ReactElement {
+export function Logo({ className }: { readonly className?: string | undefined }): ReactElement {
   return (
     <svg viewBox="0 0 24 24" aria-hidden className={className} fill="none">
       <path d="M12 5.5 5.5 17h13z" className="stroke-accent" strokeWidth="1.75" strokeLinejoin="round" />

@@ -4,7 +4,7 @@ import type { ReactElement } from 'react';
 import { auditFilterFrom } from '@/components/audit/filter.ts';
 import { auditQuery } from '@/components/audit/queries.ts';
 import { policiesQuery } from '@/components/policies/queries.ts';
-import { Environments } from '@/components/policies/policies-provider.tsx';
+import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
 import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
@@ -30,9 +30,9 @@ export default async function Page({ searchParams }: Props): Promise<ReactElemen
   ]);
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
-      <Environments>
+      <PoliciesProvider>
         <AuditPage failure={failure} />
-      </Environments>
+      </PoliciesProvider>
     </Hydrate>
   );
 }

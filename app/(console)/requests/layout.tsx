@@ -1,6 +1,6 @@
 import type { ReactElement, ReactNode } from 'react';
-import { Environments } from '@/components/policies/policies-provider.tsx';
+import { PoliciesProvider } from '@/components/policies/policies-provider.tsx';
 
 export default function RequestsLayout({ children }: { readonly children: ReactNode }): ReactElement {
-  return <Environments>{children}</Environments>;
+  return <PoliciesProvider>{children}</PoliciesProvider>;
 }

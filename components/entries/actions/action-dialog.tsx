@@ -35,7 +35,7 @@ import { NewService } from './new-service-dialog.tsx';
 import { LATEST } from '../../shell/queries/reader.ts';
 
 /** An action that opens a dialog, with the entries that it concerns. */
-export type Work =
+export type EntryAction =
   | { readonly kind: 'import' | 'policy' | 'duplicate-namespace' | 'rename-namespace' | 'new-service' }
   | { readonly kind: 'new-key' | 'connect'; readonly environments: readonly string[] }
   /** `only` contains the keys to export; null for all entries. */
@@ -46,7 +46,7 @@ export type Work =
 
 export interface ActionDialogProps {
   readonly namespace: string;
-  readonly work: Work;
+  readonly work: EntryAction;
   readonly onClose: () => void;
   /** Called when entries were deleted or renamed, so that the selection is outdated. */
   readonly onChanged: () => void;

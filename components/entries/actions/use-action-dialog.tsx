@@ -3,13 +3,16 @@
 import type { ReactElement } from 'react';
 import { Suspense, useState } from 'react';
 import { lazyPart } from '../../ui/lazy-part.ts';
-import type { Work } from './action-dialog.tsx';
+import type { EntryAction } from './action-dialog.tsx';
 
 const ActionDialog = lazyPart(async () => (await import('./action-dialog.tsx')).ActionDialog);
 
 /** Returns a function that opens a dialog about a path, and the element that shows it. */
-export function useActionDialog(namespace: string, onChanged: () => void = () => undefined): readonly [(work: Work) => void, ReactElement] {
-  const [work, setWork] = useState<Work | null>(null);
+export function useActionDialog(
+  namespace: string,
+  onChanged: () => void = () => undefined,
+): readonly [(work: EntryAction) => void, ReactElement] {
+  const [work, setWork] = useState<EntryAction | null>(null);
   const dialog = (
     <Suspense>
       {work === null ? null : <ActionDialog namespace={namespace} work={work} onClose={() => setWork(null)} onChanged={onChanged} />}

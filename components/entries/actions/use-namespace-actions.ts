@@ -9,14 +9,17 @@ import { useOwnWrite } from '../review/use-own-write.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** State of a mutation. */
-export interface Working<T> {
+export interface MutationState<T> {
   readonly pending: boolean;
   readonly error: string | null;
   readonly run: (input: T) => void;
 }
 
 /** Changes the description and the owner of a namespace. */
-export function useEditNamespace(namespace: string, onDone: () => void): Working<{ readonly description: string; readonly owner: string }> {
+export function useEditNamespace(
+  namespace: string,
+  onDone: () => void,
+): MutationState<{ readonly description: string; readonly owner: string }> {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
@@ -32,7 +35,7 @@ export function useEditNamespace(namespace: string, onDone: () => void): Working
 }
 
 /** Deletes a namespace with its entries. */
-export function useDeleteNamespace(namespace: string, onDone: () => void): Working<void> {
+export function useDeleteNamespace(namespace: string, onDone: () => void): MutationState<void> {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
@@ -49,7 +52,11 @@ export function useDeleteNamespace(namespace: string, onDone: () => void): Worki
 }
 
 /** Exports entries of a namespace with their values to a file. */
-export function useExport(namespace: string, only: ReadonlySet<string> | null, onDone: (count: number) => void): Working<TransferFormat> {
+export function useExport(
+  namespace: string,
+  only: ReadonlySet<string> | null,
+  onDone: (count: number) => void,
+): MutationState<TransferFormat> {
   const { reader } = useConsole();
   const mutation = useMutation({
     mutationFn: async (format: TransferFormat) => {

@@ -18,7 +18,7 @@ import { wholeQuery } from '../queries/compare.ts';
 
 const NONE: readonly Entry[] = [];
 
-export interface Comparing {
+export interface ComparisonState {
   /** Rows of the comparison; null until both sides are loaded. */
   readonly rows: readonly ComparedRow[] | null;
   /** Notices about a side that is still loading, or could not be read. */
@@ -29,7 +29,7 @@ export interface Comparing {
 }
 
 /** Compares both sides key by key, and updates the result when one of them changes. */
-export function useComparison({ kind, from, to }: Sides, at: string | null): Comparing {
+export function useComparison({ kind, from, to }: Sides, at: string | null): ComparisonState {
   const { reader } = useConsole();
 
   const options = [wholeQuery(reader, from, at), wholeQuery(reader, to)] as const;

@@ -9,7 +9,7 @@ import { formatNumber } from '../../ui/format.ts';
 import { Breadcrumbs } from '../breadcrumbs.tsx';
 import { EntryTabs } from '../entry-tabs.tsx';
 import { EntryEditor } from './entry-editor.tsx';
-import type { Work } from '../actions/action-dialog.tsx';
+import type { EntryAction } from '../actions/action-dialog.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../../shell/reads/read-state.ts';
@@ -44,7 +44,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
   const { reader } = useConsole();
   const writes = useMay('editor', namespace);
   const router = useRouter();
-  const [work, setWork] = useState<Work | null>(null);
+  const [work, setWork] = useState<EntryAction | null>(null);
   const query = useQuery(entryQuery(reader, namespace, entryKey));
   const entry = query.data?.data;
   const isRestricted = isRestrictedKey(useEnvironment(namespace), entryKey) || entry?.restricted === true;
@@ -58,7 +58,7 @@ export function EntryPage({ namespace, entryKey, failure }: EntryPageProps): Rea
     <>
       <Breadcrumbs
         namespace={namespace}
-        actions={entry === undefined || missing || !writes ? null : <EntryMenu entry={entry} onWork={setWork} />}
+        actions={entry === undefined || missing || !writes ? null : <EntryMenu entry={entry} onAction={setWork} />}
       >
         <h1 className="font-mono text-base font-semibold break-words">{entryKey}</h1>
         <EntryTabs namespace={namespace} entryKey={entryKey} current="value" />
@@ -139,14 +139,14 @@ function EditorSkeleton(): ReactElement {
 }
 
 /** Menu with actions on an entry as a whole. */
-function EntryMenu({ entry, onWork }: { readonly entry: Entry; readonly onWork: (work: Work) => void }): ReactElement {
+function EntryMenu({ entry, onAction }: { readonly entry: Entry; readonly onAction: (work: EntryAction) => void }): ReactElement {
   return (
     <Menu
       parts={[
-        { kind: 'action', label: 'Duplicate', Icon: Copy, onChoose: () => onWork({ kind: 'copy', key: entry.key }) },
-        { kind: 'action', label: 'Rename', Icon: PencilLine, onChoose: () => onWork({ kind: 'rename', key: entry.key }) },
+        { kind: 'action', label: 'Duplicate', Icon: Copy, onChoose: () => onAction({ kind: 'copy', key: entry.key }) },
+        { kind: 'action', label: 'Rename', Icon: PencilLine, onChoose: () => onAction({ kind: 'rename', key: entry.key }) },
         { kind: 'line' },
-        { kind: 'action', label: 'Delete', Icon: Trash2, onChoose: () => onWork({ kind: 'delete', entries: [entry] }) },
+        { kind: 'action', label: 'Delete', Icon: Trash2, onChoose: () => onAction({ kind: 'delete', entries: [entry] }) },
       ]}
       trigger={
         <Button size="icon" aria-label="More actions" title="More actions">

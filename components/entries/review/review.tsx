@@ -13,7 +13,7 @@ import { paths } from '../../shell/paths.ts';
 import { Button } from '../../ui/button.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { Environments } from '../../policies/policies-provider.tsx';
+import { PoliciesProvider } from '../../policies/policies-provider.tsx';
 import type { Proposal } from './proposal.ts';
 import { toastSaved } from './saved-toast.ts';
 import type { ChangeRun } from './use-change-run.ts';
@@ -102,9 +102,9 @@ export function Review({ children, split, onClose, ...proposal }: ReviewProps): 
 /** A review outside the configuration pages, which loads the policies itself. */
 export function StandaloneReview(props: ReviewProps): ReactElement {
   return (
-    <Environments>
+    <PoliciesProvider>
       <Review {...props} />
-    </Environments>
+    </PoliciesProvider>
   );
 }
 

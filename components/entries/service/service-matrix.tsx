@@ -28,7 +28,7 @@ import { ClientsLink } from '../clients/clients-link.tsx';
 import { RowMenu } from '../table/row-menu.tsx';
 import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { VersionLine } from '../version-line.tsx';
-import type { Work } from '../actions/action-dialog.tsx';
+import type { EntryAction } from '../actions/action-dialog.tsx';
 
 /** Limit of the compare endpoint. */
 const COLUMNS_MAX = 6;
@@ -40,11 +40,11 @@ export interface ServiceMatrixProps {
   readonly environments: readonly string[];
   /** Shows the open change requests of the environments. */
   readonly RequestsBar: ComponentType<{ readonly namespaces: readonly string[] }>;
-  readonly onWork: (work: Work) => void;
+  readonly onAction: (work: EntryAction) => void;
 }
 
 /** The keys of a service across its environments. Filters and columns are part of the address. */
-export function ServiceMatrix({ service, environments, RequestsBar, onWork }: ServiceMatrixProps): ReactElement {
+export function ServiceMatrix({ service, environments, RequestsBar, onAction }: ServiceMatrixProps): ReactElement {
   const { reader } = useConsole();
   const may = useMayIn();
   const { query: address, write } = useAddress();
@@ -75,7 +75,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onWork }: Se
   const { editing, controls } = useCellEditing(environments);
 
   const filterField = useRef<HTMLInputElement>(null);
-  const newKey = (): void => onWork({ kind: 'new-key', environments: writable });
+  const newKey = (): void => onAction({ kind: 'new-key', environments: writable });
   usePageKeys((event) => {
     if (!isForPage(event) || (event.key !== '/' && event.key !== 'n')) return;
     event.preventDefault();

@@ -69,7 +69,7 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
           <SkeletonLines />
         </div>
       ) : environments.length > 0 ? (
-        <ServiceMatrix service={service} environments={environments} RequestsBar={RequestsBar} onWork={open} />
+        <ServiceMatrix service={service} environments={environments} RequestsBar={RequestsBar} onAction={open} />
       ) : below.length > 0 ? (
         <div className="scroll-thin min-h-0 flex-1 overflow-auto bg-ground p-4">
           <ServiceCards namespaces={below} />

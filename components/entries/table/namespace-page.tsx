@@ -75,7 +75,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const { editing, controls } = useCellEditing([namespace]);
   const renderActions = useCallback(
     (cell: CellValue, tabIndex: number) => (
-      <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} tabIndex={tabIndex} onWork={setWork} />
+      <RowMenu path={cell.namespace} entryKey={cell.key} cells={[cell]} tabIndex={tabIndex} onAction={setWork} />
     ),
     [setWork],
   );

@@ -37,7 +37,7 @@ function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void
 }
 
 export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElement {
-  const { path, entryKey: key, cells, onWork } = row;
+  const { path, entryKey: key, cells, onAction } = row;
   const { reader } = useConsole();
   const may = useMayIn();
   const marks = useMarks(row);
@@ -67,10 +67,10 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     );
   if (writable.length > 0) {
     parts.push({ kind: 'line' });
-    if (onWork !== undefined)
+    if (onAction !== undefined)
       parts.push(
-        action('Duplicate', Copy, () => onWork({ kind: 'copy', key })),
-        action('Rename', PencilLine, () => onWork({ kind: 'rename', key })),
+        action('Duplicate', Copy, () => onAction({ kind: 'copy', key })),
+        action('Rename', PencilLine, () => onAction({ kind: 'rename', key })),
       );
     parts.push(
       action(

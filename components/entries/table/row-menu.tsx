@@ -5,7 +5,7 @@ import type { ReactElement } from 'react';
 import type { CellValue } from './value-cell.tsx';
 import { Button } from '../../ui/button.tsx';
 import { OnDemand } from '../../ui/on-demand.tsx';
-import type { Work } from '../actions/action-dialog.tsx';
+import type { EntryAction } from '../actions/action-dialog.tsx';
 
 const load = () => import('./row-menu-popup.tsx');
 
@@ -16,7 +16,7 @@ export interface RowMenuProps {
   readonly cells: readonly CellValue[];
   readonly tabIndex: number;
   /** Opens the dialogs for a single entry. */
-  readonly onWork?: ((work: Work) => void) | undefined;
+  readonly onAction?: ((work: EntryAction) => void) | undefined;
 }
 
 /** Actions on the key of a table row. */

@@ -11,7 +11,7 @@ import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
-import { Environments } from '../../policies/policies-provider.tsx';
+import { PoliciesProvider } from '../../policies/policies-provider.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 
 const CreateNamespace = lazyPart(async () => (await import('../actions/create-namespace.tsx')).CreateNamespace);
@@ -41,7 +41,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
     ) : null;
 
   return (
-    <Environments>
+    <PoliciesProvider>
       <div className="flex min-h-0 flex-1 flex-col">
         <div className="flex items-center border-b bg-surface px-3 py-1.5 md:hidden">
           <Button look="quiet" size="sm" onClick={() => setTreeOpenAt(treeOpen ? null : path)} aria-expanded={treeOpen}>
@@ -82,7 +82,7 @@ export function TreeLayout({ children }: { readonly children: ReactNode }): Reac
           </Suspense>
         ) : null}
       </div>
-    </Environments>
+    </PoliciesProvider>
   );
 }
 

@@ -3,7 +3,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { usePathname } from 'next/navigation';
 import { paths } from '../paths.ts';
 import { cx } from '../../ui/cx.ts';
-import { Mark } from '../../ui/logo.tsx';
+import { Logo } from '../../ui/logo.tsx';
 import { covers, pagesFor } from './nav.ts';
 import { NavDrawer } from './nav-drawer.tsx';
 import { useConsole } from '../console-provider.tsx';
@@ -22,7 +22,7 @@ export function TopBar({ inbox, children }: TopBarProps): ReactElement {
     <header className="flex h-12 shrink-0 items-center gap-3 border-b bg-surface px-3 sm:px-4">
       <NavDrawer inbox={inbox} />
       <Link href={paths.home} className="flex min-w-0 items-center gap-2 rounded-sm" aria-label={`Confman, ${clusterName}`}>
-        <Mark className="size-6 shrink-0" />
+        <Logo className="size-6 shrink-0" />
         <span className="truncate font-semibold">{clusterName}</span>
         <span className="hidden font-mono text-xs text-ink-faint xl:inline">{clusterId}</span>
       </Link>

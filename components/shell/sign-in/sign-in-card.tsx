@@ -1,5 +1,5 @@
 import type { ReactElement, ReactNode } from 'react';
-import { Mark } from '../../ui/logo.tsx';
+import { Logo } from '../../ui/logo.tsx';
 
 /** Frame of the pages that are shown without a session. */
 export function Card({
@@ -14,7 +14,7 @@ export function Card({
   return (
     <main className="flex min-h-full items-center justify-center p-4">
       <div className="w-full max-w-sm rounded-lg border bg-surface p-6 shadow-card">
-        <Mark className="mb-4 size-9" />
+        <Logo className="mb-4 size-9" />
         <h1 className="text-xl font-semibold">{title}</h1>
         <p className="mb-6 text-ink-soft">{lead}</p>
         {children}

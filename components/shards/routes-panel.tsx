@@ -6,7 +6,7 @@ import { Table, Td, Th } from '../ui/table.tsx';
 import { GroupName } from './group-mark.tsx';
 import type { Mark } from './marks.ts';
 import { Panel } from '../ui/page.tsx';
-import type { ShardWork } from './shard-dialog.tsx';
+import type { ShardAction } from './shard-dialog.tsx';
 
 export interface RoutesPanelProps {
   readonly registry: Registry;
@@ -14,18 +14,18 @@ export interface RoutesPanelProps {
   /** Whether another change has to end first. */
   readonly moving: boolean;
   /** Opens the dialog of a change; null if the reader may not make changes. */
-  readonly onWork: ((work: ShardWork) => void) | null;
+  readonly onAction: ((work: ShardAction) => void) | null;
 }
 
 /** Prefixes that belong to a group regardless of their partition. */
-export function RoutesPanel({ registry: { routes }, marks, moving, onWork }: RoutesPanelProps): ReactElement {
+export function RoutesPanel({ registry: { routes }, marks, moving, onAction }: RoutesPanelProps): ReactElement {
   return (
     <Panel
       title="Prefix routes"
       flush
       actions={
-        onWork === null ? undefined : (
-          <Button size="sm" disabled={moving} onClick={() => onWork({ kind: 'route', route: null })}>
+        onAction === null ? undefined : (
+          <Button size="sm" disabled={moving} onClick={() => onAction({ kind: 'route', route: null })}>
             <Plus aria-hidden />
             Add route
           </Button>
@@ -40,7 +40,7 @@ export function RoutesPanel({ registry: { routes }, marks, moving, onWork }: Rou
             <tr>
               <Th>Prefix</Th>
               <Th>Group</Th>
-              {onWork === null ? null : <Th className="w-36">Actions</Th>}
+              {onAction === null ? null : <Th className="w-36">Actions</Th>}
             </tr>
           </thead>
           <tbody>
@@ -52,14 +52,14 @@ export function RoutesPanel({ registry: { routes }, marks, moving, onWork }: Rou
                   <Td>
                     <GroupName id={route.group} marks={marks} />
                   </Td>
-                  {onWork === null ? null : (
+                  {onAction === null ? null : (
                     <Td className="py-0.5">
                       <div className="flex gap-1.5">
                         <Button
                           size="sm"
                           aria-label={`Move ${route.prefix}`}
                           disabled={moving}
-                          onClick={() => onWork({ kind: 'route', route })}
+                          onClick={() => onAction({ kind: 'route', route })}
                         >
                           Move
                         </Button>
@@ -68,7 +68,7 @@ export function RoutesPanel({ registry: { routes }, marks, moving, onWork }: Rou
                           look="danger"
                           aria-label={`Remove the route of ${route.prefix}`}
                           disabled={moving}
-                          onClick={() => onWork({ kind: 'unroute', route })}
+                          onClick={() => onAction({ kind: 'unroute', route })}
                         >
                           Remove
                         </Button>

@@ -11,18 +11,18 @@ import { PARTITIONS } from './ranges.ts';
 import { whyKept } from './preconditions.ts';
 import { GROUP_STATE_LABELS } from './strings.ts';
 import { Panel } from '../ui/page.tsx';
-import type { ShardWork } from './shard-dialog.tsx';
+import type { ShardAction } from './shard-dialog.tsx';
 
 export interface GroupsPanelProps {
   readonly registry: Registry;
   readonly status: ClusterStatus | null;
   readonly marks: ReadonlyMap<string, Mark>;
   /** Opens the dialog of a change; null if the reader may not make changes, or none are possible. */
-  readonly onWork: ((work: ShardWork) => void) | null;
+  readonly onAction: ((work: ShardAction) => void) | null;
 }
 
 /** All groups that have replicas: their leaders, their nodes, and how much is routed to them. */
-export function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProps): ReactElement {
+export function GroupsPanel({ registry, status, marks, onAction }: GroupsPanelProps): ReactElement {
   const ended = registry.groups.filter(({ state }) => state === 'retired').map(({ id }) => id);
   const retiring = registry.groups.some(({ state }) => state === 'retiring');
   return (
@@ -36,7 +36,7 @@ export function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProp
             <Th>Nodes</Th>
             <Th>Partitions</Th>
             <Th className="text-right">Routes</Th>
-            {onWork === null ? null : <Th>Actions</Th>}
+            {onAction === null ? null : <Th>Actions</Th>}
           </tr>
         </thead>
         <tbody>
@@ -60,9 +60,9 @@ export function GroupsPanel({ registry, status, marks, onWork }: GroupsPanelProp
                   <Share group={group} />
                 </Td>
                 <Td className="tnum text-right text-xs">{group.routes}</Td>
-                {onWork === null ? null : (
+                {onAction === null ? null : (
                   <Td className="py-0.5">
-                    <Retire group={group} registry={registry} onRetire={(id) => onWork({ kind: 'retire', group: id })} />
+                    <Retire group={group} registry={registry} onRetire={(id) => onAction({ kind: 'retire', group: id })} />
                   </Td>
                 )}
               </tr>
