@@ -255,7 +255,8 @@ export const MODULES: readonly Module[] = [
     path: 'server/http',
     holds: 'the HTTP framework: route declarations, authentication, problem details, headers',
     mayImport: [...LIB, 'server/services', 'server/engine', 'server/auth', 'server/metrics', 'server/consistency', 'server/clock'],
-    instead: 'Routes call services; what they need from deeper down goes through one.',
+    mayImportTypesOf: ['server/state'],
+    instead: 'The framework knows no feature: take what it needs as an argument or a field of the runtime.',
   },
   {
     path: 'server/features',

@@ -39,7 +39,7 @@ import { KeyCatchUp } from '../http/key-catch-up.ts';
 import { openapiDocument } from './api-reference/openapi.ts';
 import type { AnyRoute } from '../http/route.ts';
 import { routeTable, type FeatureRuntime } from './route-table.ts';
-import type { ApiSettings } from '../http/runtime.ts';
+import type { ApiSettings, ApiRuntime } from '../http/runtime.ts';
 import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
@@ -179,7 +179,6 @@ function runtimeOf(
   });
   const headers = new VersionHeaders(engine, access.map);
   let openapi: string | null = null;
-  let streams = 0;
   return {
     pathWaits,
     services,
@@ -207,19 +206,24 @@ function runtimeOf(
     nodeMethods: new Map([[CENSUS_METHOD, (body) => services.instances.respond(body)]]),
     rollouts: stagedPublisher(services),
     stopping,
-    takeStream: () => {
-      if (streams >= settings.streamsMax)
-        throw new ServiceError('too-many-streams', `${streams} event streams are already open on this node`, { retryAfterMs: 5_000 });
-      streams += 1;
-      let taken = true;
-      return () => {
-        if (taken) streams -= 1;
-        taken = false;
-      };
-    },
+    takeStream: streamLimit(settings.streamsMax),
     openapi: () => {
       openapi ??= JSON.stringify(openapiDocument(routes, version));
       return openapi;
     },
+  };
+}
+
+function streamLimit(streamsMax: number): ApiRuntime['takeStream'] {
+  let streams = 0;
+  return () => {
+    if (streams >= streamsMax)
+      throw new ServiceError('too-many-streams', `${streams} event streams are already open on this node`, { retryAfterMs: 5_000 });
+    streams += 1;
+    let taken = true;
+    return () => {
+      if (taken) streams -= 1;
+      taken = false;
+    };
   };
 }

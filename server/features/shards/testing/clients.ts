@@ -1,4 +1,3 @@
-/* oxlint-disable vitest/no-standalone-expect -- what clients expect is part of the test that lets them act */
 /** Clients of a cluster with several groups: they write to whichever group an old registry names, and remember every answer. */
 import { expect } from 'vitest';
 import type { GroupWorld } from '../../../engine/testing/group-world.ts';
