@@ -9,6 +9,7 @@ import { MASK } from '../../policies/secret-masking.tsx';
 import { cx } from '../../ui/cx.ts';
 import { tableStyle } from '../../ui/table.tsx';
 import { useRowKeys } from '../../ui/row-keys.ts';
+import { SelectCell, VirtualTable } from '../../ui/virtual-table.tsx';
 import type { ComparedRow } from '../../../lib/changes/promotion.ts';
 import type { Sides } from './sides.ts';
 import { isMeantByAll, stateText } from './sides.ts';
@@ -63,52 +64,52 @@ export function CompareTable({ sides, rows, chosen, onChoose, onOpen }: CompareT
   });
 
   return (
-    <div ref={scroller} className="scroll-thin min-h-0 flex-1 overflow-auto">
-      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the buttons inside */}
-      <table onKeyDown={onKeyDown} aria-label="Comparison" aria-rowcount={rows.length + 1} className={cx(tableStyle.table, 'table-fixed')}>
-        <thead>
-          <tr aria-rowindex={1}>
-            {chosen === null ? null : <ChooseAll sides={sides} rows={rows} chosen={chosen} onChoose={onChoose} />}
-            <th scope="col" className={cx(head, 'max-md:w-auto md:w-[28%]')}>
-              Key
-            </th>
-            {(['from', 'to'] as const).map((side) => (
-              <th key={side} scope="col" className={cx(head, 'max-md:hidden')}>
-                <span className="flex min-w-0 items-center gap-2">
-                  <span className="truncate font-mono" title={sides[side]}>
-                    {sides.names[side]}
-                  </span>
-                  {sides.kind === 'times' ? null : <EnvironmentBadge namespace={sides[side]} />}
+    <VirtualTable
+      label="Comparison"
+      count={rows.length}
+      windowed={windowed}
+      scroller={scroller}
+      onKeyDown={onKeyDown}
+      head={
+        <>
+          {chosen === null ? null : <ChooseAll sides={sides} rows={rows} chosen={chosen} onChoose={onChoose} />}
+          <th scope="col" className={cx(head, 'max-md:w-auto md:w-[28%]')}>
+            Key
+          </th>
+          {(['from', 'to'] as const).map((side) => (
+            <th key={side} scope="col" className={cx(head, 'max-md:hidden')}>
+              <span className="flex min-w-0 items-center gap-2">
+                <span className="truncate font-mono" title={sides[side]}>
+                  {sides.names[side]}
                 </span>
-              </th>
-            ))}
-            <th scope="col" className={cx(head, 'w-44 max-md:w-36')}>
-              Difference
+                {sides.kind === 'times' ? null : <EnvironmentBadge namespace={sides[side]} />}
+              </span>
             </th>
-          </tr>
-        </thead>
-        <tbody>
-          <Spacer px={windowed.before} />
-          {rows.slice(windowed.first, windowed.end).map((row, offset) => {
-            const index = windowed.first + offset;
-            return (
-              <Line
-                key={row.key}
-                row={row}
-                sides={sides}
-                index={index}
-                chosen={chosen === null ? null : chosen.has(row.key)}
-                tabIndex={index === tabbable ? 0 : -1}
-                onFocus={() => onFocus(index)}
-                onChoose={choose}
-                onOpen={onOpen}
-              />
-            );
-          })}
-          <Spacer px={windowed.behind} />
-        </tbody>
-      </table>
-    </div>
+          ))}
+          <th scope="col" className={cx(head, 'w-44 max-md:w-36')}>
+            Difference
+          </th>
+        </>
+      }
+      renderRow={(index) => {
+        const row = rows[index];
+        return (
+          row && (
+            <Line
+              key={row.key}
+              row={row}
+              sides={sides}
+              index={index}
+              chosen={chosen === null ? null : chosen.has(row.key)}
+              tabIndex={index === tabbable ? 0 : -1}
+              onFocus={() => onFocus(index)}
+              onChoose={choose}
+              onOpen={onOpen}
+            />
+          )
+        );
+      }}
+    />
   );
 }
 
@@ -143,10 +144,6 @@ function ChooseAll({
   );
 }
 
-function Spacer({ px }: { readonly px: number }): ReactElement | null {
-  return px === 0 ? null : <tr aria-hidden style={{ height: px }} />;
-}
-
 interface LineProps {
   readonly row: ComparedRow;
   readonly sides: Sides;
@@ -167,23 +164,14 @@ function Line({ row, sides, index, chosen, tabIndex, onFocus, onChoose, onOpen }
       className={cx('relative', chosen === true ? 'bg-accent-wash' : 'focus-within:bg-ink/5 hover:bg-ink/4')}
     >
       {chosen === null ? null : (
-        <td className="border-b border-line/60 p-0">
-          {/* The label is above the button that covers the row, and large enough for a finger. */}
-          <label className="relative z-1 flex h-9 cursor-pointer items-center pl-4">
-            <input
-              type="checkbox"
-              aria-label={`Select ${row.key}`}
-              checked={chosen}
-              disabled={row.state === 'same'}
-              tabIndex={tabIndex}
-              onFocus={onFocus}
-              onChange={(event) =>
-                onChoose(index, event.target.checked, event.nativeEvent instanceof MouseEvent && event.nativeEvent.shiftKey)
-              }
-              className="block accent-accent"
-            />
-          </label>
-        </td>
+        <SelectCell
+          label={`Select ${row.key}`}
+          checked={chosen}
+          disabled={row.state === 'same'}
+          tabIndex={tabIndex}
+          onFocus={onFocus}
+          onChange={(on, range) => onChoose(index, on, range)}
+        />
       )}
       <td className={cell} title={row.key}>
         <button

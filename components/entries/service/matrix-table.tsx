@@ -17,7 +17,7 @@ import { buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
-import { tableStyle } from '../../ui/table.tsx';
+import { VirtualTable } from '../../ui/virtual-table.tsx';
 import { useWindowedRows } from '../../ui/windowed.ts';
 
 const ROW_PX = 44;
@@ -59,7 +59,8 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
     onOffset,
   } = props;
   const scroller = useRef<HTMLDivElement>(null);
-  const { first, end, before, behind, scrollTo } = useWindowedRows(total, ROW_PX, scroller, HEAD_PX);
+  const windowed = useWindowedRows(total, ROW_PX, scroller, HEAD_PX);
+  const { first, end, scrollTo } = windowed;
   const [cursor, setCursor] = useState({ row: 0, column: 0 });
   const listed = useMemo(
     () => items.flatMap(({ key, cells }) => cells.map(({ preview }, at) => ({ namespace: namespaces[at] ?? '', key, value: preview }))),
@@ -98,54 +99,48 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
   };
   const tabbable = cursor.row >= first && cursor.row < end ? cursor.row : first;
   return (
-    <div ref={scroller} className="scroll-thin relative isolate min-h-0 flex-1 scroll-pl-44 overflow-auto [overflow-anchor:none]">
-      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the cells */}
-      <table
+    <SecretsAmong entries={listed}>
+      <VirtualTable
+        label={`Keys of ${service}`}
+        count={total}
+        className={WIDTHS[namespaces.length]}
+        scrollerClassName="relative isolate scroll-pl-44 [overflow-anchor:none]"
+        windowed={windowed}
+        scroller={scroller}
         onKeyDown={onKeyDown}
-        aria-label={`Keys of ${service}`}
-        aria-rowcount={total + 1}
-        className={cx(tableStyle.table, 'table-fixed', WIDTHS[namespaces.length])}
-      >
-        <thead>
-          <tr aria-rowindex={1}>
+        head={
+          <>
             <th scope="col" className={cx(HEAD, 'left-0 z-20 w-44 pl-4 lg:w-72')}>
               Key
             </th>
             {namespaces.map((namespace, at) => (
               <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} writes={writes} />
             ))}
-          </tr>
-        </thead>
-        <SecretsAmong entries={listed}>
-          <tbody>
-            {before === 0 ? null : <tr aria-hidden style={{ height: before }} />}
-            {Array.from({ length: end - first }, (_, at) => {
-              const index = first + at;
-              const row = items[index - offset];
-              if (row === undefined)
-                return (
-                  <tr key={`/${index}`} aria-hidden>
-                    <td colSpan={namespaces.length + 1} className="h-11 border-b border-line/60 px-4">
-                      <SkeletonLines lines={1} />
-                    </td>
-                  </tr>
-                );
-              return (
-                <MatrixRow
-                  key={row.key}
-                  {...props}
-                  row={row}
-                  index={index}
-                  tabIndex={index === tabbable ? 0 : -1}
-                  onFocus={(column) => setCursor({ row: index, column })}
-                />
-              );
-            })}
-            {behind === 0 ? null : <tr aria-hidden style={{ height: behind }} />}
-          </tbody>
-        </SecretsAmong>
-      </table>
-    </div>
+          </>
+        }
+        renderRow={(index) => {
+          const row = items[index - offset];
+          if (row === undefined)
+            return (
+              <tr key={`/${index}`} aria-hidden>
+                <td colSpan={namespaces.length + 1} className="h-11 border-b border-line/60 px-4">
+                  <SkeletonLines lines={1} />
+                </td>
+              </tr>
+            );
+          return (
+            <MatrixRow
+              key={row.key}
+              {...props}
+              row={row}
+              index={index}
+              tabIndex={index === tabbable ? 0 : -1}
+              onFocus={(column) => setCursor({ row: index, column })}
+            />
+          );
+        }}
+      />
+    </SecretsAmong>
   );
 }
 

@@ -12,6 +12,7 @@ import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { cx } from '../../ui/cx.ts';
 import { useRowKeys } from '../../ui/row-keys.ts';
+import { SelectCell, VirtualTable } from '../../ui/virtual-table.tsx';
 import type { SortColumn, Sorting } from './sort-entries.ts';
 import { nextSorting, sortEntries } from './sort-entries.ts';
 import type { OptionalColumn } from './table-view.ts';
@@ -113,16 +114,15 @@ export function EntriesTable({
   }, [endInSight, onEndInSight]);
 
   return (
-    <div ref={scroller} className="scroll-thin min-h-0 flex-1 overflow-auto">
-      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the links inside */}
-      <table
+    <SecretsAmong entries={entries}>
+      <VirtualTable
+        label={`Entries of ${namespace}`}
+        count={rows.length}
+        windowed={windowed}
+        scroller={scroller}
         onKeyDown={onKeyDown}
-        aria-label={`Entries of ${namespace}`}
-        aria-rowcount={rows.length + 1}
-        className="w-full table-fixed border-separate border-spacing-0 text-sm"
-      >
-        <thead>
-          <tr aria-rowindex={1}>
+        head={
+          <>
             {selection === undefined ? null : <ChooseAll rows={rows} selection={selection} />}
             {columns.map((column) => (
               <HeaderCell key={column} column={column} sorting={sorting} onSort={() => onSort(nextSorting(sorting, column))} />
@@ -130,38 +130,30 @@ export function EntriesTable({
             <th scope="col" className="sticky top-0 z-10 w-10 border-b bg-sunken">
               <span className="sr-only">Actions</span>
             </th>
-          </tr>
-        </thead>
-        <SecretsAmong entries={entries}>
-          <tbody>
-            <SpacerRow px={windowed.before} />
-            {rows.slice(windowed.first, windowed.end).map((entry, offset) => {
-              const index = windowed.first + offset;
-              return (
-                <EntryLine
-                  key={entry.key}
-                  entry={entry}
-                  index={index}
-                  chosen={selection?.chosen.has(entry.key) ?? null}
-                  onChoose={choose}
-                  tabbable={index === tabbable}
-                  onFocus={onFocus}
-                  columns={columns}
-                  editing={editing}
-                  renderActions={renderActions}
-                />
-              );
-            })}
-            <SpacerRow px={windowed.behind} />
-          </tbody>
-        </SecretsAmong>
-      </table>
-    </div>
+          </>
+        }
+        renderRow={(index) => {
+          const entry = rows[index];
+          return (
+            entry && (
+              <EntryLine
+                key={entry.key}
+                entry={entry}
+                index={index}
+                chosen={selection?.chosen.has(entry.key) ?? null}
+                onChoose={choose}
+                tabbable={index === tabbable}
+                onFocus={onFocus}
+                columns={columns}
+                editing={editing}
+                renderActions={renderActions}
+              />
+            )
+          );
+        }}
+      />
+    </SecretsAmong>
   );
-}
-
-function SpacerRow({ px }: { readonly px: number }): ReactElement | null {
-  return px === 0 ? null : <tr aria-hidden style={{ height: px }} />;
 }
 
 function HeaderCell({
@@ -265,22 +257,13 @@ const EntryLine = memo(function EntryLine({
       className={cx('relative', chosen === true ? 'bg-accent-wash' : 'focus-within:bg-ink/5 hover:bg-ink/4')}
     >
       {chosen === null ? null : (
-        <td className="w-10 border-b border-line/60 p-0">
-          {/* The label is above the link that covers the row, and large enough for a finger. */}
-          <label className="relative z-1 flex h-9 cursor-pointer items-center pl-4">
-            <input
-              type="checkbox"
-              aria-label={`Select ${entry.key}`}
-              checked={chosen}
-              tabIndex={tabbable ? 0 : -1}
-              onFocus={() => onFocus(index)}
-              onChange={(event) =>
-                onChoose(index, event.target.checked, event.nativeEvent instanceof MouseEvent && event.nativeEvent.shiftKey)
-              }
-              className="block accent-accent"
-            />
-          </label>
-        </td>
+        <SelectCell
+          label={`Select ${entry.key}`}
+          checked={chosen}
+          tabIndex={tabbable ? 0 : -1}
+          onFocus={() => onFocus(index)}
+          onChange={(on, range) => onChoose(index, on, range)}
+        />
       )}
       <td className={cx(cell, cellStyles.key)} title={[entry.key, entry.description ?? []].flat().join('\n')}>
         {/* The link covers its row, so that the whole row can be clicked. */}
