@@ -37,6 +37,23 @@ export function PurgeDialog(props: PurgeDialogProps): ReactElement {
   );
 }
 
+function requestLinks(lead: string, namespace: string, numbers: readonly number[]): ReactElement | null {
+  return numbers.length === 0 ? null : (
+    <p>
+      {lead}
+      {numbers.map((number) => (
+        <Link
+          key={number}
+          href={paths.request({ namespace, number })}
+          className="ml-1.5 inline-block text-ink underline underline-offset-2"
+        >
+          #{number}
+        </Link>
+      ))}
+    </p>
+  );
+}
+
 function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElement {
   const { namespace, key } = newest;
   const { config } = useConsole().reader.client;
@@ -70,21 +87,6 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
           They keep the value until they respond. The cluster retries by itself, and the cluster page shows the progress.
         </Notice>
       </InfoDialog>
-    );
-  const requests = (lead: string, numbers: readonly number[]): ReactElement | null =>
-    numbers.length === 0 ? null : (
-      <p>
-        {lead}
-        {numbers.map((number) => (
-          <Link
-            key={number}
-            href={paths.request({ namespace, number })}
-            className="ml-1.5 inline-block text-ink underline underline-offset-2"
-          >
-            #{number}
-          </Link>
-        ))}
-      </p>
     );
   return (
     <ConfirmDialog
@@ -130,11 +132,12 @@ function PurgeForm({ newest, revision, onClose }: PurgeDialogProps): ReactElemen
                 {drafts.map((draft) => `#${draft.number} of ${draft.author}`).join(', ')}
               </CheckField>
             )}
-            {requests(
+            {requestLinks(
               'Open change requests keep their values of this key, unless you close them first:',
+              namespace,
               plan.openRequests.filter((number) => !drafts.some((draft) => draft.number === number)),
             )}
-            {requests('Closed and published change requests lose all their values of this key:', plan.finishedRequests)}
+            {requestLinks('Closed and published change requests lose all their values of this key:', namespace, plan.finishedRequests)}
             <MessageField value={message} onChange={setMessage} />
             <TypedName label={`Type ${namespace} to confirm`} value={typed} onChange={setTyped} />
           </>

@@ -126,15 +126,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
           ))}
         </div>
         <DialogFooter>
-          {edits.length < 2 ? null : (
-            <p className="mr-auto text-xs text-ink-soft max-sm:basis-full">
-              {batches > groups.length
-                ? `Saved in ${formatNumber(batches)} batches of up to 128 keys. Each batch is atomic.`
-                : batches > 1
-                  ? 'Each environment is saved atomically, in this order.'
-                  : 'Saved together, or not at all.'}
-            </p>
-          )}
+          {edits.length < 2 ? null : <Atomicity batches={batches} namespaces={groups.length} />}
           {saving && batches > 1 ? (
             <Button onClick={onStop}>Stop</Button>
           ) : (
@@ -161,6 +153,18 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         </DialogFooter>
       </form>
     </Dialog>
+  );
+}
+
+function Atomicity({ batches, namespaces }: { readonly batches: number; readonly namespaces: number }): ReactElement {
+  return (
+    <p className="mr-auto text-xs text-ink-soft max-sm:basis-full">
+      {batches > namespaces
+        ? `Saved in ${formatNumber(batches)} batches of up to 128 keys. Each batch is atomic.`
+        : batches > 1
+          ? 'Each environment is saved atomically, in this order.'
+          : 'Saved together, or not at all.'}
+    </p>
   );
 }
 
