@@ -1,11 +1,9 @@
 'use client';
 
-import type { ComponentProps, ReactElement, ReactNode, SubmitEvent } from 'react';
-import { useRef } from 'react';
+import type { ComponentProps, ReactElement, ReactNode } from 'react';
 import { ChangesIn } from '../policies/environment.tsx';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import type { RequestProps, StepCall, Stepping } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
@@ -22,36 +20,22 @@ export interface StepDialogProps extends RequestProps {
 
 /** A form that runs one step of a change request. It stays open if the step fails. */
 export function StepDialog({ title, lead, submit, call, onClose, children, ...props }: StepDialogProps): ReactElement {
-  const form = useRef<HTMLFormElement>(null);
   const { pending, error, run } = useRequestStep(props);
-  const onSubmit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const fields = new FormData(event.currentTarget);
-    run(async (api) => call(api, fields), onClose);
-  };
   return (
-    <Dialog
-      open
-      onOpenChange={onClose}
+    <FormDialog
       size="medium"
       where={<ChangesIn namespace={props.request.namespace} />}
-      initialFocus={() => form.current?.querySelector<HTMLElement>('input, textarea, .cm-content, button') ?? null}
       title={title}
       description={lead}
+      layout="flex flex-col gap-3"
+      submit={submit}
+      pending={pending}
+      error={error?.message ?? null}
+      onSubmit={(form) => run(async (api) => call(api, form), onClose)}
+      onClose={onClose}
     >
-      <form ref={form} onSubmit={onSubmit} className="flex min-h-0 flex-col">
-        <DialogBody className="flex flex-col gap-3">
-          <StepError error={error} />
-          {children}
-        </DialogBody>
-        <DialogFooter>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" look="primary" aria-disabled={pending}>
-            {submit}
-          </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+      {children}
+    </FormDialog>
   );
 }
 

@@ -1,7 +1,7 @@
 'use client';
 
 import { useMutation } from '@tanstack/react-query';
-import type { ReactElement, RefObject, SubmitEvent } from 'react';
+import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { nodeFailures } from '../../lib/contract/cluster-health.ts';
 import { JoinProgress } from './join-progress.tsx';
@@ -9,7 +9,7 @@ import { joiningOf, removalEffect } from './joining.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
-import { Notice } from '../ui/notice.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { baseUrlFault, hostPortFault, nodeIdFault } from '../../lib/contract/names.ts';
 import type { AddMemberRequest } from '../../lib/contract/schemas/cluster.ts';
@@ -27,7 +27,6 @@ export interface AddDialogProps {
 /** Dialog that adds a node. It then shows the command that starts the node, and its progress. */
 export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactElement {
   const { reader, command } = useConsole();
-  const first = useRef<HTMLInputElement>(null);
   const way = useRef<HTMLButtonElement>(null);
   const old = status.nodes.find(({ id }) => id === replaces) ?? null;
   const alive = old?.state === 'live';
@@ -38,10 +37,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
   });
   const added = add.data === undefined ? null : joiningOf(status, add.data.data.id, add.data.data.incarnation);
 
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    if (add.isPending) return;
-    const form = new FormData(event.currentTarget);
+  const submit = (form: FormData): void => {
     const body =
       disk && old?.peer !== undefined
         ? { id: old.id, peer: old.peer, url: old.url }
@@ -87,40 +83,26 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
       </Dialog>
     );
 
-  const failure = add.error === null ? null : memberFailure(add.error);
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => (open || add.isPending ? undefined : onClose())}
+    <FormDialog
       title={replaces === null ? 'Add a node' : `Replace ${replaces}?`}
       description={
         replaces === null
           ? 'Add the node here, then start it. It copies the data while the cluster keeps working, and gets a vote once it has caught up.'
           : undefined
       }
-      initialFocus={replaces === null ? first : way}
+      initialFocus={replaces === null ? undefined : 'cancel'}
+      submit={replaces === null ? 'Add node' : 'Replace node'}
+      submitting={replaces === null ? 'Adding' : 'Replacing'}
+      pending={add.isPending}
+      error={add.error === null ? null : memberFailure(add.error)}
+      onSubmit={submit}
+      onClose={onClose}
     >
-      <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
-        <DialogBody className="flex flex-col gap-4">
-          {old === null ? null : <Choice node={old.id} alive={alive} disk={disk} onChange={setDisk} />}
-          {disk ? null : <Fields first={first} faults={faults} />}
-          {replaces === null ? <p className="text-sm text-ink-soft">{effect(status)}</p> : null}
-          {failure === null ? null : (
-            <Notice look={failure.unknown ? 'warn' : 'bad'} live="assertive" title={failure.title}>
-              {failure.body}
-            </Notice>
-          )}
-        </DialogBody>
-        <DialogFooter>
-          <Button ref={way} look="quiet" onClick={onClose} disabled={add.isPending}>
-            Cancel
-          </Button>
-          <Button type="submit" look="primary" aria-disabled={add.isPending}>
-            {add.isPending ? (replaces === null ? 'Adding' : 'Replacing') : replaces === null ? 'Add node' : 'Replace node'}
-          </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+      {old === null ? null : <Choice node={old.id} alive={alive} disk={disk} onChange={setDisk} />}
+      {disk ? null : <Fields faults={faults} />}
+      {replaces === null ? <p className="text-sm text-ink-soft">{effect(status)}</p> : null}
+    </FormDialog>
   );
 }
 
@@ -138,18 +120,12 @@ function effect(status: ClusterStatus): string {
   return majorityText(voters + 1, Math.max(0, Math.ceil((voters + 1) / 2) - 1), spare);
 }
 
-function Fields({
-  first,
-  faults,
-}: {
-  readonly first: RefObject<HTMLInputElement | null>;
-  readonly faults: Readonly<Record<string, string | null>>;
-}): ReactElement {
+function Fields({ faults }: { readonly faults: Readonly<Record<string, string | null>> }): ReactElement {
   const plain = { spellCheck: false, autoCapitalize: 'none', className: 'font-mono' } as const;
   return (
     <>
       <Field label="Name" hint="The value of its id setting." error={faults['id']}>
-        {(control) => <TextInput {...control} {...plain} ref={first} name="id" maxLength={63} />}
+        {(control) => <TextInput {...control} {...plain} name="id" maxLength={63} />}
       </Field>
       <Field
         label="Peer address"

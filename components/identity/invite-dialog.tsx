@@ -1,17 +1,15 @@
 'use client';
 
-import type { ReactElement, SubmitEvent } from 'react';
-import { useRef, useState } from 'react';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
 import { ROLES, type Role } from '../../lib/contract/model.ts';
 import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import { usernameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
 import { ROLE_LABELS } from '../shell/strings.ts';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
-import { Notice } from '../ui/notice.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import { scopeOf } from './key-state.ts';
 import { GROUPS_HINT, SCOPE_HINT } from './strings.ts';
 
@@ -24,17 +22,14 @@ export interface InviteDialogProps {
 
 /** Dialog for a new local user and their permissions. */
 export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialogProps): ReactElement {
-  const first = useRef<HTMLInputElement>(null);
   const [role, setRole] = useState<Role | ''>('editor');
   const [faults, setFaults] = useState<Record<'username' | 'scope', string | null>>({ username: null, scope: null });
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
+  const submit = (form: FormData): void => {
     const [username, name] = [fieldText(form, 'username'), fieldText(form, 'name')];
     const [namespaces, groups] = [[...scopeOf(fieldText(form, 'scope'))], [...scopeOf(fieldText(form, 'groups'))]];
     const found = { username: usernameFault(username), scope: namespaces.map(scopeFault).find((fault) => fault !== null) ?? null };
     setFaults(found);
-    if (found.username !== null || found.scope !== null || pending) return;
+    if (found.username !== null || found.scope !== null) return;
     onSubmit({
       username,
       groups,
@@ -44,57 +39,41 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
     });
   };
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
-      initialFocus={first}
+    <FormDialog
       title="Invite user"
       description="You get a link at which the user sets a password."
+      submit="Create invitation"
+      submitting="Creating"
+      pending={pending}
+      error={error === null ? null : { title: 'The request failed', body: error }}
+      onSubmit={submit}
+      onClose={onClose}
     >
-      <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
-        <DialogBody className="flex flex-col gap-4">
-          {error === null ? null : (
-            <Notice look="bad" live="assertive" title="The request failed">
-              {error}
-            </Notice>
-          )}
-          <Field label="Username" error={faults.username}>
-            {(control) => (
-              <TextInput {...control} ref={first} name="username" autoComplete="off" autoCapitalize="none" spellCheck={false} />
-            )}
-          </Field>
-          <Field label="Display name (optional)">
-            {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
-          </Field>
-          <Field label="Role">
-            {(control) => (
-              <NativeSelect {...control} value={role} onChange={(event) => setRole(event.target.value as Role | '')}>
-                {ROLES.map((each) => (
-                  <option key={each} value={each}>
-                    {ROLE_LABELS[each]}
-                  </option>
-                ))}
-                <option value="">Only what access rules grant</option>
-              </NativeSelect>
-            )}
-          </Field>
-          <Field label="Only in these namespaces (optional)" hint={SCOPE_HINT} error={faults.scope}>
-            {(control) => <TextArea {...control} name="scope" rows={2} disabled={role === ''} className="font-mono" spellCheck={false} />}
-          </Field>
-          {role === '' ? null : <RevealField />}
-          <Field label="Groups (optional)" hint={GROUPS_HINT}>
-            {(control) => <TextInput {...control} name="groups" spellCheck={false} />}
-          </Field>
-        </DialogBody>
-        <DialogFooter>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" look="primary" disabled={pending}>
-            {pending ? 'Creating' : 'Create invitation'}
-          </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+      <Field label="Username" error={faults.username}>
+        {(control) => <TextInput {...control} name="username" autoComplete="off" autoCapitalize="none" spellCheck={false} />}
+      </Field>
+      <Field label="Display name (optional)">
+        {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
+      </Field>
+      <Field label="Role">
+        {(control) => (
+          <NativeSelect {...control} value={role} onChange={(event) => setRole(event.target.value as Role | '')}>
+            {ROLES.map((each) => (
+              <option key={each} value={each}>
+                {ROLE_LABELS[each]}
+              </option>
+            ))}
+            <option value="">Only what access rules grant</option>
+          </NativeSelect>
+        )}
+      </Field>
+      <Field label="Only in these namespaces (optional)" hint={SCOPE_HINT} error={faults.scope}>
+        {(control) => <TextArea {...control} name="scope" rows={2} disabled={role === ''} className="font-mono" spellCheck={false} />}
+      </Field>
+      {role === '' ? null : <RevealField />}
+      <Field label="Groups (optional)" hint={GROUPS_HINT}>
+        {(control) => <TextInput {...control} name="groups" spellCheck={false} />}
+      </Field>
+    </FormDialog>
   );
 }

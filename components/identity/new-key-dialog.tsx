@@ -1,16 +1,14 @@
 'use client';
 
-import type { ReactElement, SubmitEvent } from 'react';
-import { useRef, useState } from 'react';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import { ROLES } from '../../lib/contract/model.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import type { CreateKeyRequest } from '../../lib/contract/schemas/access.ts';
 import { ROLE_LABELS } from '../shell/strings.ts';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
-import { Notice } from '../ui/notice.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import type { Lifetime } from './key-state.ts';
 import { expiryOf, scopeOf } from './key-state.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
@@ -41,15 +39,12 @@ export interface NewKeyDialogProps {
 /** Dialog for a new API key: its name, role, namespaces and expiry. */
 export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: NewKeyDialogProps): ReactElement {
   const choices: readonly Choice[] = ownerRole === undefined ? [...ROLES, 'backup'] : ROLES.slice(0, ROLES.indexOf(ownerRole) + 1);
-  const first = useRef<HTMLInputElement>(null);
   const [role, setRole] = useState<Choice>(ownerRole ?? 'viewer');
   const [lifetime, setLifetime] = useState<Lifetime>(ownerRole === undefined ? 'never' : 'quarter');
   const [scoped, setScoped] = useState(false);
   const [faults, setFaults] = useState<{ readonly name?: string; readonly scope?: string; readonly day?: string }>({});
 
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
+  const submit = (form: FormData): void => {
     const name = fieldText(form, 'name');
     const scope = scopeOf(fieldText(form, 'scope'));
     const wrong = scope.map((namespace) => ({ namespace, fault: scopeFault(namespace) })).find(({ fault }) => fault !== null);
@@ -60,7 +55,7 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
       ...(expiresAt === undefined ? { day: 'Choose a day in the future.' } : {}),
     };
     setFaults(found);
-    if (Object.keys(found).length > 0 || pending || expiresAt === undefined) return;
+    if (Object.keys(found).length > 0 || expiresAt === undefined) return;
     onSubmit({
       name,
       ...(role === 'backup' ? { role: 'viewer', backupOnly: true } : { role }),
@@ -71,77 +66,62 @@ export function NewKeyDialog({ ownerRole, pending, error, onSubmit, onClose }: N
   };
 
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
-      initialFocus={first}
+    <FormDialog
       title={ownerRole === undefined ? 'New API key' : 'New personal access token'}
       description="The secret is shown only once, in the next step."
+      submit={ownerRole === undefined ? 'Create key' : 'Create token'}
+      submitting="Creating"
+      noValidate
+      pending={pending}
+      error={error === null ? null : { title: 'The key was not created', body: error }}
+      onSubmit={submit}
+      onClose={onClose}
     >
-      <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
-        <DialogBody className="flex flex-col gap-4">
-          {error === null ? null : (
-            <Notice look="bad" live="assertive" title="The key was not created">
-              {error}
-            </Notice>
+      <Field
+        label="Name"
+        hint={ownerRole === undefined ? 'Who or what uses it, for example billing-service' : 'What it is for, for example laptop'}
+        error={faults.name}
+      >
+        {(control) => <TextInput {...control} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
+      </Field>
+      <RoleChoice choices={choices} role={role} onChange={setRole} />
+      <Field
+        label="Only in these namespaces (optional)"
+        hint={role === 'admin' && scoped ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : SCOPE_HINT}
+        error={faults.scope}
+      >
+        {(control) => (
+          <TextArea
+            {...control}
+            name="scope"
+            disabled={role === 'backup'}
+            rows={2}
+            className="font-mono"
+            spellCheck={false}
+            onChange={(event) => setScoped(event.target.value.trim() !== '')}
+          />
+        )}
+      </Field>
+      {role === 'backup' ? null : <RevealField />}
+      <div className="flex flex-wrap gap-4">
+        <Field label="Expires" className="min-w-36 flex-1">
+          {(control) => (
+            <NativeSelect {...control} value={lifetime} onChange={(event) => setLifetime(event.target.value as Lifetime)}>
+              {(Object.keys(LIFETIME_LABELS) as Lifetime[]).map((each) => (
+                <option key={each} value={each}>
+                  {LIFETIME_LABELS[each]}
+                </option>
+              ))}
+            </NativeSelect>
           )}
-          <Field
-            label="Name"
-            hint={ownerRole === undefined ? 'Who or what uses it, for example billing-service' : 'What it is for, for example laptop'}
-            error={faults.name}
-          >
-            {(control) => <TextInput {...control} ref={first} name="name" maxLength={100} spellCheck={false} autoCapitalize="none" />}
+        </Field>
+        {lifetime === 'date' ? (
+          <Field label="Last day" error={faults.day} className="min-w-36 flex-1">
+            {(control) => <TextInput {...control} name="day" type="date" />}
           </Field>
-          <RoleChoice choices={choices} role={role} onChange={setRole} />
-          <Field
-            label="Only in these namespaces (optional)"
-            hint={
-              role === 'admin' && scoped ? 'An admin key that is limited to namespaces cannot manage keys or cluster members.' : SCOPE_HINT
-            }
-            error={faults.scope}
-          >
-            {(control) => (
-              <TextArea
-                {...control}
-                name="scope"
-                disabled={role === 'backup'}
-                rows={2}
-                className="font-mono"
-                spellCheck={false}
-                onChange={(event) => setScoped(event.target.value.trim() !== '')}
-              />
-            )}
-          </Field>
-          {role === 'backup' ? null : <RevealField />}
-          <div className="flex flex-wrap gap-4">
-            <Field label="Expires" className="min-w-36 flex-1">
-              {(control) => (
-                <NativeSelect {...control} value={lifetime} onChange={(event) => setLifetime(event.target.value as Lifetime)}>
-                  {(Object.keys(LIFETIME_LABELS) as Lifetime[]).map((each) => (
-                    <option key={each} value={each}>
-                      {LIFETIME_LABELS[each]}
-                    </option>
-                  ))}
-                </NativeSelect>
-              )}
-            </Field>
-            {lifetime === 'date' ? (
-              <Field label="Last day" error={faults.day} className="min-w-36 flex-1">
-                {(control) => <TextInput {...control} name="day" type="date" />}
-              </Field>
-            ) : null}
-          </div>
-        </DialogBody>
-        <DialogFooter>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" look="primary" disabled={pending}>
-            {pending ? 'Creating' : ownerRole === undefined ? 'Create key' : 'Create token'}
-          </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+        ) : null}
+      </div>
+    </FormDialog>
   );
 }
 

@@ -1,11 +1,10 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useRef } from 'react';
 import type { ApiKey } from '../../lib/contract/model.ts';
 import { Ago } from '../ui/time.tsx';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
+import { InfoDialog } from '../ui/info-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 
 export interface RevokeDialogProps {
@@ -21,54 +20,39 @@ export interface RevokeDialogProps {
 
 /** Asks for confirmation before a key is revoked, or explains why it cannot be. */
 export function RevokeDialog({ apiKey, own, lastAdmin, pending, error, onRevoke, onClose }: RevokeDialogProps): ReactElement {
-  const keep = useRef<HTMLButtonElement>(null);
   const { name, lastUsedAt } = apiKey;
+  if (lastAdmin)
+    return (
+      <InfoDialog title={`Revoke ${name}?`} onClose={onClose}>
+        <Notice
+          look="warn"
+          title="This is the last active admin key. Create another one first, or nobody will be able to manage this cluster."
+        />
+      </InfoDialog>
+    );
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
-      initialFocus={keep}
+    <FormDialog
       title={`Revoke ${name}?`}
-      description={lastAdmin ? undefined : 'Everything that uses this key loses access immediately. This cannot be undone.'}
+      description="Everything that uses this key loses access immediately. This cannot be undone."
+      layout="flex flex-col gap-3"
+      submit={`Revoke ${name}`}
+      submitting="Revoking"
+      danger
+      pending={pending}
+      error={error === null ? null : { title: 'The key was not revoked', body: error }}
+      onSubmit={() => onRevoke()}
+      onClose={onClose}
     >
-      <DialogBody className="flex flex-col gap-3">
-        {error === null ? null : (
-          <Notice look="bad" live="assertive" title="The key was not revoked">
-            {error}
-          </Notice>
-        )}
-        {lastAdmin ? (
-          <Notice
-            look="warn"
-            title="This is the last active admin key. Create another one first, or nobody will be able to manage this cluster."
-          />
+      <p className="text-sm">
+        {lastUsedAt === null ? (
+          'It has never been used.'
         ) : (
           <>
-            <p className="text-sm">
-              {lastUsedAt === null ? (
-                'It has never been used.'
-              ) : (
-                <>
-                  It was last used <Ago time={lastUsedAt} />.
-                </>
-              )}
-            </p>
-            {own ? <Notice look="warn" title="You are signed in with this key, so you will be signed out." /> : null}
+            It was last used <Ago time={lastUsedAt} />.
           </>
         )}
-      </DialogBody>
-      <DialogFooter>
-        <Button ref={keep} onClick={onClose}>
-          {lastAdmin ? 'Close' : 'Cancel'}
-        </Button>
-        {lastAdmin ? null : (
-          <Button look="danger" disabled={pending} onClick={onRevoke}>
-            {pending ? 'Revoking' : `Revoke ${name}`}
-          </Button>
-        )}
-      </DialogFooter>
-    </Dialog>
+      </p>
+      {own ? <Notice look="warn" title="You are signed in with this key, so you will be signed out." /> : null}
+    </FormDialog>
   );
 }

@@ -1,7 +1,7 @@
 'use client';
 
-import type { ReactElement, RefObject, SubmitEvent } from 'react';
-import { useId, useRef, useState } from 'react';
+import type { ReactElement } from 'react';
+import { useId, useState } from 'react';
 import type { Role } from '../../lib/contract/model.ts';
 import { ROLES } from '../../lib/contract/model.ts';
 import { widenings } from '../../lib/contract/rule-changes.ts';
@@ -9,8 +9,8 @@ import { scopeFault } from '../../lib/contract/scope.ts';
 import type { AccessRuleDocument, PutAccessRuleRequest } from '../../lib/contract/schemas/people.ts';
 import { ROLE_LABELS } from '../shell/strings.ts';
 import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { conditionText, readConditions } from '../../lib/contract/conditions.ts';
 import { scopeOf } from './key-state.ts';
@@ -53,13 +53,10 @@ function ruleOf(form: FormData): PutAccessRuleRequest {
 
 /** Dialog for one access rule: the issuer, the conditions, and the access that they give. */
 export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit, onRemove, onClose }: RuleDialogProps): ReactElement {
-  const first = useRef<HTMLInputElement>(null);
   const [faults, setFaults] = useState<Faults>({});
   const [typed, setTyped] = useState(kept?.rule);
   const widens = kept === null || typed === undefined || typed.when.length === 0 ? [] : widenings(kept, typed);
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
+  const submit = (form: FormData): void => {
     const name = kept?.name ?? fieldText(form, 'name');
     const read = readConditions(fieldText(form, 'when'));
     const scope = scopeOf(fieldText(form, 'scope'));
@@ -71,34 +68,15 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
       ...(wrong === undefined || wrong === null ? {} : { scope: wrong }),
     };
     setFaults(found);
-    if (Object.keys(found).length > 0 || 'fault' in read || pending) return;
+    if (Object.keys(found).length > 0 || 'fault' in read) return;
     onSubmit(name, ruleOf(form), toConfirm);
   };
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
-      initialFocus={first}
+    <FormDialog
       title={kept === null ? 'New access rule' : `Access rule ${kept.name}`}
-    >
-      <form
-        onSubmit={submit}
-        onChange={(event) => setTyped(ruleOf(new FormData(event.currentTarget)))}
-        className="flex min-h-0 flex-col"
-        noValidate
-      >
-        <DialogBody className="flex flex-col gap-4">
-          {error === null ? null : (
-            <Notice look={toConfirm ? 'warn' : 'bad'} live="assertive" title="The rule was not saved">
-              {error}
-            </Notice>
-          )}
-          <RuleFields first={first} kept={kept} issuers={issuers} faults={faults} />
-        </DialogBody>
-        {widens.length === 0 ? null : (
-          <Notice look="warn" live="polite" title="This change widens access" className="mx-4 mb-3">
+      notices={
+        widens.length === 0 ? null : (
+          <Notice look="warn" live="polite" title="This change widens access">
             <ul>
               {widens.map((one) => (
                 <li key={one} className="break-words first-letter:uppercase">
@@ -107,29 +85,33 @@ export function RuleDialog({ kept, issuers, pending, error, toConfirm, onSubmit,
               ))}
             </ul>
           </Notice>
-        )}
-        <DialogFooter>
-          {kept === null ? null : (
-            <Button look="danger" disabled={pending} onClick={onRemove}>
-              Delete rule
-            </Button>
-          )}
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" look="primary" disabled={pending}>
-            {pending ? 'Saving' : toConfirm ? 'Save anyway' : widens.length > 0 ? 'Save rule and widen access' : 'Save rule'}
+        )
+      }
+      actions={
+        kept === null ? null : (
+          <Button look="danger" disabled={pending} onClick={onRemove}>
+            Delete rule
           </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+        )
+      }
+      submit={toConfirm ? 'Save anyway' : widens.length > 0 ? 'Save rule and widen access' : 'Save rule'}
+      submitting="Saving"
+      pending={pending}
+      error={error === null ? null : { title: 'The rule was not saved', body: error, look: toConfirm ? 'warn' : 'bad' }}
+      onChange={(form) => setTyped(ruleOf(form))}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <RuleFields kept={kept} issuers={issuers} faults={faults} />
+    </FormDialog>
   );
 }
 
 interface RuleFieldsProps extends Pick<RuleDialogProps, 'kept' | 'issuers'> {
-  readonly first: RefObject<HTMLInputElement | null>;
   readonly faults: Faults;
 }
 
-function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactElement {
+function RuleFields({ kept, issuers, faults }: RuleFieldsProps): ReactElement {
   const rule = kept?.rule;
   const [issuer, setIssuer] = useState(rule?.issuer ?? issuers[0] ?? '');
   const list = useId();
@@ -137,7 +119,7 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
     <>
       {kept === null ? (
         <Field label="Name" error={faults.name}>
-          {(control) => <TextInput {...control} ref={first} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />}
+          {(control) => <TextInput {...control} name="name" maxLength={63} spellCheck={false} autoCapitalize="none" />}
         </Field>
       ) : null}
       <datalist id={list}>
@@ -156,7 +138,6 @@ function RuleFields({ first, kept, issuers, faults }: RuleFieldsProps): ReactEle
         {(control) => (
           <TextInput
             {...control}
-            ref={kept === null ? undefined : first}
             name="issuer"
             list={list}
             value={issuer}

@@ -1,12 +1,11 @@
 'use client';
 
-import type { ReactElement, SubmitEvent } from 'react';
-import { useRef, useState } from 'react';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
 import type { TryAccessAnswer, TryAccessRequest } from '../../lib/contract/schemas/people.ts';
 import { grantLines } from '../shell/grant-lines.ts';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, TextArea } from '../ui/field.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 
 export interface TestAccessDialogProps {
@@ -19,52 +18,41 @@ export interface TestAccessDialogProps {
 
 /** Tests which access rules match. The reader enters the text that was shown to a person who could not sign in. */
 export function TestAccessDialog({ pending, error, result, onSubmit, onClose }: TestAccessDialogProps): ReactElement {
-  const field = useRef<HTMLTextAreaElement>(null);
   const [fault, setFault] = useState<string | null>(null);
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const shown = readShown(fieldText(new FormData(event.currentTarget), 'shown'));
+  const submit = (form: FormData): void => {
+    const shown = readShown(fieldText(form, 'shown'));
     setFault(shown === null ? 'This is not the text that the sign-in page shows.' : null);
-    if (shown !== null && !pending) onSubmit(shown);
+    if (shown !== null) onSubmit(shown);
   };
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
-      initialFocus={field}
+    <FormDialog
       title="Test access rules"
       description="Paste the claims that the sign-in page showed to a rejected user. Nothing is changed."
+      cancel="Close"
+      submit="Test"
+      pending={pending}
+      error={error}
+      onSubmit={submit}
+      onClose={onClose}
     >
-      <form onSubmit={submit} className="flex min-h-0 flex-col" noValidate>
-        <DialogBody className="flex flex-col gap-4">
-          <Field label="Issuer and claims (JSON)" error={fault ?? error}>
-            {(control) => <TextArea {...control} ref={field} name="shown" rows={9} className="font-mono text-xs" spellCheck={false} />}
-          </Field>
-          {result === null ? null : (
-            <Notice
-              look={result.rules.length === 0 ? 'warn' : 'ok'}
-              live="polite"
-              title={result.rules.length === 0 ? 'No rule matches: they have no access.' : `Matches: ${result.rules.join(', ')}`}
-            >
-              {result.grants.length === 0 ? null : grantLines(result.grants).join('; ')}
-              {result.misses?.map(({ rule, reason }) => (
-                <p key={rule} className="mt-1 wrap-anywhere">
-                  <span className="font-medium">{rule}</span>: {reason}
-                </p>
-              ))}
-            </Notice>
-          )}
-        </DialogBody>
-        <DialogFooter>
-          <Button onClick={onClose}>Close</Button>
-          <Button type="submit" look="primary" disabled={pending}>
-            Test
-          </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+      <Field label="Issuer and claims (JSON)" error={fault}>
+        {(control) => <TextArea {...control} name="shown" rows={9} className="font-mono text-xs" spellCheck={false} />}
+      </Field>
+      {result === null ? null : (
+        <Notice
+          look={result.rules.length === 0 ? 'warn' : 'ok'}
+          live="polite"
+          title={result.rules.length === 0 ? 'No rule matches: they have no access.' : `Matches: ${result.rules.join(', ')}`}
+        >
+          {result.grants.length === 0 ? null : grantLines(result.grants).join('; ')}
+          {result.misses?.map(({ rule, reason }) => (
+            <p key={rule} className="mt-1 wrap-anywhere">
+              <span className="font-medium">{rule}</span>: {reason}
+            </p>
+          ))}
+        </Notice>
+      )}
+    </FormDialog>
   );
 }
 

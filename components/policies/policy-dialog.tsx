@@ -1,16 +1,15 @@
 'use client';
 
-import type { ReactElement, RefObject, SubmitEvent } from 'react';
+import type { ReactElement, RefObject } from 'react';
 import { useRef, useState } from 'react';
 import { type InForce, POLICY_COLOURS, type PatternField, type PolicyContent } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import type { RuleForm } from '../schemas/rule-form.ts';
 import { deriveSchema, formOf, schemaOf } from '../schemas/rule-form.ts';
 import { SchemaFields } from '../schemas/schema-fields.tsx';
-import { Button } from '../ui/button.tsx';
 import { cx } from '../ui/cx.ts';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { ChangesIn } from './environment.tsx';
 import { ApprovalFields, approvalOf } from './approval-fields.tsx';
@@ -66,9 +65,7 @@ export function PolicyDialog({
     setFault(null);
     onEdit();
   };
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
+  const submit = (form: FormData): void => {
     try {
       const stored = policy.schemas?.map(({ keys }) => keys);
       // A rule without a pattern is passed on, so that it is refused and not dropped.
@@ -93,36 +90,16 @@ export function PolicyDialog({
     }
   };
   return (
-    <Dialog
-      open
-      onOpenChange={onClose}
+    <FormDialog
       where={<ChangesIn namespace={path} />}
-      initialFocus={first}
       size="medium"
       title="Settings"
       description="Applies to this namespace and everything below it."
-    >
-      <form onSubmit={submit} onChange={edited} className="flex min-h-0 flex-col">
-        <DialogBody className="grid grid-cols-1 gap-x-8 gap-y-4 sm:grid-cols-2">
-          <InheritedRules rules={inherited} />
-          <GeneralFields policy={policy} first={first} />
-          <ApprovalFields
-            policy={policy}
-            requiredBy={inherited.filter(({ value }) => value.review !== undefined).map(({ from }) => from)}
-          />
-          <PatternFields policy={policy} />
-          <SchemaFields
-            rules={rules}
-            onChange={(next) => {
-              setRules(next);
-              edited();
-            }}
-            onDerive={(rule) => void derive(rule)}
-          />
-        </DialogBody>
-        {(fault ?? error) === null ? null : <Notice look="bad" live="assertive" className="m-3" title={fault ?? error} />}
-        {findings.length === 0 ? null : (
-          <Notice look="warn" live="assertive" className="m-3" title="Check this before saving">
+      initialFocus={first}
+      layout="grid grid-cols-1 gap-x-8 gap-y-4 sm:grid-cols-2"
+      notices={
+        findings.length === 0 ? null : (
+          <Notice look="warn" live="assertive" title="Check this before saving">
             {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too */}
             <ul tabIndex={0} className="scroll-thin max-h-32 list-inside list-disc overflow-auto">
               {findings.map((finding, at) => (
@@ -130,15 +107,28 @@ export function PolicyDialog({
               ))}
             </ul>
           </Notice>
-        )}
-        <DialogFooter>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" look="primary" aria-disabled={pending}>
-            {findings.length === 0 ? 'Save' : 'Confirm and save'}
-          </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+        )
+      }
+      submit={findings.length === 0 ? 'Save' : 'Confirm and save'}
+      pending={pending}
+      error={fault ?? error}
+      onChange={edited}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <InheritedRules rules={inherited} />
+      <GeneralFields policy={policy} first={first} />
+      <ApprovalFields policy={policy} requiredBy={inherited.filter(({ value }) => value.review !== undefined).map(({ from }) => from)} />
+      <PatternFields policy={policy} />
+      <SchemaFields
+        rules={rules}
+        onChange={(next) => {
+          setRules(next);
+          edited();
+        }}
+        onDerive={(rule) => void derive(rule)}
+      />
+    </FormDialog>
   );
 }
 

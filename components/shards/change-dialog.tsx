@@ -5,8 +5,8 @@ import type { ReactElement, ReactNode, RefObject } from 'react';
 import { useRef, useState } from 'react';
 import type { Mark } from './marks.ts';
 import { PlanView } from './plan-view.tsx';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
+import type { FormError } from '../ui/form-dialog.tsx';
+import { ErrorNotice, FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { toast } from '../ui/toast.ts';
@@ -57,63 +57,42 @@ export interface ChangeDialogProps {
 /** Dialog for a change of where namespaces are stored. It first shows what would move, and then makes the change. */
 export function ChangeDialog(props: ChangeDialogProps): ReactElement {
   const { title, children, request, onAsk, plain = false, idle, done, danger = false, confirm, marks, onClose } = props;
-  const way = useRef<HTMLButtonElement>(null);
   const [typed, setTyped] = useState('');
   const plan = usePlan(props);
   const change = useChange(request, done, onClose);
   const already = plan.error instanceof ConfmanError && plan.error.code === 'nothing-to-change';
   const nothing = idle !== undefined && (already || plan.data?.moves.length === 0);
   const ready = request !== null && (plain || (plan.data !== null && !nothing));
-  const may = ready && !change.isPending && (confirm === undefined || typed.trim() === confirm.name);
+  const may = ready && (confirm === undefined || typed.trim() === confirm.name);
   const asks = !ready && !nothing && (onAsk !== null || plan.error !== null);
 
   const submit = (): void => {
-    if (may) change.mutate();
-    else if (asks && !change.isPending) {
+    if (ready) change.mutate();
+    else {
       change.reset();
       plan.show();
     }
   };
 
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => (open || change.isPending ? undefined : onClose())}
+    <FormDialog
       title={title}
-      initialFocus={props.initialFocus ?? way}
+      initialFocus={props.initialFocus ?? 'cancel'}
+      submit={asks ? (plan.error === null ? 'Show the plan' : 'Try again') : props.submit}
+      submitting={props.submitting}
+      danger={danger && !asks}
+      disabled={!may && !asks}
+      pending={change.isPending}
+      error={change.error === null ? null : failureOf(change.error, false)}
+      onSubmit={submit}
+      onClose={onClose}
     >
-      <form
-        className="flex min-h-0 flex-col"
-        noValidate
-        onSubmit={(event) => {
-          event.preventDefault();
-          submit();
-        }}
-      >
-        <DialogBody className="flex flex-col gap-4">
-          {children}
-          <div aria-live="polite" className="empty:hidden">
-            {nothing ? <Notice look="info" title={idle} /> : <PlanPart plan={plan} marks={marks} />}
-          </div>
-          {confirm === undefined || !ready ? null : <TypedName label={confirm.label} value={typed} onChange={setTyped} />}
-          {change.error === null ? null : <Failure error={change.error} planning={false} />}
-        </DialogBody>
-        <DialogFooter>
-          <Button ref={way} look="quiet" onClick={onClose} disabled={change.isPending}>
-            Cancel
-          </Button>
-          {asks ? (
-            <Button type="submit" look="primary">
-              {plan.error === null ? 'Show the plan' : 'Try again'}
-            </Button>
-          ) : (
-            <Button type="submit" look={danger ? 'danger' : 'primary'} aria-disabled={!may}>
-              {change.isPending ? props.submitting : props.submit}
-            </Button>
-          )}
-        </DialogFooter>
-      </form>
-    </Dialog>
+      {children}
+      <div aria-live="polite" className="empty:hidden">
+        {nothing ? <Notice look="info" title={idle} /> : <PlanPart plan={plan} marks={marks} />}
+      </div>
+      {confirm === undefined || !ready ? null : <TypedName label={confirm.label} value={typed} onChange={setTyped} />}
+    </FormDialog>
   );
 }
 
@@ -156,7 +135,7 @@ function usePlan({ request, onAsk, plain = false, epoch }: ChangeDialogProps): P
 
 function PlanPart({ plan, marks }: { readonly plan: Planning; readonly marks: ReadonlyMap<string, Mark> }): ReactElement | null {
   if (plan.data !== null) return <PlanView plan={plan.data} marks={marks} />;
-  if (plan.error !== null) return <Failure error={plan.error} planning />;
+  if (plan.error !== null) return <ErrorNotice error={failureOf(plan.error, true)} />;
   if (!plan.loading) return null;
   return (
     <output aria-label="Calculating what would move" className="block">
@@ -189,20 +168,15 @@ function useChange(request: ShardRequest | null, done: string, onDone: () => voi
   });
 }
 
-function Failure({ error, planning }: { readonly error: Error; readonly planning: boolean }): ReactElement {
-  const unknown = !planning && outcomeOf(error).kind === 'unknown';
+function failureOf(error: Error, planning: boolean): FormError {
+  if (!planning && outcomeOf(error).kind === 'unknown')
+    return {
+      look: 'warn',
+      title: 'This may or may not have happened',
+      body: 'The response did not arrive in time. It is safe to try again: the change is never made twice.',
+    };
   const problem = error instanceof ConfmanError ? error.problem : null;
-  if (unknown)
-    return (
-      <Notice look="warn" live="assertive" title="This may or may not have happened">
-        The response did not arrive in time. It is safe to try again: the change is never made twice.
-      </Notice>
-    );
-  return (
-    <Notice look="bad" live="assertive" title={problem?.title ?? (planning ? 'The plan could not be made' : 'Nothing was changed')}>
-      {sentence(error.message)}
-    </Notice>
-  );
+  return { title: problem?.title ?? (planning ? 'The plan could not be made' : 'Nothing was changed'), body: sentence(error.message) };
 }
 
 function sentence(message: string): string {

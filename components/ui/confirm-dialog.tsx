@@ -4,7 +4,8 @@ import type { ReactElement, ReactNode } from 'react';
 import { useRef } from 'react';
 import { Button } from './button.tsx';
 import { Dialog, DialogBody, DialogFooter } from './dialog.tsx';
-import { Notice } from './notice.tsx';
+import type { FormError } from './form-dialog.tsx';
+import { ErrorNotice } from './form-dialog.tsx';
 
 export interface ConfirmDialogProps {
   readonly title: string;
@@ -15,13 +16,16 @@ export interface ConfirmDialogProps {
   readonly danger?: boolean | undefined;
   readonly pending: boolean;
   /** Error of the last attempt; null if there was none. */
-  readonly error: { readonly title: string; readonly body: string } | null;
+  readonly error: FormError | null;
   readonly disabled?: boolean | undefined;
   readonly onSubmit: () => void;
   readonly onClose: () => void;
 }
 
-/** Dialog that explains an action and asks for confirmation. The focus is on the button that cancels. */
+/**
+ * Dialog that explains an action and asks for confirmation.
+ * The focus is on the button that cancels, and Enter in a field confirms nothing.
+ */
 export function ConfirmDialog({
   title,
   children,
@@ -39,11 +43,7 @@ export function ConfirmDialog({
     <Dialog open onOpenChange={(open) => (open || pending ? undefined : onClose())} title={title} initialFocus={cancel}>
       <DialogBody className="flex flex-col gap-3">
         <div className="flex flex-col gap-3 text-ink-soft">{children}</div>
-        {error === null ? null : (
-          <Notice look="bad" live="assertive" title={error.title}>
-            {error.body}
-          </Notice>
-        )}
+        {error === null ? null : <ErrorNotice error={error} />}
       </DialogBody>
       <DialogFooter>
         <Button ref={cancel} look="quiet" onClick={onClose} disabled={pending}>

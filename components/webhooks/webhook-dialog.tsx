@@ -1,14 +1,12 @@
 'use client';
 
-import type { ReactElement, SubmitEvent } from 'react';
-import { useRef, useState } from 'react';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
 import type { PutWebhookRequest, Webhook } from '../../lib/contract/schemas/webhooks.ts';
 import { DEFAULT_TOPICS, WEBHOOK_FORMATS, WEBHOOK_TOPICS } from '../../lib/contract/webhooks.ts';
-import { Button } from '../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
-import { Notice } from '../ui/notice.tsx';
 import { FORMAT_LABELS, TOPIC_LABELS } from './strings.ts';
 
 export interface WebhookDialogProps {
@@ -21,95 +19,75 @@ export interface WebhookDialogProps {
 }
 
 export function WebhookDialog({ hook, pending, error, onSubmit, onClose }: WebhookDialogProps): ReactElement {
-  const form = useRef<HTMLFormElement>(null);
   const [events, setEvents] = useState<string[]>(hook?.events ?? [...DEFAULT_TOPICS]);
   const [batch, setBatch] = useState(hook?.batch ?? false);
-  const submit = (event: SubmitEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const data = new FormData(event.currentTarget);
-    const url = fieldText(data, 'url');
-    const namespaces = fieldText(data, 'namespaces').match(/[^\s,]+/g) ?? [];
-    const format = fieldText(data, 'format') as Webhook['format'];
+  const submit = (form: FormData): void => {
+    const url = fieldText(form, 'url');
+    const namespaces = fieldText(form, 'namespaces').match(/[^\s,]+/g) ?? [];
+    const format = fieldText(form, 'format') as Webhook['format'];
     // Only a change is sent, because a node of the previous release refuses the field.
     const batching = batch === (hook?.batch ?? false) ? {} : { batch };
-    if (!pending)
-      onSubmit(hook?.name ?? fieldText(data, 'name'), { ...(url === '' ? {} : { url }), namespaces, events, format, ...batching });
+    onSubmit(hook?.name ?? fieldText(form, 'name'), { ...(url === '' ? {} : { url }), namespaces, events, format, ...batching });
   };
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => (open ? undefined : onClose())}
-      initialFocus={() => form.current?.querySelector('input') ?? null}
+    <FormDialog
       title={hook === null ? 'New webhook' : `Edit ${hook.name}`}
+      submit="Save"
+      submitting="Working…"
+      pending={pending}
+      error={error === null ? null : { title: 'The request failed', body: error }}
+      onSubmit={submit}
+      onClose={onClose}
     >
-      <form ref={form} onSubmit={submit} className="flex min-h-0 flex-col">
-        <DialogBody className="flex flex-col gap-4">
-          {error === null ? null : (
-            <Notice look="bad" live="assertive" title="The request failed">
-              {error}
-            </Notice>
-          )}
-          {hook === null ? (
-            <Field label="Name">
-              {(control) => <TextInput {...control} name="name" required maxLength={63} spellCheck={false} autoCapitalize="none" />}
-            </Field>
-          ) : null}
-          <Field
-            label="URL"
-            hint={
-              hook === null ? 'Treated as a secret: after saving, only its host is shown.' : `Leave empty to keep the URL at ${hook.host}.`
-            }
-          >
-            {(control) => (
-              <TextInput {...control} name="url" type="url" required={hook === null} autoComplete="off" className="font-mono" />
-            )}
-          </Field>
-          <Field label="Format">
-            {(control) => (
-              <NativeSelect {...control} name="format" defaultValue={hook?.format}>
-                {WEBHOOK_FORMATS.map((format) => (
-                  <option key={format} value={format}>
-                    {FORMAT_LABELS[format]}
-                  </option>
-                ))}
-              </NativeSelect>
-            )}
-          </Field>
-          <fieldset className="grid grid-cols-2 gap-1">
-            <legend className="mb-1 text-sm font-medium">Events</legend>
-            {[...new Set([...WEBHOOK_TOPICS, ...(hook?.events ?? [])])].map((topic) => (
-              <CheckField
-                key={topic}
-                checked={events.includes(topic)}
-                onChange={(on) => setEvents(on ? [...events, topic] : events.filter((one) => one !== topic))}
-              >
-                {TOPIC_LABELS[topic] ?? topic}
-              </CheckField>
+      {hook === null ? (
+        <Field label="Name">
+          {(control) => <TextInput {...control} name="name" required maxLength={63} spellCheck={false} autoCapitalize="none" />}
+        </Field>
+      ) : null}
+      <Field
+        label="URL"
+        hint={hook === null ? 'Treated as a secret: after saving, only its host is shown.' : `Leave empty to keep the URL at ${hook.host}.`}
+      >
+        {(control) => <TextInput {...control} name="url" type="url" required={hook === null} autoComplete="off" className="font-mono" />}
+      </Field>
+      <Field label="Format">
+        {(control) => (
+          <NativeSelect {...control} name="format" defaultValue={hook?.format}>
+            {WEBHOOK_FORMATS.map((format) => (
+              <option key={format} value={format}>
+                {FORMAT_LABELS[format]}
+              </option>
             ))}
-          </fieldset>
-          <CheckField checked={batch} onChange={setBatch}>
-            One event per batch, instead of one per key
+          </NativeSelect>
+        )}
+      </Field>
+      <fieldset className="grid grid-cols-2 gap-1">
+        <legend className="mb-1 text-sm font-medium">Events</legend>
+        {[...new Set([...WEBHOOK_TOPICS, ...(hook?.events ?? [])])].map((topic) => (
+          <CheckField
+            key={topic}
+            checked={events.includes(topic)}
+            onChange={(on) => setEvents(on ? [...events, topic] : events.filter((one) => one !== topic))}
+          >
+            {TOPIC_LABELS[topic] ?? topic}
           </CheckField>
-          <Field label="Namespaces" hint="One per line, such as shop or */prod. Leave empty for all.">
-            {(control) => (
-              <TextArea
-                {...control}
-                name="namespaces"
-                rows={2}
-                className="font-mono"
-                spellCheck={false}
-                defaultValue={hook?.namespaces.join('\n')}
-              />
-            )}
-          </Field>
-        </DialogBody>
-        <DialogFooter>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" look="primary" aria-disabled={pending}>
-            {pending ? 'Working…' : 'Save'}
-          </Button>
-        </DialogFooter>
-      </form>
-    </Dialog>
+        ))}
+      </fieldset>
+      <CheckField checked={batch} onChange={setBatch}>
+        One event per batch, instead of one per key
+      </CheckField>
+      <Field label="Namespaces" hint="One per line, such as shop or */prod. Leave empty for all.">
+        {(control) => (
+          <TextArea
+            {...control}
+            name="namespaces"
+            rows={2}
+            className="font-mono"
+            spellCheck={false}
+            defaultValue={hook?.namespaces.join('\n')}
+          />
+        )}
+      </Field>
+    </FormDialog>
   );
 }

@@ -1,3 +1,4 @@
+import type { Route } from '@playwright/test';
 import { createClient } from '../../lib/client/create-client.ts';
 import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-receiver.ts';
 import { expect, test } from '../support/fixtures.ts';
@@ -55,4 +56,28 @@ test('creates a webhook, tests it, shows a failed delivery, and edits, pauses an
   await card.getByRole('button', { name: 'Delete' }).click();
   await dialog.getByRole('button', { name: 'Delete' }).click();
   await expect(card).toHaveCount(0);
+});
+
+test('keeps the dialog open while saving, sends once, and keeps the input after an error', async ({ as }) => {
+  const name = uniqueName();
+  const page = await as('admin');
+  const held: Route[] = [];
+  await page.route(`**/webhooks/${name}`, (route) => void held.push(route));
+  await page.goto('/webhooks');
+  await page.getByRole('button', { name: 'New webhook' }).click();
+  const dialog = page.getByRole('dialog', { name: 'New webhook' });
+  await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill(name);
+  await dialog.getByRole('textbox', { name: 'URL' }).fill(receiver.url.replace('http', 'ftp'));
+  await dialog.getByRole('button', { name: 'Save' }).press('Enter');
+  await expect(dialog.getByRole('button', { name: 'Working…' })).toBeFocused();
+  await page.keyboard.press('Enter');
+  await page.keyboard.press('Escape');
+  await expect(dialog.getByRole('button', { name: 'Cancel' })).toBeDisabled();
+
+  await expect.poll(() => held.length).toBe(1);
+  await held[0]!.continue();
+  await expect(dialog.getByRole('alert')).toContainText('expected a URL such as');
+  await expect(dialog.getByRole('button', { name: 'Save' })).toBeFocused();
+  await expect(dialog.getByRole('textbox', { name: 'Name', exact: true })).toHaveValue(name);
+  expect(held).toHaveLength(1);
 });

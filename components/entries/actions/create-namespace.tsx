@@ -48,13 +48,10 @@ export function CreateNamespace({ onClose, onCreated }: CreateNamespaceProps): R
   const { error } = mutation;
   return (
     <NewNamespaceDialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
       pending={mutation.isPending}
       error={error === null ? null : error instanceof NamespaceExistsError ? NAMESPACE_EXISTS : error.message}
       onSubmit={(namespace) => mutation.mutate(namespace)}
+      onClose={onClose}
     />
   );
 }

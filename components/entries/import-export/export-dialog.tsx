@@ -2,10 +2,8 @@
 
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
-import { Button } from '../../ui/button.tsx';
-import { Dialog, DialogBody, DialogFooter } from '../../ui/dialog.tsx';
+import { FormDialog } from '../../ui/form-dialog.tsx';
 import { pluralize } from '../../ui/format.ts';
-import { Notice } from '../../ui/notice.tsx';
 import type { TransferFormat } from './parse-import.ts';
 import { TRANSFER_FORMATS } from './parse-import.ts';
 import { IMPORT_FORMAT_LABELS } from './strings.ts';
@@ -31,45 +29,39 @@ export function ExportDialog({ namespace, count, pending, error, onSubmit, onClo
   const first = useRef<HTMLInputElement>(null);
   const [format, setFormat] = useState<TransferFormat>('yaml');
   return (
-    <Dialog
-      open
-      onOpenChange={(open) => {
-        if (!open) onClose();
-      }}
-      initialFocus={first}
+    <FormDialog
       title="Export entries"
       description={`${pluralize(count, 'entry', 'entries')} from ${namespace}, with values and types.`}
+      initialFocus={first}
+      layout="flex flex-col gap-3"
+      submit="Download"
+      submitting="Loading values"
+      pending={pending}
+      error={error}
+      onSubmit={() => onSubmit(format)}
+      onClose={onClose}
     >
-      <DialogBody className="flex flex-col gap-3">
-        {error === null ? null : <Notice look="bad" live="assertive" title={error} />}
-        <fieldset className="flex flex-col gap-2">
-          <legend className="sr-only">Format</legend>
-          {TRANSFER_FORMATS.map((each) => (
-            <label
-              key={each}
-              className="grid cursor-pointer grid-cols-[auto_4rem_1fr] items-baseline gap-3 rounded-lg border px-3 py-2.5 has-checked:border-accent has-checked:bg-accent-wash"
-            >
-              <input
-                ref={each === format ? first : undefined}
-                type="radio"
-                name="format"
-                className="accent-accent"
-                checked={format === each}
-                onChange={() => setFormat(each)}
-              />
-              <span className="text-sm font-medium">{IMPORT_FORMAT_LABELS[each]}</span>
-              <span className="text-sm text-ink-soft">{FORMAT_HINTS[each]}</span>
-            </label>
-          ))}
-        </fieldset>
-        <p className="text-sm text-ink-soft">The file holds every value as plain text, passwords and other secrets included.</p>
-      </DialogBody>
-      <DialogFooter>
-        <Button onClick={onClose}>Cancel</Button>
-        <Button look="primary" disabled={pending} onClick={() => onSubmit(format)}>
-          {pending ? 'Loading values' : 'Download'}
-        </Button>
-      </DialogFooter>
-    </Dialog>
+      <fieldset className="flex flex-col gap-2">
+        <legend className="sr-only">Format</legend>
+        {TRANSFER_FORMATS.map((each) => (
+          <label
+            key={each}
+            className="grid cursor-pointer grid-cols-[auto_4rem_1fr] items-baseline gap-3 rounded-lg border px-3 py-2.5 has-checked:border-accent has-checked:bg-accent-wash"
+          >
+            <input
+              ref={each === format ? first : undefined}
+              type="radio"
+              name="format"
+              className="accent-accent"
+              checked={format === each}
+              onChange={() => setFormat(each)}
+            />
+            <span className="text-sm font-medium">{IMPORT_FORMAT_LABELS[each]}</span>
+            <span className="text-sm text-ink-soft">{FORMAT_HINTS[each]}</span>
+          </label>
+        ))}
+      </fieldset>
+      <p className="text-sm text-ink-soft">The file holds every value as plain text, passwords and other secrets included.</p>
+    </FormDialog>
   );
 }

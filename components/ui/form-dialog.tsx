@@ -1,0 +1,96 @@
+'use client';
+
+import type { ReactElement, ReactNode, RefObject, SubmitEvent } from 'react';
+import { useRef } from 'react';
+import { Button } from './button.tsx';
+import type { DialogProps } from './dialog.tsx';
+import { Dialog, DialogBody, DialogFooter } from './dialog.tsx';
+import { Notice } from './notice.tsx';
+
+export interface FormError {
+  readonly title: string;
+  readonly body?: string | undefined;
+  /** `warn` if the change may have been made, or only has to be confirmed. */
+  readonly look?: 'bad' | 'warn' | undefined;
+}
+
+export interface FormDialogProps extends Pick<DialogProps, 'title' | 'description' | 'where' | 'size'> {
+  /** By default the first text field or button gets the focus. */
+  readonly initialFocus?: RefObject<HTMLElement | null> | 'cancel' | undefined;
+  readonly children: ReactNode;
+  /** Layout of the fields, in place of one column. */
+  readonly layout?: string | undefined;
+  /** Notices that stay visible while the fields scroll. */
+  readonly notices?: ReactNode;
+  /** Further buttons, before Cancel. */
+  readonly actions?: ReactNode;
+  readonly cancel?: string | undefined;
+  readonly submit: string;
+  readonly submitting?: string | undefined;
+  readonly danger?: boolean | undefined;
+  readonly disabled?: boolean | undefined;
+  /** Whether the browser leaves all validation to `onSubmit`. */
+  readonly noValidate?: boolean | undefined;
+  readonly pending: boolean;
+  /** Error of the last attempt; null if there was none. */
+  readonly error: FormError | string | null;
+  readonly onChange?: ((form: FormData) => void) | undefined;
+  readonly onSubmit: (form: FormData) => void;
+  readonly onClose: () => void;
+}
+
+/** Dialog with a form. While `pending`, it can be neither closed nor submitted again. After an error the input is still there. */
+export function FormDialog(props: FormDialogProps): ReactElement {
+  const { initialFocus, layout = 'flex flex-col gap-4', cancel = 'Cancel', submit, submitting = submit, pending, error, onClose } = props;
+  const form = useRef<HTMLFormElement>(null);
+  const cancelButton = useRef<HTMLButtonElement>(null);
+  const firstControl = (): HTMLElement | null => form.current?.querySelector('input, textarea, .cm-content, button') ?? null;
+  const blocked = pending || props.disabled === true;
+  const onSubmit = (event: SubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    if (!blocked) props.onSubmit(new FormData(event.currentTarget));
+  };
+  return (
+    <Dialog
+      open
+      onOpenChange={(open) => (open || pending ? undefined : onClose())}
+      initialFocus={initialFocus === 'cancel' ? cancelButton : (initialFocus ?? firstControl)}
+      title={props.title}
+      description={props.description}
+      where={props.where}
+      size={props.size}
+    >
+      <form
+        ref={form}
+        noValidate={props.noValidate}
+        onSubmit={onSubmit}
+        onChange={(event) => props.onChange?.(new FormData(event.currentTarget))}
+        className="flex min-h-0 flex-col"
+      >
+        <DialogBody className={layout}>{props.children}</DialogBody>
+        <div className="flex flex-col gap-3 px-4 py-3 empty:hidden">
+          {error === null ? null : <ErrorNotice error={typeof error === 'string' ? { title: error } : error} />}
+          {props.notices}
+        </div>
+        <DialogFooter>
+          {props.actions}
+          <Button ref={cancelButton} disabled={pending} onClick={onClose}>
+            {cancel}
+          </Button>
+          {/* A button with `disabled` would lose the focus. */}
+          <Button type="submit" look={props.danger === true ? 'danger' : 'primary'} aria-disabled={blocked}>
+            {pending ? submitting : submit}
+          </Button>
+        </DialogFooter>
+      </form>
+    </Dialog>
+  );
+}
+
+export function ErrorNotice({ error: { title, body, look = 'bad' } }: { readonly error: FormError }): ReactElement {
+  return (
+    <Notice look={look} live="assertive" title={title}>
+      {body}
+    </Notice>
+  );
+}
