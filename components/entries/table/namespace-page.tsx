@@ -100,13 +100,7 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
         {first === undefined ? (
           <Counted
             namespace={namespace}
-            said={
-              list.data === undefined
-                ? null
-                : deferredFilter === ''
-                  ? pluralize(total, 'entry', 'entries')
-                  : countText(entries.length, total)
-            }
+            said={list.data === undefined ? null : countText(deferredFilter === '' ? total : entries.length, total)}
             loading={deferredFilter !== '' && list.hasNextPage ? loaded.length : null}
             view={view}
             onView={change}

@@ -63,8 +63,7 @@ function Waiting({ problem, data }: { readonly problem: Problem; readonly data: 
       title={
         report === undefined
           ? 'This node is behind what you have already seen'
-          : `${report.node} is at ${report.applied}, waiting for ${bare(report.required)}` +
-            (lag === undefined ? '' : ` · ${commitLagText(lag)}`)
+          : `${report.node} is at ${report.applied}, waiting for ${bare(report.required)}${lag === undefined ? '' : ` · ${commitLagText(lag)}`}`
       }
       actions={
         <Button size="sm" disabled={!hydrated} onClick={() => void readFromLeader(report?.node ?? session.node)}>
