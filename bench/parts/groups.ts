@@ -5,7 +5,7 @@
 import { putPlan } from '../payload.ts';
 import { measurePoint, type Point, type Subject } from '../rounds.ts';
 import { ConfmanCluster } from '../subjects/confman.ts';
-import { gatherLeaders, makeGroups } from '../subjects/groups.ts';
+import { colocateLeaders, makeGroups } from '../subjects/groups.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import type { Context, Expectation } from './context.ts';
 import { FSYNCS } from './writes.ts';
@@ -48,7 +48,7 @@ function subjectOf({ generator, options }: Context, cluster: ConfmanCluster, gro
   return {
     name: nameOf(groups),
     run: async (connections) => {
-      const leader = await gatherLeaders(cluster);
+      const leader = await colocateLeaders(cluster);
       runs += 1;
       const path = `/api/v1/namespaces/{place}/config/w${groups}-${runs}-{n}`;
       const places = Array.from({ length: groups }, (_, at) => `bench${at === 0 ? '' : at}`);

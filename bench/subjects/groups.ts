@@ -64,7 +64,7 @@ export async function settled(cluster: ConfmanCluster): Promise<readonly GroupSt
 /**
  * Makes the leader of `default` the leader of all other groups too, because the cluster spreads its leaders by itself. @returns that node
  */
-export async function gatherLeaders(cluster: ConfmanCluster): Promise<ConfmanNode> {
+export async function colocateLeaders(cluster: ConfmanCluster): Promise<ConfmanNode> {
   const groups = await settled(cluster);
   const wanted = groups.find(({ id }) => id === DEFAULT_GROUP)?.leader;
   const node = cluster.nodes.find(({ id }) => id === wanted);

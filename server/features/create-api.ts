@@ -21,7 +21,7 @@ import { ApiMetrics, type MetricSources } from '../metrics/api-metrics.ts';
 import { createRouting } from '../services/routing/routing.ts';
 import { SYSTEM_SOURCES } from '../services/settings.ts';
 import type { Sources } from '../services/settings.ts';
-import { CLUSTER_GROUP } from '../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import { ServiceError } from '../services/errors.ts';
 import { clusterIdOf } from './identity/session.ts';
 import { startJobs } from './jobs.ts';

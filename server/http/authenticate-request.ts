@@ -5,7 +5,7 @@ import { shownSecret } from '../auth/authenticate.ts';
 import type { Authentication } from '../auth/authenticate.ts';
 import { hasRight } from '../auth/principal.ts';
 import type { Right } from '../auth/principal.ts';
-import { CLUSTER_GROUP } from '../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import { ServiceError } from '../services/errors.ts';
 import { requireRight } from '../services/guards.ts';
 import type { ApiReply, ApiRequest, SendFailure } from './exchange.ts';

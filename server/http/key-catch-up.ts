@@ -10,7 +10,7 @@ import { historyOf } from '../consistency/token-check.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
 import { sourceOf } from '../auth/sign-in-limit.ts';
 import type { Engine } from '../engine/types.ts';
-import { CLUSTER_GROUP } from '../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 
 const WAITING_MAX = 64;
 const WAITING_PER_SOURCE_MAX = 4;

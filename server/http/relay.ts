@@ -10,7 +10,7 @@ import { handleRemote } from '../services/routing/remote-handler.ts';
 import { GROUP_METHOD } from '../services/routing/remote.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { ApiRuntime } from './runtime.ts';
-import { CLUSTER_GROUP } from '../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import { narrowedCaller } from '../services/reauthorize.ts';
 
 /** Header of a relayed request that is injected on the answering node: a nonce that only its process knows and that works once. */

@@ -2,7 +2,7 @@
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { HEADERS } from '../../lib/contract/headers.ts';
 import type { Call } from '../services/call.ts';
-import { CLUSTER_GROUP } from '../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { Answer } from './response.ts';
 import { encodeEvents, encodeLines, pumpStream } from './event-stream.ts';

@@ -2,7 +2,7 @@
 import { IDENTITY_LEVEL, REVIEW_LEVEL } from '../../lib/contract/command-levels.ts';
 import { fits } from '../auth/access-rules.ts';
 import type { Principal } from '../auth/principal.ts';
-import { CLUSTER_GROUP } from './routing/place.ts';
+import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Services } from './context.ts';
 import { ServiceError } from './errors.ts';
 import { timeOf } from './rows.ts';

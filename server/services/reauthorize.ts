@@ -1,6 +1,6 @@
 /** Checks a caller again after a wait, so that nothing that was written after a withdrawal of access is delivered. */
 import { type Principal, includesGrants, type Right } from '../auth/principal.ts';
-import { CLUSTER_GROUP } from './routing/place.ts';
+import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Call } from './call.ts';
 import type { Services } from './context.ts';
 import { ServiceError } from './errors.ts';

@@ -2,7 +2,7 @@
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { actorKind } from '../../../lib/contract/names.ts';
 import type { Engine } from '../../engine/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 
 export async function disambiguateActors(engine: Pick<Engine, 'scan'>, events: readonly AuditEvent[]): Promise<readonly AuditEvent[]> {
   const said = events.map((event) => ({ ...event, actorKind: typeof event.actorId === 'string' ? actorKind(event.actorId) : null }));

@@ -7,7 +7,7 @@ import { type Claims, fits, grantOf, grantsOf } from '../../auth/access-rules.ts
 import { type Grant, type Principal, mayIn } from '../../auth/principal.ts';
 import { removedUserOf } from '../../auth/rule-table.ts';
 import type { AnswerOf, Participant, PersonRow, RequestHead, RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { policyName } from '../../services/rules/policy-names.ts';

@@ -7,7 +7,7 @@ import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import type { Query, RequestPlace, RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';
 import { Approvals } from './approvals.ts';

@@ -1,5 +1,5 @@
 import { PIPELINE_LEVEL } from '../../../lib/contract/command-levels.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 
 export function hasPipelineLevel({ engine, map, remote }: Services, namespace: string): boolean {

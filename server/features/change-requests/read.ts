@@ -3,7 +3,7 @@ import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { RequestState } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { AnswerOf, Query, RequestPlace, RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';

@@ -2,7 +2,7 @@
 import type { PolicyContent, ReviewRule } from '../../../lib/contract/policy.ts';
 import type { Query } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';

@@ -4,7 +4,7 @@ import { keysOnlyInMemory } from '../../../lib/contract/encryption-warnings.ts';
 import type { Backup } from '../../engine/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { CLUSTER_GROUP, tokenOfRead } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP, tokenOfRead } from '../../services/routing/placement.ts';
 import { maxWaitOf } from '../../services/routing/replica-reads.ts';
 import { isReachable } from '../encryption/status.ts';
 import { ClientGone, ServiceError } from '../../services/errors.ts';

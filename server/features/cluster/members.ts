@@ -14,7 +14,7 @@ import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import { clusterWriteEpoch } from '../../services/reauthorize.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { type Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';

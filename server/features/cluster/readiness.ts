@@ -2,7 +2,7 @@
 import type { Readiness } from '../../../lib/contract/schemas/cluster.ts';
 import type { Services } from '../../services/context.ts';
 import { missingKeyIds } from '../../encryption/keyring.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 
 export async function readiness({ engine, settings }: Services): Promise<Readiness> {
   const lag = Math.max(0, ...engine.groups().map((group) => lagOf(engine.view(group))));

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
 import { foldedPaths, pathFault, readablePath } from '../../../lib/contract/paths.ts';
 import type { WriteCall } from '../../services/call.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { type ReadFacts, ServiceError } from '../../services/errors.ts';
 import { blockingRead, inMode, shownIndex, stateOf } from './blocking-read.ts';
 import { type PathEntry, type PathFound, type PathQuestion, readPaths } from './read-paths.ts';

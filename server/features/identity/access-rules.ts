@@ -22,7 +22,7 @@ import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/ca
 import { checkRuleUnused } from '../change-requests/review-policy.ts';
 import type { Services } from '../../services/context.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';

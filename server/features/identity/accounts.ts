@@ -17,7 +17,7 @@ import { hashSecret, mintSecret } from '../../auth/secret.ts';
 import type { LocalUserRow, UserCommandBody } from '../../state/users/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { requireMayGrant, requireMayIssue, requireScopeLevel } from '../../services/credential-guards.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { type Written, writeCommand } from '../../services/write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';

@@ -5,7 +5,7 @@ import { formatVersion } from '../../../lib/contract/token.ts';
 import { BACKUP_SECRET_PREFIX, hashSecret, isBackupOnly, mintKeyId, mintSecret } from '../../auth/secret.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { decodeCursor, encodeCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireCluster } from '../../services/guards.ts';

@@ -8,7 +8,7 @@ import { removedUserOf } from '../../auth/rule-table.ts';
 import { isBackupOnly } from '../../auth/secret.ts';
 import type { DocumentRow, RequestRow } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError, asServiceError } from '../../services/errors.ts';

@@ -6,7 +6,7 @@ import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand } from '../../services/write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { requireCluster } from '../../services/guards.ts';
 import { decodeCursor, encodeCursor, isText, reachingCursor } from '../../services/lists/cursor.ts';
 import { timeOf } from '../../services/rows.ts';

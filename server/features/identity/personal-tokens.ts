@@ -4,7 +4,7 @@
  */
 import type { ApiKeyList, CreateKeyAnswer, CreateOwnKeyRequest, RevokeKeyAnswer } from '../../../lib/contract/schemas/access.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { describeKey, makeKey, revokeAndPropagate } from './api-keys.ts';

@@ -8,7 +8,7 @@ import { writeCommand } from '../../services/write/write-command.ts';
 import type { WriteCall, WriteResult } from '../../services/call.ts';
 import type { JoinTools } from '../cluster/members.ts';
 import type { Services } from '../../services/context.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError } from '../../services/errors.ts';
 
 /** Name of the author in the audit, in place of an API key. */

@@ -8,7 +8,7 @@ import type { SessionSealer } from '../../auth/session-cookie.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Services } from '../../services/context.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
 import { copyOf } from './access-rules.ts';

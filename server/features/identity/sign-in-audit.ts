@@ -4,7 +4,7 @@
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { SignInBuffer, SignInsCommand } from '../../auth/sign-in-buffer.ts';
 import type { Engine } from '../../engine/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Sources } from '../../services/settings.ts';
 
 const TIMEOUT_MS = 5_000;

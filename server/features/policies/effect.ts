@@ -7,7 +7,7 @@ import type { PolicyChange, SchemaImpact } from '../../../lib/contract/schemas/p
 import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import { mayIn } from '../../auth/principal.ts';
 import type { RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { asServiceError } from '../../services/errors.ts';

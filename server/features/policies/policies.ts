@@ -10,7 +10,7 @@ import type {
 } from '../../../lib/contract/schemas/policies.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { DocumentRow, RequestRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import { approverShortage, checkApprovers, countApprovers } from '../change-requests/review-policy.ts';

@@ -6,7 +6,7 @@ import { LRUCache } from 'lru-cache';
 import { SECRETS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { AuditedRead } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { maxWaitOf } from '../../services/routing/replica-reads.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';

@@ -12,7 +12,7 @@ import type { RolloutControl, RolloutPreview } from '../../../lib/contract/schem
 import { historyOf } from '../../consistency/token-check.ts';
 import type { StepBody } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { ReadResult, WriteCall } from '../../services/call.ts';
 import type { RequestName } from '../change-requests/errors.ts';
 import { findRequest } from '../change-requests/read.ts';

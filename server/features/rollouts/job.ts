@@ -5,7 +5,7 @@ import type { GroupClient } from '../../jobs/group-client.ts';
 import type { ProblemCode } from '../../../lib/contract/problems.ts';
 import { REPORT_MS, isActive } from '../../../lib/contract/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';

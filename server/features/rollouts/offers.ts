@@ -2,7 +2,7 @@
 import type { RolloutEvent } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { ChangeFeed } from '../../services/streams/change-feed.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
 import type { Connected } from './decide.ts';

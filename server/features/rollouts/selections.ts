@@ -3,7 +3,7 @@ import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { InstanceRow, Query, ReadAnswer, RolloutRow } from '../../state/types.ts';
 import type { Routing } from '../../services/routing/routing.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 
 /** Most namespaces that are cached. */

@@ -4,7 +4,7 @@ import { type Plan, isActive } from '../../../lib/contract/rollouts.ts';
 import type { Rollout, RolloutInstance, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { InstanceRow, RolloutHead } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { RequestName } from '../change-requests/errors.ts';
 import { approvalsFor, findRequest } from '../change-requests/read.ts';

@@ -17,7 +17,7 @@ import type { Routing } from '../../shards/types.ts';
 import type { CommandBody } from '../../state/types.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { factsOf } from '../../services/lists/fan-out.ts';
 import { requireCluster } from '../../services/guards.ts';

@@ -5,7 +5,7 @@ import type { MoveRecord } from '../../shards/import.ts';
 import type { Registry, RegistryMove } from '../../shards/registry.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
-import { tokenOfRead } from '../../services/routing/place.ts';
+import { tokenOfRead } from '../../services/routing/placement.ts';
 import { maxWaitOf } from '../../services/routing/replica-reads.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';

@@ -1,5 +1,5 @@
 /** Keeps one sender per webhook while this node leads `default`. It never waits for a sender, so a slow receiver delays no other. */
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { WEBHOOK_DOCUMENTS } from './model.ts';
 import { type Revision, Sender, type SenderOptions } from './sender.ts';

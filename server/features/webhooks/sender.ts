@@ -4,7 +4,7 @@ import { historyOf } from '../../consistency/token-check.ts';
 import { ChangeDetector } from '../../jobs/change-detector.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';

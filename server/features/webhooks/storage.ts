@@ -4,7 +4,7 @@ import { EncryptionError } from '../../encryption/envelope.ts';
 import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { DocumentRow } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { StoredWebhook } from './model.ts';
 
 type Row = Pick<DocumentRow, 'name' | 'content'> | null | undefined;

@@ -7,7 +7,7 @@ import { DEFAULT_TOPICS, topicOf } from '../../../lib/contract/webhooks.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../../services/routing/place.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { requireMayGrant } from '../../services/credential-guards.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';

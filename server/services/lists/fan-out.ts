@@ -13,7 +13,7 @@ import type { Call, ReadResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { ServiceError } from '../errors.ts';
 import type { ReadFacts } from '../errors.ts';
-import { movedError, tokenOfRead } from '../routing/place.ts';
+import { movedError, tokenOfRead } from '../routing/placement.ts';
 
 /** Interval between two attempts while ranges are moving. */
 const HOLD_MS = 15;

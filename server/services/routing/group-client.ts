@@ -4,7 +4,7 @@ import { type Engine, type ProposeOutcome, ReplicaUnavailableError } from '../..
 import type { CommandBody, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Call } from '../call.ts';
 import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
-import { wholeGroup } from './place.ts';
+import { wholeGroup } from './placement.ts';
 import type { RemoteGroups } from './remote.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 

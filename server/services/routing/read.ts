@@ -6,7 +6,7 @@ import type { Engine } from '../../engine/types.ts';
 import type { AnswerOf, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { GroupMoved } from '../errors.ts';
-import { CLUSTER_GROUP, type Place, type Places, tokenOfRead } from './place.ts';
+import { CLUSTER_GROUP, type RequestPlacement, type PlacementResolver, tokenOfRead } from './placement.ts';
 import type { RemoteGroups } from './remote.ts';
 import { type ReplicaReads, maxWaitOf } from './replica-reads.ts';
 import type { ShardMap } from './shard-map.ts';
@@ -16,7 +16,7 @@ import type { ReadGate, ValueQueryName } from './read-gate.ts';
 export interface ReadParts {
   readonly engine: Engine;
   readonly map: ShardMap;
-  readonly places: Places;
+  readonly places: PlacementResolver;
   readonly replicas: ReplicaReads;
   readonly remote: RemoteGroups;
   readonly waits: Waits;
@@ -69,7 +69,7 @@ export class Reads {
     }
   }
 
-  async #at<N extends QueryName>(place: Place, how: How, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+  async #at<N extends QueryName>(place: RequestPlacement, how: How, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
     const { gate, remote, replicas } = this.#parts;
     return gate.read(query, call, (asked) =>
       remote.isHere(place.group) ? replicas[how](place, asked, call) : remote.read(place, asked, call),
@@ -84,7 +84,7 @@ export class Reads {
       : { ...call, consistency: { ...call.consistency, maxWaitMs: Math.max(1, this.#parts.waits.restMs(deadlineMs)) } };
   }
 
-  /** Reads a whole group. The caller has waited for the registry with `Places.ready`. */
+  /** Reads a whole group. The caller has waited for the registry with `PlacementResolver.ready`. */
   async ofGroup<N extends QueryName>(group: string, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
     return this.#at(this.#parts.places.ofGroup(group, tokenOfRead(call)), 'scan', query, call);
   }

@@ -8,7 +8,7 @@ import type { RelayAnswer, RelayRequest } from '../../engine/types.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { GroupMoved, LeaderRedirect, asServiceError } from '../errors.ts';
-import type { Place } from './place.ts';
+import type { RequestPlacement } from './placement.ts';
 import type { RemoteRequest, RemoteResponse } from './remote.ts';
 import { maxWaitOf } from './replica-reads.ts';
 import { proposeHere } from '../write/write-command.ts';
@@ -66,7 +66,7 @@ async function toldOf(
  * The place as the asking node has found it, because its registry may be newer than the one here. It has already turned unexplained
  * versions into a linearizable read.
  */
-async function placeOf({ places, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<Place> {
+async function placeOf({ places, map, waits }: Services, target: RemoteRequest['target'], call: Call): Promise<RequestPlacement> {
   const { group, namespace, appliedMin } = target;
   const { token } = call.consistency;
   if (appliedMin === undefined) await places.ready(token, call, waits.nowMs() + maxWaitOf(call));

@@ -7,7 +7,7 @@ import type { Engine, ProposedCommand, ProposeOptions, ProposeOutcome, RelayRequ
 import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { GroupMoved, LeaderRedirect, ServiceError } from '../errors.ts';
-import type { Place } from './place.ts';
+import type { RequestPlacement } from './placement.ts';
 import { maxWaitOf } from './replica-reads.ts';
 import type { ShardMap } from './shard-map.ts';
 
@@ -21,7 +21,7 @@ const STATUS_MS = 1_000;
 /** A question to another node's replica, as JSON. */
 export interface RemoteRequest {
   /** `appliedMin` is missing if the asking node runs an earlier version: the answering node then works it out from the token. */
-  readonly target: Pick<Place, 'group' | 'namespace'> & Partial<Pick<Place, 'appliedMin'>>;
+  readonly target: Pick<RequestPlacement, 'group' | 'namespace'> & Partial<Pick<RequestPlacement, 'appliedMin'>>;
   readonly requestId: string;
   readonly consistency: Omit<Call['consistency'], 'token'> & { readonly token: string };
   readonly query?: Query | undefined;
@@ -71,7 +71,7 @@ export class RemoteGroups {
    *
    * @throws GroupMoved, or the problem that the other node had
    */
-  async read<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+  async read<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
     const { consistency } = call;
     // Unexplained versions need a linearizable read: a quorum tells whether the group still keeps the namespace.
     const asked: Call =
@@ -85,7 +85,7 @@ export class RemoteGroups {
 
   /** Proposes through another node. The outcome is as certain as that of a proposal made here. */
   async propose(
-    place: Place,
+    place: RequestPlacement,
     command: ProposedCommand,
     { signal: _signal, ...options }: ProposeOptions,
     call: Call,
@@ -97,7 +97,12 @@ export class RemoteGroups {
   }
 
   /** Asks one node after the other until one has a replica in service. Null if a node was asked and no answer came. */
-  async #ask(place: Place, call: Call, what: Pick<RemoteRequest, 'query' | 'propose'>, timeoutMs: number): Promise<RemoteResponse | null> {
+  async #ask(
+    place: RequestPlacement,
+    call: Call,
+    what: Pick<RemoteRequest, 'query' | 'propose'>,
+    timeoutMs: number,
+  ): Promise<RemoteResponse | null> {
     const { group, namespace, appliedMin } = place;
     // Questions are relayed once only: a relayed one is answered here or fails.
     if (call.relayed) throw this.#unreachable(group);

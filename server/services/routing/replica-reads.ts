@@ -16,7 +16,7 @@ import type { Call, ReadResult } from '../call.ts';
 import { ClientGone, GroupMoved, type ServiceError } from '../errors.ts';
 import { CommitIndexPoller } from './commit-index-poller.ts';
 import type { Registration } from './commit-index-poller.ts';
-import type { Place } from './place.ts';
+import type { RequestPlacement } from './placement.ts';
 import { type CachedAnswer, ReadCache } from './read-cache.ts';
 import { afterTimeout, movedNotReached, notReached, notReady, quorumNotReached, refusalError, stoppingError } from './read-errors.ts';
 import { TermCache } from './term-cache.ts';
@@ -55,7 +55,7 @@ export class ReplicaReads {
   }
 
   /** Reads if that is possible without waiting, and returns null otherwise. This is the hot path: no promise, no timer. */
-  now<N extends QueryName>(place: Place, query: Query<N>, call: Call): ReadResult<AnswerOf<N>> | null {
+  now<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): ReadResult<AnswerOf<N>> | null {
     const { view, mode } = this.#plan(place, call);
     if (mode === 'linearizable' || !this.#reached(place, view.appliedIndex)) return null;
     const answer = this.#cache.read(view, query);
@@ -67,17 +67,17 @@ export class ReplicaReads {
    *
    * @throws GroupMoved if the group does not keep the namespace of the query
    */
-  async read<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+  async read<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
     return this.#reading(place, call, () => this.#cache.read(this.#engine.view(place.group), query));
   }
 
   /** Reads on the reader thread: for long lists, searches and scans. */
-  async scan<N extends QueryName>(place: Place, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
+  async scan<N extends QueryName>(place: RequestPlacement, query: Query<N>, call: Call): Promise<ReadResult<AnswerOf<N>>> {
     return this.#reading(place, call, () => this.#cache.scan(this.#engine.view(place.group), query));
   }
 
   async #reading<N extends QueryName>(
-    place: Place,
+    place: RequestPlacement,
     call: Call,
     read: () => CachedAnswer<N> | Promise<CachedAnswer<N>>,
   ): Promise<ReadResult<AnswerOf<N>>> {
@@ -106,7 +106,7 @@ export class ReplicaReads {
    * Waits for the past that a write depends on: the leader must have committed every element before it judges the preconditions, and none
    * may belong to another history. The order of the log does the rest.
    */
-  async beforeWrite({ group, elements }: Place, call: Call, deadlineMs: number): Promise<void> {
+  async beforeWrite({ group, elements }: RequestPlacement, call: Call, deadlineMs: number): Promise<void> {
     // Versions from other groups need no wait: until their entries have arrived, the group refuses every write to them.
     if (elements.length === 0) return;
     const { appliedIndex } = this.#engine.view(group);
@@ -142,7 +142,7 @@ export class ReplicaReads {
     return this.#proofs.position(group);
   }
 
-  #plan(place: Place, call: Call): Plan {
+  #plan(place: RequestPlacement, call: Call): Plan {
     const view = this.#engine.view(place.group);
     if (view.condition !== 'ok') throw notReady(place.group, view);
     const constrained = place.elements.length > 0 || place.appliedMin > 0;
@@ -152,7 +152,7 @@ export class ReplicaReads {
   }
 
   /** Whether the replica has applied every element. Throws for an element that can never be served. */
-  #reached({ group, elements, appliedMin }: Place, appliedIndex: number): boolean {
+  #reached({ group, elements, appliedMin }: RequestPlacement, appliedIndex: number): boolean {
     return appliedIndex >= appliedMin && elements.every((element) => this.#judge(group, element, appliedIndex) !== 'wait');
   }
 
@@ -169,7 +169,7 @@ export class ReplicaReads {
   }
 
   /** Whether the position that a read saw covers every element of the place. Counts the elements whose term could not be proven. */
-  #proven({ group, elements, appliedMin }: Place, applied: LogPosition): boolean {
+  #proven({ group, elements, appliedMin }: RequestPlacement, applied: LogPosition): boolean {
     this.#proofs.learn(group, applied);
     if (applied.index < appliedMin) return false;
     let unproven = 0;
@@ -182,7 +182,7 @@ export class ReplicaReads {
     return true;
   }
 
-  async #quorumIndex(place: Place, call: Call, deadlineMs: number): Promise<number> {
+  async #quorumIndex(place: RequestPlacement, call: Call, deadlineMs: number): Promise<number> {
     const { group } = place;
     return this.#waits.counted(async () => {
       for (;;) {
@@ -200,7 +200,7 @@ export class ReplicaReads {
    * Waits until the replica has applied what the place demands. The wait ends early for a refused element, at the deadline, when the client
    * is gone or the node stops.
    */
-  async #wait(place: Place, floor: number, call: Call, deadlineMs: number): Promise<void> {
+  async #wait(place: RequestPlacement, floor: number, call: Call, deadlineMs: number): Promise<void> {
     const { group, elements } = place;
     const missing = elements.filter((element) => this.#judge(group, element, this.#engine.view(group).appliedIndex) === 'wait');
     const index = missing.reduce((max, element) => Math.max(max, safeIndex(element.index)), floor);
@@ -236,7 +236,7 @@ export class ReplicaReads {
     });
   }
 
-  #timedOut(place: Place, missing: Token, registrations: readonly Registration[], call: Call): Error {
+  #timedOut(place: RequestPlacement, missing: Token, registrations: readonly Registration[], call: Call): Error {
     const { group, appliedMin } = place;
     const failure = (): ServiceError => {
       if (missing.length > 0) return notReached(this.#engine, group, this.position(group), missing, reasonOf(registrations));
@@ -249,7 +249,7 @@ export class ReplicaReads {
   /**
    * The problem of a read that needed a quorum and did not get one: the caller asked for it, or its token names versions in other groups.
    */
-  #notConfirmed({ group, unexplained }: Place, call: Call): ServiceError {
+  #notConfirmed({ group, unexplained }: RequestPlacement, call: Call): ServiceError {
     if (unexplained.length === 0 || call.consistency.mode === 'linearizable') return quorumNotReached(this.#engine, group);
     const reason = `it is not certain yet that ${group} still keeps the namespace`;
     return notReached(this.#engine, group, this.position(group), unexplained, reason);

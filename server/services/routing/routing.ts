@@ -3,7 +3,7 @@ import type { Engine } from '../../engine/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';
 import { EngineGroupClient } from './group-client.ts';
 import type { ServiceSettings } from '../settings.ts';
-import { Places } from './place.ts';
+import { PlacementResolver } from './placement.ts';
 import { Reads } from './read.ts';
 import { RemoteGroups } from './remote.ts';
 import { ReplicaReads } from './replica-reads.ts';
@@ -17,7 +17,7 @@ export interface Routing {
   readonly waits: Waits;
   /** Registry of groups and routes, as this node has applied it. */
   readonly map: ShardMap;
-  readonly places: Places;
+  readonly places: PlacementResolver;
   /** Reads of namespaces and groups, on whichever node their replicas are. */
   readonly reads: Reads;
   /** Reads of the replicas of this node. */
@@ -45,7 +45,7 @@ export function createRouting(
   const waits = new Waits(waitersMax, tickMs);
   const map = new ShardMap(engine, tickMs);
   const remote = new RemoteGroups(engine, map, tickMs);
-  const places = new Places(engine, map, waits, remote);
+  const places = new PlacementResolver(engine, map, waits, remote);
   const replicas = new ReplicaReads(engine, waits, defaultConsistency);
   const rules = new Rules(engine, tickMs);
   const gate = createGate(rules, waits);

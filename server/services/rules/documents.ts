@@ -5,7 +5,7 @@
 import { PEOPLE_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { DocumentKind, DocumentRow } from '../../state/types.ts';
 import { linearizable } from '../routing/linearizable.ts';
-import { CLUSTER_GROUP } from '../routing/place.ts';
+import { CLUSTER_GROUP } from '../routing/placement.ts';
 import { refusalOf } from '../write/refusals.ts';
 import { writeCommand, writeDeadline } from '../write/write-command.ts';
 import type { Call, ReadResult, WriteCall, WriteResult } from '../call.ts';

@@ -7,7 +7,7 @@ import type { Applied, CommandBody, CommandResult, Precondition } from '../../st
 import type { Call, WriteCall, WriteResult } from '../call.ts';
 import type { Services } from '../context.ts';
 import { LeaderRedirect, ServiceError } from '../errors.ts';
-import { CLUSTER_GROUP, type Place } from '../routing/place.ts';
+import { CLUSTER_GROUP, type RequestPlacement } from '../routing/placement.ts';
 import { stoppingError } from '../routing/read-errors.ts';
 import { clusterWriteEpoch } from '../reauthorize.ts';
 import type { WriteToCheck } from './stages.ts';
@@ -103,7 +103,7 @@ export async function placeOfWrite(
   namespace: string | null,
   call: Call,
   deadlineMs: number,
-): Promise<Place> {
+): Promise<RequestPlacement> {
   const { token } = call.consistency;
   if (namespace !== null) return places.find(namespace, token, call, deadlineMs);
   await places.ready(token, call, deadlineMs);
@@ -113,7 +113,7 @@ export async function placeOfWrite(
 /** Proposes a command to a group, through another node if this one has no replica of it. */
 async function propose(
   services: Services,
-  place: Place,
+  place: RequestPlacement,
   command: ProposedCommand,
   options: ProposeOptions,
   call: Call,
@@ -128,7 +128,7 @@ async function propose(
 /** Proposes a command to a group that this node has a replica of, once the versions that the call demands are committed. */
 export async function proposeHere(
   { engine, replicas, waits }: Pick<Services, 'engine' | 'replicas' | 'waits'>,
-  place: Place,
+  place: RequestPlacement,
   command: ProposedCommand,
   options: ProposeOptions,
   call: Call,

@@ -55,7 +55,7 @@ export function endSessions(context: ApplyContext, { person: id, everywhere }: B
   return personOf(context, id);
 }
 
-export function tellSignIns(context: ApplyContext, { node, byKey, refused }: Body<'tell-sign-ins'>): CommandResult {
+export function recordSignIns(context: ApplyContext, { node, byKey, refused }: Body<'tell-sign-ins'>): CommandResult {
   const often = (times: number): string => ['', 'once', 'twice'][times] ?? `${times} times`;
   for (const { id, name, times } of byKey)
     context.audit({ action: 'key.signed-in', message: `${often(times)} at ${node}`, actor: { keyId: id, name } });

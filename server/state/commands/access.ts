@@ -2,7 +2,7 @@
 import { ROLES } from '../../../lib/contract/model.ts';
 import { applyCreateKey } from '../apply/create-key.ts';
 import { applyGuard, applyPutDocument } from '../apply/documents.ts';
-import { endSessions, signIn, tellSignIns } from '../apply/people.ts';
+import { endSessions, signIn, recordSignIns } from '../apply/people.ts';
 import { applyRevokeKey } from '../apply/revoke-key.ts';
 import { applySeed } from '../apply/seed.ts';
 import { applyTouchKeys } from '../apply/touch-keys.ts';
@@ -70,7 +70,7 @@ export const ACCESS_COMMANDS: Commands<'seed' | 'create-key' | 'revoke-key' | 't
       byKey: list(object({ id: text, name: text, times: count })),
       refused: list(object({ reason: text, times: count })),
     },
-    apply: tellSignIns,
+    apply: recordSignIns,
   },
   guard: { level: 3, scope: 'group', fields: { epoch: count, restricts: added(4, flag) }, apply: applyGuard },
 };

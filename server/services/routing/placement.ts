@@ -22,7 +22,7 @@ import type { Waits } from './waits.ts';
 /** Interval between two looks at the registry while a namespace is moving. */
 const HOLD_MS = 15;
 
-export interface Place extends Demand {
+export interface RequestPlacement extends Demand {
   readonly group: string;
   /** Namespace that is read or written; null for the group as a whole. */
   readonly namespace: string | null;
@@ -37,7 +37,7 @@ export interface Place extends Demand {
 export const CLUSTER_GROUP = DEFAULT_GROUP;
 
 /** The place of a whole group, with no demand on its version. */
-export function wholeGroup(group: string): Place {
+export function wholeGroup(group: string): RequestPlacement {
   return { group, namespace: null, elements: EMPTY_TOKEN, appliedMin: 0, unexplained: EMPTY_TOKEN };
 }
 
@@ -46,7 +46,7 @@ export function tokenOfRead({ consistency }: Call): Token {
   return consistency.mode === 'eventual' ? EMPTY_TOKEN : consistency.token;
 }
 
-export class Places {
+export class PlacementResolver {
   readonly #engine: Engine;
   readonly #map: ShardMap;
   readonly #waits: Waits;
@@ -64,13 +64,13 @@ export class Places {
   }
 
   /** The place of a namespace by the registry as it is here; null if the token may name something newer. */
-  now(namespace: string, token: Token): Place | null {
+  now(namespace: string, token: Token): RequestPlacement | null {
     const place = this.#placeNow(namespace, token);
     return place?.unexplained.length === 0 ? place : null;
   }
 
   /** The place of a namespace, once the registry here is as new as the token. Gives up at the deadline. */
-  async find(namespace: string, token: Token, call: Call, deadlineMs: number): Promise<Place> {
+  async find(namespace: string, token: Token, call: Call, deadlineMs: number): Promise<RequestPlacement> {
     const now = this.#placeNow(namespace, token);
     // If this node has replicas of all unexplained groups, they will explain the versions within milliseconds; meanwhile a quorum of the
     // place is asked instead.
@@ -81,15 +81,15 @@ export class Places {
   }
 
   /** Waits for a registry that places the namespace elsewhere, after `place` has answered that it does not keep it. */
-  async findAgain(namespace: string, place: Place, token: Token, call: Call, deadlineMs: number): Promise<void> {
+  async findAgain(namespace: string, place: RequestPlacement, token: Token, call: Call, deadlineMs: number): Promise<void> {
     await this.#confirm(token, call, deadlineMs, () => this.#map.place(namespace) !== place.group);
   }
 
-  #placeNow(namespace: string, token: Token): Place | null {
+  #placeNow(namespace: string, token: Token): RequestPlacement | null {
     return this.#map.admits(token) ? this.#place(namespace, token, (element) => this.#isExplained(namespace, element)) : null;
   }
 
-  #place(namespace: string, token: Token, isExplained: (element: TokenElement) => boolean): Place {
+  #place(namespace: string, token: Token, isExplained: (element: TokenElement) => boolean): RequestPlacement {
     const group = this.#map.place(namespace);
     const demand = this.#map.demand(group, namespace, token);
     return {
@@ -102,7 +102,7 @@ export class Places {
   }
 
   /** The place of a whole group. Call `ready` first. */
-  ofGroup(group: string, token: Token): Place {
+  ofGroup(group: string, token: Token): RequestPlacement {
     return { group, namespace: null, ...this.#map.demand(group, null, token), unexplained: EMPTY_TOKEN };
   }
 
