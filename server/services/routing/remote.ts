@@ -1,4 +1,4 @@
-/** Reads and proposes in groups that this node has no replica of, through a node that has one. `remote-answers.ts` is the other side. */
+/** Reads and proposes in groups that this node has no replica of, through a node that has one. `remote-handler.ts` is the other side. */
 import type { ClusterStatus } from '../../../lib/contract/cluster.ts';
 import { PROBLEMS, type ProblemCode } from '../../../lib/contract/problems.ts';
 import { DEFAULT_GROUP, formatToken } from '../../../lib/contract/token.ts';
