@@ -3,7 +3,6 @@
  * shared status, and asks the consensus thread for everything else.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { MetricSample } from '../../engine/types.ts';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
 import {
   type BackupOutcome,
@@ -19,6 +18,7 @@ import {
   type ReplicaCondition,
   ReplicaUnavailableError,
   type WaitOptions,
+  type MetricSample,
   type WaitOutcome,
 } from '../../engine/types.ts';
 import { encodeCommand } from '../../state/codec.ts';
