@@ -46,6 +46,14 @@ const CHECKS = [
   { name: 'format', title: 'formatting', kind: 'check', command: ['oxfmt', '--check'], needs: 'packages', minutesMax: 3 },
   { name: 'lint', title: 'lint and types', kind: 'check', command: ['oxlint'], needs: 'packages', minutesMax: 15 },
   { name: 'dead', title: 'dead code', kind: 'check', command: ['knip'], needs: 'packages', minutesMax: 5 },
+  {
+    name: 'unshipped',
+    title: 'code that only tests call',
+    kind: 'check',
+    command: ['knip', '--production'],
+    needs: 'packages',
+    minutesMax: 5,
+  },
   BUILD,
   {
     name: 'audit',

@@ -23,6 +23,9 @@ export const ON_PROCESSES = {
   cluster: ['e2e/faults/kill.test.ts', 'e2e/faults/restore-policies.test.ts'],
   shards: ['e2e/faults/moves.test.ts'],
   audit: [API],
+  watch: [API],
+  'api-reference': [API],
+  lab: ['e2e/faults/tokens.test.ts'],
   consul: ['e2e/faults/consul.test.ts'],
 };
 

@@ -3,35 +3,39 @@ import { ConfigPages } from '../pages/config-pages.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { expect, test } from '../support/fixtures.ts';
 
-test('creates a namespace and an entry, edits it, and shows what was saved after a refresh', async ({ as, namespace }) => {
-  const page = await as('admin', { at: paths.home });
-  const config = new ConfigPages(page);
-  const entry = new EntryPage(page);
+test(
+  'creates a namespace and an entry, edits it, and shows what was saved after a refresh',
+  { tag: '@quick:entries' },
+  async ({ as, namespace }) => {
+    const page = await as('admin', { at: paths.home });
+    const config = new ConfigPages(page);
+    const entry = new EntryPage(page);
 
-  await config.createNamespace(namespace, 'Made by a test');
-  await expect(page.getByRole('heading', { level: 1, name: namespace })).toBeVisible();
-  await expect(page.getByText('Made by a test')).toBeVisible();
-  await expect(page.getByRole('heading', { name: 'No entries yet' })).toBeVisible();
+    await config.createNamespace(namespace, 'Made by a test');
+    await expect(page.getByRole('heading', { level: 1, name: namespace })).toBeVisible();
+    await expect(page.getByText('Made by a test')).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'No entries yet' })).toBeVisible();
 
-  await config.newEntry.click();
-  await entry.key.fill('db/url');
-  await entry.replaceValue('postgres://one');
-  // A reload would keep the value, and the key as well.
-  await expect(page).toHaveURL(paths.newEntry(namespace, 'db/url'));
-  await entry.reviewAndSave('First value');
-  await expect(entry.heading).toHaveText('db/url');
-  await expect(page.getByText('revision 1')).toBeVisible();
+    await config.newEntry.click();
+    await entry.key.fill('db/url');
+    await entry.replaceValue('postgres://one');
+    // A reload would keep the value, and the key as well.
+    await expect(page).toHaveURL(paths.newEntry(namespace, 'db/url'));
+    await entry.reviewAndSave('First value');
+    await expect(entry.heading).toHaveText('db/url');
+    await expect(page.getByText('revision 1')).toBeVisible();
 
-  await entry.replaceValue('postgres://two');
-  await entry.reviewAndSave('Moved to the second host');
-  await expect(entry.committed).toContainText('on 3 of 3 nodes');
-  await page.reload();
-  await expect(entry.editor).toHaveText('postgres://two');
-  await expect(page.getByText('“Moved to the second host”')).toBeVisible();
+    await entry.replaceValue('postgres://two');
+    await entry.reviewAndSave('Moved to the second host');
+    await expect(entry.committed).toContainText('on 3 of 3 nodes');
+    await page.reload();
+    await expect(entry.editor).toHaveText('postgres://two');
+    await expect(page.getByText('“Moved to the second host”')).toBeVisible();
 
-  await page.getByRole('link', { name: namespace }).first().click();
-  await expect(config.entry('db/url')).toBeVisible();
-});
+    await page.getByRole('link', { name: namespace }).first().click();
+    await expect(config.entry('db/url')).toBeVisible();
+  },
+);
 
 test('browses, filters and sorts many entries', async ({ as, api, namespace }) => {
   const keys = Array.from({ length: 250 }, (_, at) => `service-${at % 5}/key-${at}`);

@@ -13,27 +13,31 @@ test.afterEach(async ({ api, namespace }) => {
   for (const { path } of items.filter((one) => isWithin(one.path, namespace))) await api.client.policies.delete(path);
 });
 
-test('Settings takes commas, lists what each pattern matches, and names what a removal exposes', async ({ as, api, namespace }) => {
-  const page = await as('admin', { at: paths.service(namespace) });
-  const { dialog, save } = new ServicePage(page);
-  const restricted = async (): Promise<unknown> =>
-    (await api.client.policies.get(namespace, { consistency: 'linearizable' })).data.own?.policy?.restricted;
-  const enter = async (patterns: string): Promise<void> => {
-    await page.getByRole('button', { name: 'Settings', exact: true }).click();
-    await dialog.getByLabel('Restricted keys').fill(patterns);
-    await save.click();
-  };
-  await enter('db/password, payments/api-key\n*token*');
-  await expect(dialog).toContainText(`restricted payments/api-key matches 1 entry: ${namespace}/prod payments/api-key`);
-  await expect(dialog).toContainText('restricted *token* matches no entry');
-  await dialog.getByRole('button', { name: 'Confirm and save' }).click();
-  await expect(dialog).toBeHidden();
-  expect(await restricted()).toEqual(['db/password', 'payments/api-key', '*token*']);
+test(
+  'Settings takes commas, lists what each pattern matches, and names what a removal exposes',
+  { tag: '@quick:policies' },
+  async ({ as, api, namespace }) => {
+    const page = await as('admin', { at: paths.service(namespace) });
+    const { dialog, save } = new ServicePage(page);
+    const restricted = async (): Promise<unknown> =>
+      (await api.client.policies.get(namespace, { consistency: 'linearizable' })).data.own?.policy?.restricted;
+    const enter = async (patterns: string): Promise<void> => {
+      await page.getByRole('button', { name: 'Settings', exact: true }).click();
+      await dialog.getByLabel('Restricted keys').fill(patterns);
+      await save.click();
+    };
+    await enter('db/password, payments/api-key\n*token*');
+    await expect(dialog).toContainText(`restricted payments/api-key matches 1 entry: ${namespace}/prod payments/api-key`);
+    await expect(dialog).toContainText('restricted *token* matches no entry');
+    await dialog.getByRole('button', { name: 'Confirm and save' }).click();
+    await expect(dialog).toBeHidden();
+    expect(await restricted()).toEqual(['db/password', 'payments/api-key', '*token*']);
 
-  await enter('payments/api-key');
-  await expect(dialog).toContainText(`1 entry becomes readable without the reveal permission: ${namespace}/prod db/password`);
-  expect(await restricted()).toHaveLength(3);
-});
+    await enter('payments/api-key');
+    await expect(dialog).toContainText(`1 entry becomes readable without the reveal permission: ${namespace}/prod db/password`);
+    expect(await restricted()).toHaveLength(3);
+  },
+);
 
 test('Settings shows inherited rules, and links to their source', async ({ as, api, namespace }) => {
   const policy = { review: { approvals: 2 }, restricted: ['db/password'], schemas: [{ keys: 'pool', schema: { maximum: 10 } }] };

@@ -20,19 +20,23 @@ async function invited(api: Api, page: Page, role: Role, namespace: string): Pro
   return new RequestPage(page);
 }
 
-test('two invited users require approval, then propose, comment, approve, publish and revert', async ({ as, api, namespace }) => {
-  await api.fill(`${namespace}/prod`, { pool: 20 });
-  const ana = await invited(api, await as('viewer'), 'admin', namespace);
-  const ben = await invited(api, await as('viewer'), 'editor', namespace);
-  await ana.button('Settings').click();
-  await ana.page.getByLabel('Require approval').check();
-  await ana.page.getByLabel('Exempt paths').fill('dev');
-  await ana.button('Save').click();
-  await expect(ana.page.getByText(/\d+ users could approve/)).toBeVisible();
-  await ana.button('Confirm and save').click();
-  await publishAndRevert(ana, ben, async () => (await api.entry(`${namespace}/prod`, 'pool')).value);
-  await expectUsableEverywhere(ben.page);
-});
+test(
+  'two invited users require approval, then propose, comment, approve, publish and revert',
+  { tag: '@quick:change-requests' },
+  async ({ as, api, namespace }) => {
+    await api.fill(`${namespace}/prod`, { pool: 20 });
+    const ana = await invited(api, await as('viewer'), 'admin', namespace);
+    const ben = await invited(api, await as('viewer'), 'editor', namespace);
+    await ana.button('Settings').click();
+    await ana.page.getByLabel('Require approval').check();
+    await ana.page.getByLabel('Exempt paths').fill('dev');
+    await ana.button('Save').click();
+    await expect(ana.page.getByText(/\d+ users could approve/)).toBeVisible();
+    await ana.button('Confirm and save').click();
+    await publishAndRevert(ana, ben, async () => (await api.entry(`${namespace}/prod`, 'pool')).value);
+    await expectUsableEverywhere(ben.page);
+  },
+);
 
 test('an emergency outdates a request, whose merge needs a new review', async ({ as, api, namespace }) => {
   const [dev, prod] = [`${namespace}/dev`, `${namespace}/prod`];
@@ -78,49 +82,49 @@ test('an emergency outdates a request, whose merge needs a new review', async ({
   await expect(ben.main).toContainText('acknowledged the emergency');
 });
 
-test('schemas from the form preview their mismatches, offer allowed values, and mark errors while typing', async ({
-  as,
-  api,
-  namespace,
-}) => {
-  const prod = `${namespace}/prod`;
-  await api.fill(prod, { pool: 500, level: 'info' });
-  await api.client.config.put(prod, 'limits', { value: '{"max": 1}', type: 'json' });
-  const page = await as('admin', { at: paths.service(namespace) });
-  const service = new ServicePage(page);
-  await expect(service.cell('pool in prod')).toBeVisible();
-  await page.getByRole('button', { name: 'Settings', exact: true }).click();
-  const rule = page.getByRole('group', { name: /^Schema \d/ }).last();
-  const add = async (key: string): Promise<void> => {
-    await page.getByRole('button', { name: 'Add schema' }).click();
-    await expect(rule.getByLabel('Key or pattern')).toBeFocused();
-    await page.keyboard.insertText(key);
-  };
-  await add('pool');
-  await rule.getByLabel('Maximum').fill('100');
-  await add('level');
-  await rule.getByRole('combobox').selectOption('Allowed values');
-  await rule.getByRole('textbox', { name: 'Allowed values' }).fill('debug, info');
-  await add('limits');
-  await rule.getByRole('button', { name: 'Derive from value' }).click();
-  await expect(rule.getByRole('textbox', { name: 'JSON Schema' })).toHaveValue(/"required"/);
-  await service.save.click();
-  await expect(service.dialog).toContainText(`${prod} pool: must be at most 100`);
-  await expectAccessible(page, 'dialog');
-  await page.getByRole('button', { name: 'Confirm and save' }).click();
+test(
+  'schemas from the form preview their mismatches, offer allowed values, and mark errors while typing',
+  { tag: '@quick:schemas' },
+  async ({ as, api, namespace }) => {
+    const prod = `${namespace}/prod`;
+    await api.fill(prod, { pool: 500, level: 'info' });
+    await api.client.config.put(prod, 'limits', { value: '{"max": 1}', type: 'json' });
+    const page = await as('admin', { at: paths.service(namespace) });
+    const service = new ServicePage(page);
+    await expect(service.cell('pool in prod')).toBeVisible();
+    await page.getByRole('button', { name: 'Settings', exact: true }).click();
+    const rule = page.getByRole('group', { name: /^Schema \d/ }).last();
+    const add = async (key: string): Promise<void> => {
+      await page.getByRole('button', { name: 'Add schema' }).click();
+      await expect(rule.getByLabel('Key or pattern')).toBeFocused();
+      await page.keyboard.insertText(key);
+    };
+    await add('pool');
+    await rule.getByLabel('Maximum').fill('100');
+    await add('level');
+    await rule.getByRole('combobox').selectOption('Allowed values');
+    await rule.getByRole('textbox', { name: 'Allowed values' }).fill('debug, info');
+    await add('limits');
+    await rule.getByRole('button', { name: 'Derive from value' }).click();
+    await expect(rule.getByRole('textbox', { name: 'JSON Schema' })).toHaveValue(/"required"/);
+    await service.save.click();
+    await expect(service.dialog).toContainText(`${prod} pool: must be at most 100`);
+    await expectAccessible(page, 'dialog');
+    await page.getByRole('button', { name: 'Confirm and save' }).click();
 
-  await page.getByRole('combobox', { name: 'level in prod' }).selectOption('debug');
-  await service.edit('pool in prod', '101');
-  await expect(service.unsaved).toContainText('must be at most 100');
-  await service.review.click();
-  await service.dialog.getByRole('button', { name: 'Skip this key' }).click();
-  await service.save.click();
-  await expect.poll(async () => api.values(prod)).toMatchObject({ pool: '500', level: 'debug' });
-  const entry = new EntryPage(page);
-  await entry.open(prod, 'limits');
-  await entry.replaceValue('{\n"max": "many"}');
-  await expect(page.getByRole('button', { name: /^Line 2: \/max must be of type/ })).toBeVisible();
-});
+    await page.getByRole('combobox', { name: 'level in prod' }).selectOption('debug');
+    await service.edit('pool in prod', '101');
+    await expect(service.unsaved).toContainText('must be at most 100');
+    await service.review.click();
+    await service.dialog.getByRole('button', { name: 'Skip this key' }).click();
+    await service.save.click();
+    await expect.poll(async () => api.values(prod)).toMatchObject({ pool: '500', level: 'debug' });
+    const entry = new EntryPage(page);
+    await entry.open(prod, 'limits');
+    await entry.replaceValue('{\n"max": "many"}');
+    await expect(page.getByRole('button', { name: /^Line 2: \/max must be of type/ })).toBeVisible();
+  },
+);
 
 test('a part cannot be published before the one that it follows', async ({ as, api, namespace }) => {
   const { changeRequests } = api.client;

@@ -3,7 +3,7 @@ import { expect, expectAccessible } from '../support/fixtures.ts';
 import { expectNothingMoved, expectUsable, LOOKS } from '../support/appearance.ts';
 import { test } from '../support/processes.ts';
 
-test('shows on its first paint who leads and what every replica has', async ({ as, api, namespace }) => {
+test('shows on its first paint who leads and what every replica has', { tag: '@quick:cluster' }, async ({ as, api, namespace }) => {
   await api.client.config.put(namespace, 'greeting', { value: 'hello' });
   const { leader } = await api.roles();
   const page = await as('viewer');

@@ -22,7 +22,7 @@ const test = testOnProcesses({ nodes: 1 }, () => {
 test.use({ tolerated: /status of 410/ });
 test.afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('an administrator purges a value, and every page shows it as purged', async ({ as, api, namespace }) => {
+test('an administrator purges a value, and every page shows it as purged', { tag: '@quick:encryption' }, async ({ as, api, namespace }) => {
   const { config, changeRequests } = api.client;
   for (const dsn of [LEAK, 'other', LEAK]) await api.fill(namespace, { dsn });
   const leaked = await api.entry(namespace, 'dsn');

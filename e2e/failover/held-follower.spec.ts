@@ -29,46 +29,45 @@ async function watchFor(page: Page, text: string): Promise<() => Promise<readonl
   return async () => seen.evaluate((found) => [...found]);
 }
 
-test('shows waiting, then what was saved, never the old value as new, on a node that is behind', async ({
-  as,
-  api,
-  cluster,
-  namespace,
-}) => {
-  await api.client.config.put(namespace, 'limit', { value: 'old' });
-  const { follower, leader } = await api.roles();
-  const page = await as('editor', { node: leader });
-  const entry = new EntryPage(page);
-  await entry.open(namespace, 'limit');
-  await expect(entry.editor).toHaveText('old');
+test(
+  'shows waiting, then what was saved, never the old value as new, on a node that is behind',
+  { tag: '@quick:entries' },
+  async ({ as, api, cluster, namespace }) => {
+    await api.client.config.put(namespace, 'limit', { value: 'old' });
+    const { follower, leader } = await api.roles();
+    const page = await as('editor', { node: leader });
+    const entry = new EntryPage(page);
+    await entry.open(namespace, 'limit');
+    await expect(entry.editor).toHaveText('old');
 
-  await api.holdApply(follower, true);
-  try {
-    await entry.replaceValue('new');
-    await entry.reviewAndSave();
-    await expect(entry.committed).toContainText('on 2 of 3 nodes');
-    const version = await entry.committedVersion();
+    await api.holdApply(follower, true);
+    try {
+      await entry.replaceValue('new');
+      await entry.reviewAndSave();
+      await expect(entry.committed).toContainText('on 2 of 3 nodes');
+      const version = await entry.committedVersion();
 
-    // The same browser, at the node that is behind: its very first paint says so.
-    const { url } = cluster.node(follower);
-    const paint = async (): Promise<string> => (await page.context().request.get(`${url}${paths.entry(namespace, 'limit')}`)).text();
-    await expect.poll(paint).toContain(`waiting for ${version}`);
-    await entry.open(namespace, 'limit', url);
-    await expect(entry.waiting).toContainText(`${follower} is at`);
-    await expect(entry.waiting).toContainText(`waiting for ${version}`);
-    await expect(entry.editor).toHaveCount(0);
-    await page.reload();
-    await expect(entry.waiting).toBeVisible();
-    await expect(entry.editor).toHaveCount(0);
+      // The same browser, at the node that is behind: its very first paint says so.
+      const { url } = cluster.node(follower);
+      const paint = async (): Promise<string> => (await page.context().request.get(`${url}${paths.entry(namespace, 'limit')}`)).text();
+      await expect.poll(paint).toContain(`waiting for ${version}`);
+      await entry.open(namespace, 'limit', url);
+      await expect(entry.waiting).toContainText(`${follower} is at`);
+      await expect(entry.waiting).toContainText(`waiting for ${version}`);
+      await expect(entry.editor).toHaveCount(0);
+      await page.reload();
+      await expect(entry.waiting).toBeVisible();
+      await expect(entry.editor).toHaveCount(0);
 
-    await api.holdApply(follower, false);
-    await expect(entry.editor).toHaveText('new');
-    await expect(entry.waiting).toHaveCount(0);
-    await expect(entry.freshness).toContainText(follower);
-  } finally {
-    await api.holdApply(follower, false);
-  }
-});
+      await api.holdApply(follower, false);
+      await expect(entry.editor).toHaveText('new');
+      await expect(entry.waiting).toHaveCount(0);
+      await expect(entry.freshness).toContainText(follower);
+    } finally {
+      await api.holdApply(follower, false);
+    }
+  },
+);
 
 test('after a save on a lagging node, shows neither old client counts nor an old service page', async ({ as, api, namespace }) => {
   const prod = `${namespace}/prod`;

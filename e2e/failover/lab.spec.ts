@@ -48,7 +48,7 @@ test('shows what each mode does on a follower whose applying is held', async ({ 
   }
 });
 
-test('cuts a node off and takes it back, from the page', async ({ as, api }) => {
+test('cuts a node off and takes it back, from the page', { tag: '@quick:lab' }, async ({ as, api }) => {
   const { follower, leader } = await api.roles();
   const page = await as('admin', { node: leader });
   const lab = new LabPage(page);

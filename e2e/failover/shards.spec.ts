@@ -17,30 +17,34 @@ const [NAMESPACE, OTHER] = ['teams/payments/prod', 'web/prod'];
 
 test.describe.configure({ mode: 'serial' });
 
-test('says what groups are for while there is one, and creates one after showing the plan', async ({ as, api }) => {
-  await api.client.config.put(NAMESPACE, 'limit', { value: 'old' });
-  await api.client.config.put(OTHER, 'banner', { value: 'hello' });
-  const page = await as('admin');
-  const shards = new ShardsPage(page);
-  await shards.open();
-  await expect(page.getByRole('heading', { name: 'One group stores everything' })).toBeVisible();
-  await expectAccessible(page);
-  await expectNoSidewaysScroll(page);
-  await shards.button('Create the first group').click();
-  await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('Payments');
-  await shards.confirm('Show the plan');
-  await expect(shards.dialog.getByRole('alert')).toContainText('Start with a lower-case letter');
-  await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('payments');
-  await page.keyboard.press('Enter');
-  await expect(shards.plan).toContainText('No data needs to move');
-  await expectAccessible(page, 'dialog');
-  await shards.confirm('Create group');
-  await expect(shards.group('payments')).toContainText('active', LONG);
-  await expect(shards.group('payments')).toContainText(/n[123]/, LONG);
-  await expect(shards.group('default')).toContainText('256 of 256');
-});
+test(
+  'says what groups are for while there is one, and creates one after showing the plan',
+  { tag: '@quick:shards' },
+  async ({ as, api }) => {
+    await api.client.config.put(NAMESPACE, 'limit', { value: 'old' });
+    await api.client.config.put(OTHER, 'banner', { value: 'hello' });
+    const page = await as('admin');
+    const shards = new ShardsPage(page);
+    await shards.open();
+    await expect(page.getByRole('heading', { name: 'One group stores everything' })).toBeVisible();
+    await expectAccessible(page);
+    await expectNoSidewaysScroll(page);
+    await shards.button('Create the first group').click();
+    await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('Payments');
+    await shards.confirm('Show the plan');
+    await expect(shards.dialog.getByRole('alert')).toContainText('Start with a lower-case letter');
+    await shards.dialog.getByRole('textbox', { name: 'Name' }).fill('payments');
+    await page.keyboard.press('Enter');
+    await expect(shards.plan).toContainText('No data needs to move');
+    await expectAccessible(page, 'dialog');
+    await shards.confirm('Create group');
+    await expect(shards.group('payments')).toContainText('active', LONG);
+    await expect(shards.group('payments')).toContainText(/n[123]/, LONG);
+    await expect(shards.group('default')).toContainText('256 of 256');
+  },
+);
 
-test('moves a prefix with its plan first, and shows it done with its fence', async ({ as, api }) => {
+test('moves a prefix with its plan first, and shows it done with its fence', { tag: '@quick:shards' }, async ({ as, api }) => {
   const page = await as('admin');
   const editing = await as('editor', { node: 'n2' });
   const shards = new ShardsPage(page);
@@ -68,7 +72,7 @@ test('moves a prefix with its plan first, and shows it done with its fence', asy
   expect(await api.entry(NAMESPACE, 'limit')).toMatchObject({ value: 'typed before the move', revision: 2 });
 });
 
-test('picks partitions by keyboard, moves them, and spreads all of them evenly', async ({ as }) => {
+test('picks partitions by keyboard, moves them, and spreads all of them evenly', { tag: '@quick:shards' }, async ({ as }) => {
   const page = await as('admin');
   const shards = new ShardsPage(page);
   await shards.open();
@@ -94,58 +98,66 @@ test('picks partitions by keyboard, moves them, and spreads all of them evenly',
   await expect(shards.dialog.getByRole('button', { name: 'Rebalance' })).toHaveAttribute('aria-disabled', 'true');
 });
 
-test('lets a viewer look and nothing else, and has all groups on the pages of cluster and audit', async ({ as, api }) => {
-  const page = await as('viewer');
-  const shards = new ShardsPage(page);
-  await shards.open();
-  await expect(page.getByText('Changing groups and routes requires an admin key')).toBeVisible();
-  await expect(shards.group('payments')).toContainText('128 of 256');
-  for (const name of ['Create a group', 'Rebalance', 'Move partitions', 'Add route', 'Retire payments'])
-    await expect(shards.button(name)).toHaveCount(0);
-  await shards.lookUp(OTHER);
-  const { data: place } = await api.client.shards.placement(OTHER, { consistency: 'linearizable' });
-  await expect(page.getByText(`so partition ${place.partition}`)).toBeVisible();
-  await expect(shards.partition(place.partition)).toHaveAccessibleName(new RegExp(`: ${place.group}$`));
+test(
+  'lets a viewer look and nothing else, and has all groups on the pages of cluster and audit',
+  { tag: '@quick:shards' },
+  async ({ as, api }) => {
+    const page = await as('viewer');
+    const shards = new ShardsPage(page);
+    await shards.open();
+    await expect(page.getByText('Changing groups and routes requires an admin key')).toBeVisible();
+    await expect(shards.group('payments')).toContainText('128 of 256');
+    for (const name of ['Create a group', 'Rebalance', 'Move partitions', 'Add route', 'Retire payments'])
+      await expect(shards.button(name)).toHaveCount(0);
+    await shards.lookUp(OTHER);
+    const { data: place } = await api.client.shards.placement(OTHER, { consistency: 'linearizable' });
+    await expect(page.getByText(`so partition ${place.partition}`)).toBeVisible();
+    await expect(shards.partition(place.partition)).toHaveAccessibleName(new RegExp(`: ${place.group}$`));
 
-  const cluster = new ClusterPage(page);
-  await cluster.open();
-  await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group payments/ })).toContainText(/up to date/);
-  await page.getByRole('button', { name: 'Show the group payments' }).click();
-  await expect(cluster.picture).toHaveAccessibleName(/^Picture of group payments: n[123] leads/);
-  await expectAccessible(page);
-  await expectNoSidewaysScroll(page);
+    const cluster = new ClusterPage(page);
+    await cluster.open();
+    await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group payments/ })).toContainText(/up to date/);
+    await page.getByRole('button', { name: 'Show the group payments' }).click();
+    await expect(cluster.picture).toHaveAccessibleName(/^Picture of group payments: n[123] leads/);
+    await expectAccessible(page);
+    await expectNoSidewaysScroll(page);
 
-  const audit = new AuditPage(page);
-  await audit.open();
-  await expect(page.getByText('across all 2 groups')).toBeVisible();
-  await expect(page.getByRole('row', { name: /Range taken over.*payments/ }).first()).toBeVisible();
-});
+    const audit = new AuditPage(page);
+    await audit.open();
+    await expect(page.getByText('across all 2 groups')).toBeVisible();
+    await expect(page.getByRole('row', { name: /Range taken over.*payments/ }).first()).toBeVisible();
+  },
+);
 
-test('says which group did not answer instead of an audit with holes, and which cannot be saved in', async ({ as, api, processes }) => {
-  test.slow();
-  // A group with one replica: with its node away it is gone, and the others go on.
-  await api.client.shards.createGroup({ id: 'lonely', members: ['n3'] });
-  const page = await as('viewer');
-  const shell = new Shell(page);
-  const cluster = new ClusterPage(page);
-  await cluster.open();
-  await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group lonely n3/ })).toBeVisible(LONG);
-  await processes.node('n3').kill();
-  try {
-    await expect(cluster.verdict('Unavailable')).toContainText('Changes in group lonely cannot be saved right now', LONG);
-    await expect(shell.strip).toContainText('Unavailable in lonely');
-    await page.goto(paths.audit);
-    await expect(page.getByText('no replica of the group lonely')).toBeVisible(LONG);
-    await expect(page.getByRole('table', { name: 'Audit events' })).toHaveCount(0);
-    await expect(page.getByRole('switch', { name: 'Live' })).toHaveAttribute('title', /^A group cannot be reached/);
-  } finally {
-    processes.node('n3').start();
-  }
-  await expect(page.getByRole('table', { name: 'Audit events' })).toBeVisible(LONG);
-  await expect(shell.strip).toContainText('Healthy', LONG);
-});
+test(
+  'says which group did not answer instead of an audit with holes, and which cannot be saved in',
+  { tag: '@quick:shards' },
+  async ({ as, api, processes }) => {
+    test.slow();
+    // A group with one replica: with its node away it is gone, and the others go on.
+    await api.client.shards.createGroup({ id: 'lonely', members: ['n3'] });
+    const page = await as('viewer');
+    const shell = new Shell(page);
+    const cluster = new ClusterPage(page);
+    await cluster.open();
+    await expect(cluster.table('Raft groups').getByRole('row', { name: /^Show the group lonely n3/ })).toBeVisible(LONG);
+    await processes.node('n3').kill();
+    try {
+      await expect(cluster.verdict('Unavailable')).toContainText('Changes in group lonely cannot be saved right now', LONG);
+      await expect(shell.strip).toContainText('Unavailable in lonely');
+      await page.goto(paths.audit);
+      await expect(page.getByText('no replica of the group lonely')).toBeVisible(LONG);
+      await expect(page.getByRole('table', { name: 'Audit events' })).toHaveCount(0);
+      await expect(page.getByRole('switch', { name: 'Live' })).toHaveAttribute('title', /^A group cannot be reached/);
+    } finally {
+      processes.node('n3').start();
+    }
+    await expect(page.getByRole('table', { name: 'Audit events' })).toBeVisible(LONG);
+    await expect(shell.strip).toContainText('Healthy', LONG);
+  },
+);
 
-test('retires a group by its typed name once nothing leads to it', async ({ as }) => {
+test('retires a group by its typed name once nothing leads to it', { tag: '@quick:shards' }, async ({ as }) => {
   const page = await as('admin');
   const shards = new ShardsPage(page);
   await shards.open();
@@ -158,7 +170,7 @@ test('retires a group by its typed name once nothing leads to it', async ({ as }
   await expect(shards.group('lonely')).toHaveCount(0);
 });
 
-test('has a page of shards that everybody can use, at a desk and on a phone', async ({ as }) => {
+test('has a page of shards that everybody can use, at a desk and on a phone', { tag: '@quick:shards' }, async ({ as }) => {
   test.slow();
   const page = await as('admin');
   const shards = new ShardsPage(page);

@@ -1,0 +1,45 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+
+import { ROOT } from './install.mjs';
+import { STAGES } from './stages.mjs';
+import { filesOf, LISTED, ON_PROCESSES } from './suites.mjs';
+
+const featuresIn = (folder: string): string[] =>
+  readdirSync(join(ROOT, folder), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && !['ui', 'shell', 'testing'].includes(entry.name))
+    .map(({ name }) => name)
+    .toSorted();
+
+test('every listed file exists', () => {
+  expect(Object.values(LISTED).flatMap(({ files }) => files.filter((file) => !existsSync(join(ROOT, file))))).toEqual([]);
+});
+
+test('the files that one suite lists are excluded from the other, which has all the rest', () => {
+  const project = { name: 'sim', include: ['server/sim/**'], exclude: ['dist'] };
+  const files = LISTED['sim']!.files;
+  expect(filesOf(project, 'quick')).toEqual({ include: files, exclude: ['dist'] });
+  expect(filesOf(project, 'long')).toEqual({ include: ['server/sim/**'], exclude: ['dist', ...files] });
+  expect(filesOf(project, 'all')).toEqual({ include: ['server/sim/**'], exclude: ['dist'] });
+});
+
+test('a project that is split runs in both suites, and every other one in exactly one', () => {
+  const config = readFileSync(join(ROOT, 'vitest.config.ts'), 'utf8');
+  const projects = [...config.matchAll(/^ +project\('(\w+)'/gm)].map(([, name]) => name!).filter((name) => name !== 'trials');
+  const runs = (name: string): number => [...STAGES.quick, ...STAGES.long].filter((stage) => stage.name === name).length;
+  expect(projects).toEqual(expect.arrayContaining(Object.keys(LISTED)));
+  expect(projects.map((name) => [name, runs(name)])).toEqual(projects.map((name) => [name, name in LISTED ? 2 : 1]));
+});
+
+test('the quick suite tests every feature of the server on real processes', () => {
+  expect(Object.keys(ON_PROCESSES).toSorted()).toEqual(featuresIn('server/features'));
+});
+
+test('the quick suite tests every feature of the console in a browser', () => {
+  const specs = ['e2e/console', 'e2e/failover'].flatMap((folder) =>
+    readdirSync(join(ROOT, folder)).map((file) => join(ROOT, folder, file)),
+  );
+  const tags = specs.flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/'@quick:([\w-]+)'/g)].map(([, feature]) => feature!));
+  expect([...new Set(tags)].toSorted()).toEqual(featuresIn('components'));
+});
