@@ -1,14 +1,9 @@
 /** The document of a webhook has its URL and signing secrets, so it is encrypted as a whole. It is stored as text, like a request hash. */
-import { EncryptionError, formatRequestHash, keyIdOf, parseRequestHash, type ValueName } from './envelope.ts';
+import { EncryptionError, formatRequestHash, parseRequestHash, type ValueName } from './envelope.ts';
 import type { Keyring } from './keyring.ts';
 
 /** No namespace has an empty name, and no scope of an idempotency record has a colon. */
 const nameOf = (webhook: string): ValueName => ({ namespace: '', key: `webhook:${webhook}` });
-
-/** Id of the key that encrypted a document; null for plaintext. */
-export function webhookKeyId(content: string): string | null {
-  return keyIdOf(parseRequestHash(content));
-}
 
 /** @param json null for a document that was altered, and stays unreadable */
 export function encryptWebhook(keyring: Keyring, keyId: string, name: string, json: string | null): string {

@@ -1,8 +1,7 @@
 /** Finds the keys that a state needs, without having any of them. */
 import { KEY_ID_END, keyIdOf } from '../../encryption/envelope.ts';
-import { webhookKeyId } from '../../encryption/webhook-content.ts';
 import type { Connection } from '../database.ts';
-import { prepareWebhookRevisions } from '../webhooks/read.ts';
+import { prepareWebhookRevisions, webhookKeyId } from '../webhooks/read.ts';
 import { prepareEncryptionRow } from './schema.ts';
 import { VALUE_TABLES } from './types.ts';
 import { prepareValueTables } from './value-tables.ts';

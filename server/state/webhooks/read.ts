@@ -1,7 +1,7 @@
 import type { Database } from 'better-sqlite3';
 import { and, asc, eq, gt, sql } from 'drizzle-orm';
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
-import { webhookKeyId } from '../../encryption/webhook-content.ts';
+import { keyIdOf, parseRequestHash } from '../../encryption/envelope.ts';
 import { archiveRecordOf } from '../move-rows.ts';
 import { EVENT_FIELDS } from '../read/archive.ts';
 import { auditPlace } from '../read/audit.ts';
@@ -24,6 +24,11 @@ export function prepareWebhookProgress(db: BetterSQLite3Database): (query: Query
     .where(eq(webhookProgress.name, p('name')))
     .prepare();
   return ({ name }) => select.get({ name })?.progress ?? null;
+}
+
+/** Id of the key that encrypted a document; null for plaintext. */
+export function webhookKeyId(content: string): string | null {
+  return keyIdOf(parseRequestHash(content));
 }
 
 type StoredRevision = AnswerOf<'webhooksToEncrypt'>[number];
