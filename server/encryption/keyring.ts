@@ -2,7 +2,7 @@
  * The encryption keys of a node, and the only code that encrypts and decrypts values. The keys are in shared memory, so a reload takes
  * effect in all threads at once.
  */
-import { createCipheriv, createDecipheriv, createHmac, hash, randomFillSync } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac, randomFillSync } from 'node:crypto';
 import { assert } from '../../lib/kernel/assert.ts';
 import { ENVELOPE_VERSION, EncryptionError, KEY_ID_END, SALT_END, type Stored, TAG_BYTES, type ValueName, keyIdOf } from './envelope.ts';
 
@@ -10,8 +10,6 @@ export const KEYS_MAX = 8;
 export const KEY_BYTES = 32;
 
 const LABEL = 'confman value 1';
-/** Block size of SHA-256. */
-const BLOCK_BYTES = 64;
 /** Reserves the bytes for the envelope's header, so that the associated data takes one buffer. */
 const HEADER_SPACE = ' '.repeat(KEY_ID_END);
 /** Each subkey is used once, so the nonce can be constant. */
@@ -23,28 +21,10 @@ export function idOfKey(key: Uint8Array): string {
   return createHmac('sha256', key).update('confman key id 1').digest().toString('hex', 0, 8);
 }
 
-/** Returns the subkey for the salt of an envelope. The next call overwrites it. */
-type Derive = (envelope: Buffer) => Buffer;
-
-/**
- * HMAC-SHA256 (RFC 2104) from one-shot hashes. `createHmac` allocates a native object and a buffer for every value: on Node.js 20 that adds
- * about 11 % to the CPU time of a search in encrypted values, 8 % to an uncached list, and under 2 % to an uncached read of one entry.
- */
-function derivationOf(key: Buffer): Derive {
-  const padded = (pad: number, messageBytes: number): Buffer => {
-    const block = Buffer.alloc(BLOCK_BYTES + messageBytes, pad);
-    for (const [at, byte] of key.entries()) block[at] = byte ^ pad;
-    return block;
-  };
-  const [inner, outer, subkey] = [padded(0x36, LABEL.length + SALT_END - KEY_ID_END), padded(0x5c, KEY_BYTES), Buffer.alloc(KEY_BYTES)];
-  const saltAt = BLOCK_BYTES + inner.write(LABEL, BLOCK_BYTES);
-  return (envelope) => {
-    assert(envelope.length >= SALT_END, 'an envelope has a whole salt');
-    envelope.copy(inner, saltAt, KEY_ID_END, SALT_END);
-    outer.write(hash('sha256', inner, 'binary'), BLOCK_BYTES, 'binary');
-    subkey.write(hash('sha256', outer, 'binary'), 'binary');
-    return subkey;
-  };
+/** Returns the subkey for the salt of an envelope. */
+function subkeyOf(key: Buffer, envelope: Buffer): Buffer {
+  assert(envelope.length >= SALT_END, 'an envelope has a whole salt');
+  return createHmac('sha256', key).update(LABEL).update(envelope.subarray(KEY_ID_END, SALT_END)).digest();
 }
 
 function associatedData(envelope: Buffer, { namespace, key }: ValueName): Buffer {
@@ -61,7 +41,7 @@ export class Keyring {
   /** Another thread constructs its view of the same keys from this. */
   readonly buffer: SharedArrayBuffer;
   readonly #slots: Int32Array;
-  #keys: ReadonlyMap<string, Derive> = new Map();
+  #keys: ReadonlyMap<string, Buffer> = new Map();
   #sequence = 0;
 
   constructor(buffer: SharedArrayBuffer = new SharedArrayBuffer(SLOTS_BYTES + KEYS_MAX * KEY_BYTES)) {
@@ -91,16 +71,16 @@ export class Keyring {
     const head = randomFillSync(Buffer.allocUnsafe(SALT_END));
     head[0] = ENVELOPE_VERSION;
     head.write(keyId, 1, 'hex');
-    const cipher = createCipheriv('aes-256-gcm', this.#key(keyId)(head), NONCE).setAAD(associatedData(head, name));
+    const cipher = createCipheriv('aes-256-gcm', subkeyOf(this.#key(keyId), head), NONCE).setAAD(associatedData(head, name));
     return Buffer.concat([head, cipher.update(value, 'utf8'), cipher.final(), cipher.getAuthTag()]);
   }
 
   /** Returns the plaintext of a stored value. @throws EncryptionError */
   decrypt(name: ValueName, stored: Stored): string {
     if (typeof stored === 'string') return stored;
-    const derive = this.#key(keyIdOf(stored) ?? '');
+    const key = this.#key(keyIdOf(stored) ?? '');
     try {
-      const decipher = createDecipheriv('aes-256-gcm', derive(stored), NONCE, { authTagLength: TAG_BYTES });
+      const decipher = createDecipheriv('aes-256-gcm', subkeyOf(key, stored), NONCE, { authTagLength: TAG_BYTES });
       decipher.setAAD(associatedData(stored, name)).setAuthTag(stored.subarray(-TAG_BYTES));
       const plaintext = decipher.update(stored.subarray(SALT_END, -TAG_BYTES));
       decipher.final();
@@ -111,20 +91,20 @@ export class Keyring {
     }
   }
 
-  #key(id: string): Derive {
+  #key(id: string): Buffer {
     const key = this.#current().get(id);
     if (key !== undefined) return key;
     throw keyMissing(id);
   }
 
-  #current(): ReadonlyMap<string, Derive> {
+  #current(): ReadonlyMap<string, Buffer> {
     for (let seen = Atomics.load(this.#slots, SEQUENCE); seen !== this.#sequence; seen = Atomics.load(this.#slots, SEQUENCE)) {
       if (seen % 2 !== 0) continue;
       // If the keys are replaced during this copy, the sequence number changes, and the loop copies them again.
       const keys = Array.from({ length: Atomics.load(this.#slots, COUNT) }, (_, at) =>
         Buffer.alloc(KEY_BYTES, new Uint8Array(this.buffer, SLOTS_BYTES + at * KEY_BYTES, KEY_BYTES)),
       );
-      this.#keys = new Map(keys.map((key) => [idOfKey(key), derivationOf(key)]));
+      this.#keys = new Map(keys.map((key) => [idOfKey(key), key]));
       this.#sequence = seen;
     }
     return this.#keys;
