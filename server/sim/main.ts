@@ -49,15 +49,18 @@ async function main(): Promise<number> {
       moves: { type: 'boolean' },
       members: { type: 'boolean' },
       'external-log': { type: 'string' },
+      // Its name in version 0.1.0.
+      'shared-log': { type: 'string' },
       without: { type: 'string' },
       help: { type: 'boolean' },
     },
   });
-  const world = LOG_WORLDS.find((each) => each === values['external-log']);
+  const asked = values['external-log'] ?? values['shared-log'];
+  const world = LOG_WORLDS.find((each) => each === asked);
   const without = (values.without ?? '').split(',').filter((word) => word !== '');
   const kind = values.state;
   const known = kind === undefined || kind === 'sqlite' || kind === 'reference';
-  if (values.help === true || !without.every(isFault) || !known || (values['external-log'] !== undefined && world === undefined)) {
+  if (values.help === true || !without.every(isFault) || !known || (asked !== undefined && world === undefined)) {
     console.log(USAGE);
     return 2;
   }
