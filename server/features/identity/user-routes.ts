@@ -88,7 +88,7 @@ export const userRoutes = [
     handle: async ({ api, write, params }) => wroteAnswer(await revokeInvitation(api.services, write(), params.id)),
   }),
   identityRoute({
-    id: 'listOwnedResources',
+    id: 'listLeftovers',
     method: 'GET',
     path: `${USERS}/:id/leftovers`,
     right: 'admin',

@@ -66,7 +66,7 @@ const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader
   listWebhooks getWebhook putWebhook deleteWebhook rotateWebhookSecret testWebhook
   listKeys createKey recoverKey revokeKey listOwnKeys createOwnKey revokeOwnKey
   whoAmI signIn createSignInLink signOut startSignIn finishSignIn signInWithPassword
-  listPeople endSessions listUsers inviteUser resetUser removeUser removeAccess updateUser revokeInvitation listOwnedResources changePassword
+  listPeople endSessions listUsers inviteUser resetUser removeUser removeAccess updateUser revokeInvitation listLeftovers changePassword
   clusterStatus transferLeader replicaJournal openapi labState setLab health readiness readability metrics addMember removeMember join
   encryptionStatus activateEncryptionKey redactText
   readRegistry placement createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove`.split(/\s+/);

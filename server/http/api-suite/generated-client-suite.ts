@@ -110,7 +110,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await refused(api.signInWithPassword({ username: 'generated', password: 'not set yet' }));
   await api.updateUser('generated', { groups: ['leads'] });
   await api.revokeInvitation('generated');
-  await api.listOwnedResources('generated');
+  await api.listLeftovers('generated');
   await refused(api.changePassword({ password: 'none', newPassword: 'none' }));
   await api.removeUser('generated');
   await refused(api.removeAccess('nobody'));
