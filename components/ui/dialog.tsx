@@ -8,7 +8,7 @@ import { useContext, useEffect, useState } from 'react';
 import { buttonStyle } from './button.tsx';
 import { cx } from './cx.ts';
 import { useNonce } from './nonce.tsx';
-import { OverDialogs } from './over-dialogs.ts';
+import { NestedDialogContext } from './nested-dialog.ts';
 
 const SIZES = {
   narrow: 'sm:top-[12vh] sm:max-h-[76vh] sm:w-[30rem]',
@@ -41,7 +41,7 @@ export function Dialog({
   size = 'narrow',
   children,
 }: DialogProps): ReactElement {
-  const over = useContext(OverDialogs);
+  const over = useContext(NestedDialogContext);
   const onOpen = over?.onOpen;
   useEffect(() => (open ? onOpen?.() : undefined), [open, onOpen]);
   const [typed, setTyped] = useState(false);
@@ -76,7 +76,7 @@ export function Dialog({
               </Base.Close>
             </header>
             {children}
-            {over === null ? null : <OverDialogs value={null}>{over.dialog}</OverDialogs>}
+            {over === null ? null : <NestedDialogContext value={null}>{over.dialog}</NestedDialogContext>}
           </Base.Popup>
         </Base.Portal>
       </Base.Root>

@@ -4,7 +4,7 @@
  */
 import type { ApiKey, AuditEvent, EntryType, LogPosition, Role } from '../../lib/contract/model.ts';
 import type { PublishBody, RequestQueries, RequestResult, StepBody } from './change-requests/types.ts';
-import type { IndexProgress } from './find/find-index.ts';
+import type { IndexProgress } from './search-index/search-index.ts';
 import type { MemberInfo } from './member-info.ts';
 import type { PathQueries } from './path-types.ts';
 import type { CompareQueries } from './compare-types.ts';

@@ -4,7 +4,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import type { ReactElement, ReactNode } from 'react';
 import { Suspense, useCallback, useState } from 'react';
 import { lazyPart } from '../../ui/lazy-part.ts';
-import { OverDialogs } from '../../ui/over-dialogs.ts';
+import { NestedDialogContext } from '../../ui/nested-dialog.ts';
 
 const SignInAgain = lazyPart(async () => (await import('./sign-in-again.tsx')).SignInAgain);
 
@@ -37,7 +37,7 @@ export function SignInWhenEnded({ hasEnded, onDone, children }: SignInWhenEndedP
   ) : null;
   return (
     <>
-      <OverDialogs value={{ dialog: question, onOpen }}>{children}</OverDialogs>
+      <NestedDialogContext value={{ dialog: question, onOpen }}>{children}</NestedDialogContext>
       {dialogs === 0 ? question : null}
     </>
   );

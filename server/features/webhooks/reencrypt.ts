@@ -1,7 +1,7 @@
 /** Brings all revisions of all webhooks to the active key: after an activation, and after an upgrade or restore of an encrypted cluster. */
 import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
-import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
+import { decryptWebhook, encryptWebhook } from './encryption.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { EncryptionState } from '../../state/types.ts';
 import type { GroupClient } from '../../jobs/group-client.ts';

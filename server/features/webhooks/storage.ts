@@ -1,7 +1,7 @@
 /** Reads and writes the documents of webhooks, which an encrypted cluster encrypts. */
 import { WEBHOOKS_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { EncryptionError } from '../../encryption/envelope.ts';
-import { decryptWebhook, encryptWebhook } from '../../encryption/webhook-content.ts';
+import { decryptWebhook, encryptWebhook } from './encryption.ts';
 import type { Engine } from '../../engine/types.ts';
 import type { DocumentRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';

@@ -14,7 +14,7 @@ import { historySuite } from './history-suite.ts';
 import { idempotencySuite } from './idempotency-suite.ts';
 import { nodeSuite } from './node-suite.ts';
 import { policiesSuite } from './policies-suite.ts';
-import { openRoutesSuite, rolesSuite } from './rights-suite.ts';
+import { openRoutesSuite, rolesSuite } from './permissions-suite.ts';
 import { requestsSuite } from './requests-suite.ts';
 import { sessionsSuite } from './sessions-suite.ts';
 import { streamsSuite } from './streams-suite.ts';

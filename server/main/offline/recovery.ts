@@ -21,7 +21,7 @@ import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { ApplyInput } from '../../state/types.ts';
 import { Identity } from '../data-directory.ts';
 import { drawLineage, drawMember, type GroupStart, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
-import { lockForWork } from './lock-for-work.ts';
+import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
 import { beginStaging, canGoOn, dropStaging, goOn, isUnfinished, putInPlace } from './staging.ts';
 
@@ -91,7 +91,7 @@ export class Recovery {
   static open(dir: string): Recovery | 'went-on' {
     // The lock would create the directory.
     if (readIdentity(dir, () => true) === null && !isUnfinished(dir)) throw notOfMember(dir);
-    const lock = lockForWork(dir);
+    const lock = lockOffline(dir);
     try {
       if (canGoOn(dir)) {
         goOn(dir);

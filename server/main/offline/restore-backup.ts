@@ -15,7 +15,7 @@ import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
 import type { StateIdentity } from '../../state/types.ts';
 import { drawLineage, drawMember, type GroupStart, raisedTerm, stateDirOf, writeLog, writeNewIdentity } from './new-lineage.ts';
-import { lockForWork } from './lock-for-work.ts';
+import { lockOffline } from './offline-lock.ts';
 import { reconcile } from './reconcile.ts';
 import { type RestoredAccess, restoredAccess } from './restored-access.ts';
 import { beginStaging, dropStaging, putInPlace } from './staging.ts';
@@ -60,7 +60,7 @@ export async function restoreBackup({ file, settings, progress = () => undefined
   const inside = existsSync(data) ? readdirSync(data).filter((name) => !IGNORED.has(name)) : [];
   if (inside.length > 0) throw new RestoreRefusedError(`${data} is not empty: a restore needs a directory of its own`);
   const made = !existsSync(data);
-  const lock = lockForWork(data);
+  const lock = lockOffline(data);
   let done = false;
   try {
     const free = freeBytes(data);

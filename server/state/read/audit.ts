@@ -13,7 +13,7 @@ import { mentions } from '../../../lib/contract/audit-text.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { formatClock } from '../../clock/hlc.ts';
 import { namespaceRanges } from '../access.ts';
-import type { DisposableIndex } from '../find/disposable-index.ts';
+import type { DisposableIndex } from '../search-index/disposable-index.ts';
 import { AUDIT_ORDINALS, audit } from '../schema.ts';
 import { timeText } from '../time-text.ts';
 import type { AnswerOf, Query } from '../types.ts';

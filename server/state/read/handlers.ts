@@ -5,8 +5,8 @@
 import { prepareRequestReads } from '../change-requests/read.ts';
 import { contentHash } from '../content-hash.ts';
 import type { Connection } from '../database.ts';
-import type { DisposableIndex } from '../find/disposable-index.ts';
-import { prepareCandidates } from '../find/candidate-entries.ts';
+import type { DisposableIndex } from '../search-index/disposable-index.ts';
+import { prepareCandidates } from '../search-index/candidate-entries.ts';
 import { lazily } from '../lazily.ts';
 import type { AnswerOf, Query, QueryName } from '../types.ts';
 import { prepareArchive } from './archive.ts';

@@ -9,7 +9,7 @@ import { asc, sql } from 'drizzle-orm';
 import { type NameRange, inScope, namespaceRanges } from '../access.ts';
 import type { Connection } from '../database.ts';
 import { DirectSelect } from '../direct-statements.ts';
-import type { Place, CandidateFinder } from '../find/candidate-entries.ts';
+import type { Place, CandidateFinder } from '../search-index/candidate-entries.ts';
 import { entries } from '../schema.ts';
 import type { AnswerOf, EntryRow, Query } from '../types.ts';
 import { type EntryScan, effectiveAsOf, keyRange, upTo } from './list.ts';

@@ -10,7 +10,7 @@ import { CommandError, UsageError } from '../../exit.ts';
 import { confirm, print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { textTable } from '../../text-table.ts';
-import { wherePath } from './where-path.ts';
+import { wherePath } from './consul-path.ts';
 import { withClient } from '../../with-client.ts';
 
 function groupArgument(text: string | undefined): string {

@@ -8,7 +8,7 @@ import { type DataDirLock, lockDataDir } from '../../disk/data-dir-lock.ts';
  *
  * @throws DataDirError if a node runs on the directory
  */
-export function lockForWork(path: string): DataDirLock {
+export function lockOffline(path: string): DataDirLock {
   const lock = lockDataDir(path);
   return {
     dir: lock.dir,

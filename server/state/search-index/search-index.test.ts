@@ -6,7 +6,7 @@ import { SqliteStateMachine } from '../sqlite-state-machine.ts';
 import { SqliteStateReader } from '../sqlite-state-reader.ts';
 import { ALL_AUDIT, EXPIRE_NOTHING, GENESIS, Harness, START_MS, del, inTempDir, put, write } from '../testing/harness.ts';
 import type { AnswerOf, Queries } from '../types.ts';
-import { FindIndex } from './find-index.ts';
+import { SearchIndex } from './search-index.ts';
 
 const SEARCH = { prefix: '', scope: null, inKey: true, inValue: true, after: null, asOf: null, rowsMax: 100, bytesMax: 1e9 } as const;
 
@@ -73,7 +73,7 @@ describe('the index beside a state', () => {
     const h = new Harness();
     for (const value of ['old', 'new']) h.run(write('a', [put('k', value)]));
     const executed: unknown[] = [];
-    const index = new FindIndex(connectMemory(h.machine.serialize()), new Database(':memory:', { verbose: (sql) => executed.push(sql) }));
+    const index = new SearchIndex(connectMemory(h.machine.serialize()), new Database(':memory:', { verbose: (sql) => executed.push(sql) }));
     while (index.advance(10, () => false).isMore);
     expect(index.eventsWith({ namespace: null, key: 'k', actor: null, action: null }, 0, Infinity, 10)).toHaveLength(2);
     const bounds = [...executed.join('\n').matchAll(/rowid [<>=]+ (\S+)/g)].map(([, bound]) => bound);

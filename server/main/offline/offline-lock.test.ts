@@ -2,7 +2,7 @@ import { chownSync, linkSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { lockForWork } from './lock-for-work.ts';
+import { lockOffline } from './offline-lock.ts';
 
 /** The user that owns the directory. Only root can give files to another one; anybody else has files of one owner in any case. */
 const OWNER = process.geteuid?.() === 0 ? 12345 : process.geteuid!();
@@ -13,7 +13,7 @@ test('what a command leaves in a data directory belongs to the owner of the dire
     const data = join(place, 'data');
     mkdirSync(data);
     chownSync(data, OWNER, process.getegid!());
-    const lock = lockForWork(data);
+    const lock = lockOffline(data);
     mkdirSync(join(data, 'before-recover-1/log'), { recursive: true });
     writeFileSync(join(data, 'before-recover-1/log/segment'), '');
     writeFileSync(join(data, 'identity.json'), '');

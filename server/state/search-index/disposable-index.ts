@@ -6,7 +6,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
 import { type Connection, connectIndex } from '../database.ts';
-import { type EventFilter, FindIndex, type IndexProgress } from './find-index.ts';
+import { type EventFilter, SearchIndex, type IndexProgress } from './search-index.ts';
 
 /** Number of calls of `advance` for which an index that failed is left alone. While nothing else happens, one comes every second. */
 const REST_CALLS = 600;
@@ -32,12 +32,12 @@ function removeIndex(path: string): void {
  * operating system has started anew, the file may hold anything, so the index is begun anew as well. Only on systems that do not tell their
  * starts apart is the file synced.
  */
-function openIndex(state: Connection, path: string): FindIndex {
+function openIndex(state: Connection, path: string): SearchIndex {
   const start = systemStart();
   const synchronous = start === 0 ? 'NORMAL' : 'OFF';
   try {
     const { sqlite, mark } = connectIndex(path, synchronous);
-    if (mark === start) return new FindIndex(state, sqlite);
+    if (mark === start) return new SearchIndex(state, sqlite);
     sqlite.close();
   } catch {
     // The file is damaged.
@@ -45,14 +45,14 @@ function openIndex(state: Connection, path: string): FindIndex {
   removeIndex(path);
   const { sqlite } = connectIndex(path, synchronous);
   sqlite.pragma(`user_version = ${start}`);
-  return new FindIndex(state, sqlite);
+  return new SearchIndex(state, sqlite);
 }
 
 export class DisposableIndex {
   readonly #state: Connection;
   readonly #path: string;
   /** Null after a failure. */
-  #index: FindIndex | null = null;
+  #index: SearchIndex | null = null;
   /** Number of calls of `advance` before the index is begun anew. */
   #rest = 0;
 
@@ -73,7 +73,7 @@ export class DisposableIndex {
     return this.#index?.seenEvent ?? -1;
   }
 
-  /** As in `FindIndex`. */
+  /** As in `SearchIndex`. */
   advance(rows: number, isOver: () => boolean): IndexProgress {
     if (this.#index === null) {
       this.#rest -= 1;
@@ -82,12 +82,12 @@ export class DisposableIndex {
     return this.#unlessItFails((index) => index.advance(rows, isOver)) ?? NOTHING;
   }
 
-  /** As in `FindIndex`; also null if there is no index now. */
+  /** As in `SearchIndex`; also null if there is no index now. */
   revisionsWith(needle: string, most: number): readonly number[] | null {
     return this.#unlessItFails((index) => index.revisionsWith(needle, most));
   }
 
-  /** As in `FindIndex`; also null if there is no index now. */
+  /** As in `SearchIndex`; also null if there is no index now. */
   eventsWith(filter: EventFilter, from: number, below: number, rows: number): readonly number[] | null {
     return this.#unlessItFails((index) => index.eventsWith(filter, from, below, rows));
   }
@@ -106,7 +106,7 @@ export class DisposableIndex {
     }
   }
 
-  #unlessItFails<T>(work: (index: FindIndex) => T): T | null {
+  #unlessItFails<T>(work: (index: SearchIndex) => T): T | null {
     if (this.#index === null) return null;
     try {
       return work(this.#index);

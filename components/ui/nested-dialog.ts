@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { createContext } from 'react';
 
-export interface Over {
+export interface NestedDialog {
   /**
    * Dialog that opens on top of the one that is open, whichever that is; null if there is none. It must be inside the other one, because
    * screen readers would not see it otherwise.
@@ -13,4 +13,4 @@ export interface Over {
   readonly onOpen: () => () => void;
 }
 
-export const OverDialogs = createContext<Over | null>(null);
+export const NestedDialogContext = createContext<NestedDialog | null>(null);

@@ -90,7 +90,7 @@ function questionOf(needle: string): string | null {
   return [...trigrams].map((trigram) => `"${trigram.replaceAll('"', '""')}"`).join(' AND ');
 }
 
-export class FindIndex {
+export class SearchIndex {
   readonly #index: Database;
   readonly #unseenRevisions: Statement;
   readonly #unseenEvents: Statement;
