@@ -1,21 +1,19 @@
-import type { ReactElement, Ref } from 'react';
+import type { ReactElement } from 'react';
 import { Field, TextInput } from './field.tsx';
 
 export interface TypedNameProps {
   readonly label: string;
   readonly value: string;
   readonly onChange: (value: string) => void;
-  readonly inputRef?: Ref<HTMLInputElement> | undefined;
 }
 
 /** Field for the name of something that will be deleted permanently. Typing the name confirms the deletion. */
-export function TypedName({ label, value, onChange, inputRef }: TypedNameProps): ReactElement {
+export function TypedName({ label, value, onChange }: TypedNameProps): ReactElement {
   return (
     <Field label={label}>
       {(control) => (
         <TextInput
           {...control}
-          ref={inputRef}
           value={value}
           onChange={(event) => onChange(event.target.value)}
           className="font-mono"
