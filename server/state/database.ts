@@ -95,7 +95,7 @@ export function connectWriter(path: string): Connection {
 }
 
 /**
- * Opens the index beside a state (`find/`), and creates the file if there is none.
+ * Opens the index beside a state (`search-index/`), and creates the file if there is none.
  *
  * @returns the connection, and the number with which the file was marked; 0 for a new one
  */
