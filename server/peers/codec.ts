@@ -6,7 +6,7 @@
  */
 import { assert, unreachable } from '../../lib/kernel/assert.ts';
 import type { ConfState, Entry, EntryId, EntryType, Message, MessageType, PeerId, SnapshotMetadata } from '../raft/types.ts';
-import { ByteReader, ByteWriter, str8Bytes, WireError } from './bytes.ts';
+import { ByteReader, type ByteWriter, str8Bytes, WireError } from './bytes.ts';
 
 /** Tags of the messages. They are part of the format, and no number is ever given to another message. */
 const TAGS: Record<MessageType, number> = {
