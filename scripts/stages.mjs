@@ -90,6 +90,7 @@ const LONG = [
   { ...vitest('encryption', 'encryption, on every log', 'build', 60), beside: 'waits' },
   FAULTS,
   UNIT,
+  CLI,
   API,
   vitest('rollouts', 'rollouts to real programs', 'build', 30),
   // Packing writes to dist/, from which the other stages start their nodes.
@@ -101,5 +102,5 @@ const LONG = [
 export const STAGES = {
   quick: [...CHECKS, SIM, { ...FAULTS, beside: 'waits' }, UNIT, CLI, API, PACKAGES, BROWSER],
   long: [BUILD, ...LONG],
-  all: [...CHECKS, CLI, ...LONG],
+  all: [...CHECKS, ...LONG],
 };

@@ -33,7 +33,29 @@ const onProcesses = [...new Set(Object.values(ON_PROCESSES).flat())];
 
 /** @type {Readonly<Record<string, { suite: Suite, files: readonly string[] }>>} */
 export const LISTED = {
-  unit: { suite: 'long', files: ['lib/values/own-parsers.test.ts', 'server/external-log/postgres/pooler.test.ts'] },
+  // Comparisons with other programs, the stores of the external log, and the slowest runs over many seeds or cases.
+  unit: {
+    suite: 'long',
+    files: [
+      'lib/values/own-parsers.test.ts',
+      'server/external-log/etcd/etcd-log.test.ts',
+      'server/external-log/postgres/pooler.test.ts',
+      'server/external-log/postgres/postgres-log.test.ts',
+      'server/external-log/postgres/psql.test.ts',
+      'server/features/identity/revocation.test.ts',
+      'server/features/shards/stale-registry.test.ts',
+      'server/state/replicas.test.ts',
+      'scripts/confman.test.ts',
+    ],
+  },
+  cli: {
+    suite: 'long',
+    files: [
+      'server/cli/commands/change-requests/converge-cluster.test.ts',
+      'server/cli/commands/change-requests/converge-model.test.ts',
+      'server/cli/help/global-options.test.ts',
+    ],
+  },
   sim: { suite: 'quick', files: ['server/sim/seeds-1.sim.test.ts'] },
   api: { suite: 'quick', files: [API] },
   faults: { suite: 'quick', files: onProcesses.filter((file) => file !== API) },
