@@ -100,7 +100,7 @@ const LONG = [
 
 /** @type {Readonly<Record<import('./suites.mjs').Suite, readonly Stage[]>>} */
 export const STAGES = {
-  quick: [...CHECKS, SIM, { ...FAULTS, beside: 'waits' }, UNIT, CLI, API, PACKAGES, BROWSER],
+  quick: [...CHECKS, { ...FAULTS, beside: 'waits' }, UNIT, SIM, CLI, API, PACKAGES, BROWSER],
   long: [BUILD, ...LONG],
   all: [...CHECKS, ...LONG],
 };
