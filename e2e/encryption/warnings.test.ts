@@ -19,13 +19,13 @@ async function cli({ cluster }: EncryptionFixture, ...args: readonly string[]): 
 }
 
 test('a key file without encryption is reported, and so are nodes without the key', async () => {
-  const fixture = await EncryptionFixture.prepare(RAFT, { nodes: 3 });
+  // The key comes later, because a cluster whose first leader has one is encrypted from the start.
+  const fixture = await EncryptionFixture.start(RAFT, { nodes: 3 });
   const { cluster } = fixture;
   const [n1, n2, n3] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-  fixture.writeKeys(n3, [OLD_KEY]);
-  await fixture.restart();
+  await fixture.distribute([OLD_KEY], [n3]);
   const isOff = 'n3 has an encryption key, but encryption is off';
-  expect.soft((await cli(fixture, 'status')).out).toContain(isOff);
+  await expect.poll(async () => (await cli(fixture, 'status')).out).toContain(isOff);
   expect.soft((await cli(fixture, 'encryption', 'status')).out).toContain(isOff);
   await until('n3 logs it', () => n3.logged('encryption-off').length > 0);
 
