@@ -72,7 +72,8 @@ export async function succeeds(command, args, { cwd, env = {}, isQuiet = false }
     cwd,
     env: { ...process.env, ...env },
     stdio: ['ignore', 'ignore', isQuiet ? 'ignore' : 2],
-    timeout: STEP_MS_MAX,
+    // The option `timeout` would keep this process alive after a command that cannot be started.
+    signal: AbortSignal.timeout(STEP_MS_MAX),
   });
   const end = () => child.kill();
   process.once('exit', end);
