@@ -1,0 +1,46 @@
+/** Runs a health check at intervals, and feeds its results to the machine of `health.ts`. */
+import { type Environment, pause } from '../environment.ts';
+import { type Health, afterCheck, beginHealth } from './health.ts';
+
+export interface MonitorOptions<Cause> {
+  readonly environment: Environment;
+  /** Resolves with the cause of a failure, or null, within a time limit of its own. Never rejects. `signal` aborts with the monitor. */
+  readonly check: (signal: AbortSignal) => Promise<Cause | null>;
+  /** Time from the start of one check to the start of the next. @param health before the first of the two */
+  readonly intervalMs: (health: Health<Cause>) => number;
+  readonly onResult: (health: Health<Cause>) => void;
+}
+
+export class HealthMonitor<Cause> {
+  readonly #options: MonitorOptions<Cause>;
+  #running: AbortController | null = null;
+
+  constructor(options: MonitorOptions<Cause>) {
+    this.#options = options;
+  }
+
+  /** Checks at once and from then on. Earlier results no longer count. @param startupMs see `beginHealth` */
+  start(startupMs: number): void {
+    this.stop();
+    this.#running = new AbortController();
+    void this.#run(startupMs, this.#running.signal);
+  }
+
+  /** Ends the checks, and discards the result of a running one. */
+  stop(): void {
+    this.#running?.abort();
+    this.#running = null;
+  }
+
+  async #run(startupMs: number, signal: AbortSignal): Promise<void> {
+    const { environment, check, intervalMs, onResult } = this.#options;
+    for (let health: Health<Cause> = beginHealth(environment.now(), startupMs); !signal.aborted;) {
+      const interval = pause(environment, intervalMs(health), signal).catch(() => undefined);
+      const cause = await check(signal);
+      if (signal.aborted as boolean) return;
+      health = afterCheck(health, cause, environment.now());
+      onResult(health);
+      await interval;
+    }
+  }
+}
