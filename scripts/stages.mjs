@@ -88,11 +88,12 @@ const BROWSER = {
 const LONG = [
   SIM,
   { ...vitest('encryption', 'encryption, on every log', 'build', 60), beside: 'waits' },
+  // It mostly waits, so it comes while the simulation can use the processors.
+  vitest('rollouts', 'rollouts to real programs', 'build', 30),
   FAULTS,
   UNIT,
   CLI,
   API,
-  vitest('rollouts', 'rollouts to real programs', 'build', 30),
   // Packing writes to dist/, from which the other stages start their nodes.
   { ...PACKAGES, apart: true },
   BROWSER,

@@ -1,5 +1,6 @@
 /** The kinds of log that the tests run on, and dumps of the external ones. */
 import { gunzipSync } from 'node:zlib';
+import { chosenSuite } from '../../scripts/suites.mjs';
 import { EtcdServer, hasEtcd } from '../../server/external-log/testing/etcd-server.ts';
 import { hasPostgres, PostgresServer } from '../../server/external-log/testing/postgres-server.ts';
 
@@ -47,8 +48,19 @@ async function startEtcd(): Promise<Store> {
 
 export const RAFT: LogKind = { title: 'with embedded Raft', isInstalled: true };
 
-export const LOGS: readonly LogKind[] = [
-  RAFT,
-  { title: 'with a PostgreSQL (apt-get install postgresql)', isInstalled: hasPostgres, startStore: startPostgres },
-  { title: 'with an etcd (apt-get install etcd-server)', isInstalled: hasEtcd, startStore: startEtcd },
-];
+export const POSTGRES: LogKind = {
+  title: 'with a PostgreSQL (apt-get install postgresql)',
+  isInstalled: hasPostgres,
+  startStore: startPostgres,
+};
+export const ETCD: LogKind = { title: 'with an etcd (apt-get install etcd-server)', isInstalled: hasEtcd, startStore: startEtcd };
+
+export const LOGS: readonly LogKind[] = [RAFT, POSTGRES, ETCD];
+
+/**
+ * The logs of a slow test. Both stores share all code above their drivers, so the long suite takes one per test, and
+ * `npm run test:encryption` takes both.
+ */
+export function logsWith(store: LogKind): readonly LogKind[] {
+  return chosenSuite() === 'long' ? [RAFT, store] : LOGS;
+}

@@ -10,7 +10,7 @@ import { type Build, buildOfCommit, hasCommit, PRE_RELEASE } from '../cluster/bu
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
-import { LOGS, RAFT } from './logs.ts';
+import { logsWith, POSTGRES, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { findStored, findTraces } from './traces.ts';
 
@@ -65,7 +65,7 @@ describe.runIf(hasCommit(PRE_RELEASE))('with the git history of the previous rel
   });
   afterAll(async () => previous?.remove());
 
-  for (const log of LOGS)
+  for (const log of logsWith(POSTGRES))
     describe.runIf(log.isInstalled)(log.title, () => {
       test('its data is encrypted under load, while leaders are killed and a node is down', async () => {
         // That release does not pass `log-password` on to PostgreSQL.

@@ -1,3 +1,3 @@
-import { testSeeds, SEEDS_PER_FILE } from './test-seeds.ts';
+import { testSeeds, QUICK_SEEDS } from './test-seeds.ts';
 
-testSeeds(1, SEEDS_PER_FILE);
+testSeeds(1, QUICK_SEEDS);

@@ -4,8 +4,9 @@ import { loadBundled } from './bundled.ts';
 import type { ProfileOverrides } from './profile.ts';
 import type * as Runs from './runs.ts';
 
-/** Seeds of one part of the suite: all parts together have eight times as many as find the mutant that is hardest to find. */
-export const SEEDS_PER_FILE = 250;
+/** Seeds of the quick suite, and of each of the two files of the long one. Together they are eight times as many as the hardest mutant needs. */
+export const QUICK_SEEDS = 80;
+export const SEEDS_PER_FILE = 335;
 
 const LINES = 60;
 
