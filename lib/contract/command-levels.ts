@@ -7,6 +7,7 @@
  *     4  descriptions of entries, change requests, local users; tables that move with their namespace
  *     5  encrypted values, rewrites, purges and scrubs
  *     6  removals of users, required keys, superseded and ordered requests, redactions, encrypted webhooks
+ *     7  services, limits and causes in rollouts; paced writes
  *
  * The cluster has one level, which its state contains. It begins at the lowest, and a `raise-level` entry raises it once every member runs
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
@@ -15,7 +16,7 @@
 /** Lowest level that this program still speaks. */
 export const COMMAND_LEVEL_MIN = 1;
 /** Highest level that this program can apply. */
-export const COMMAND_LEVEL_MAX = 6;
+export const COMMAND_LEVEL_MAX = 7;
 /** Level at which a new cluster begins. */
 export const FIRST_LEVEL = 1;
 
@@ -54,3 +55,6 @@ export const REQUIRED_LEVEL = 6;
 export const SECRETS_LEVEL = 6;
 /** Webhooks have batches and the topic `secrets`, and are encrypted. */
 export const WEBHOOKS_LEVEL = 6;
+
+/** Rollouts count per service and store their causes, and every node paces restarts. */
+export const SERVICES_LEVEL = 7;

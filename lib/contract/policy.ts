@@ -39,7 +39,12 @@ export interface RolloutRule {
   readonly timeout?: string | undefined;
   readonly maxSilent?: number | undefined;
   readonly healthUrl?: string | undefined;
+  readonly maxUnavailable?: number | string | undefined;
+  readonly minInstances?: number | undefined;
+  readonly requireHealthCheck?: boolean | undefined;
   readonly required?: boolean | undefined;
+  /** Whether `maxUnavailable` also limits the restarts that a direct write causes. */
+  readonly paceWrites?: boolean | undefined;
 }
 
 /** Settings of one policy. */

@@ -1,4 +1,5 @@
 /** Plans, states and timings of staged rollouts, which the API, its clients and the state machine share. */
+import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable } from './instances.ts';
 import { type PolicyOf, policiesOfKeys } from './policy.ts';
 
 export const ROLLOUT_STATES = ['running', 'paused', 'published', 'rolled-back'] as const;
@@ -53,7 +54,15 @@ export interface Plan {
   readonly timeout: string;
   readonly maxSilent: number;
   readonly healthUrl?: string | undefined;
+  /** A rollout that started below command level 7 has none. It is not paced, and counts all instances as one service. */
+  readonly maxUnavailable?: MaxUnavailable | undefined;
+  readonly minInstances?: number | undefined;
+  readonly requireHealthCheck?: boolean | undefined;
 }
+
+/** Fields that need command level 7. */
+export const SERVICE_FIELDS = ['maxUnavailable', 'minInstances', 'requireHealthCheck'] as const;
+const PLAN_FIELDS = ['stages', 'bake', 'timeout', 'maxSilent', 'healthUrl', ...SERVICE_FIELDS] as const;
 
 const DEFAULT_PLAN: Plan = { stages: [1, 10, 50, 100], bake: '2m', timeout: '5m', maxSilent: 5 };
 
@@ -68,12 +77,13 @@ export function planMs(text: string): number {
 }
 
 export function completePlan(given: { readonly [K in keyof Plan]?: Plan[K] | undefined }, base: Plan = DEFAULT_PLAN): Plan {
-  const { stages = base.stages, bake = base.bake, timeout = base.timeout, maxSilent = base.maxSilent, healthUrl = base.healthUrl } = given;
-  return { stages, bake, timeout, maxSilent, ...(healthUrl === undefined ? {} : { healthUrl }) };
+  const fields = PLAN_FIELDS.map((field) => [field, given[field] ?? base[field]] as const);
+  return { ...base, ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)) };
 }
 
-function fingerprint({ stages, bake, timeout, maxSilent, healthUrl }: Plan): string {
-  return JSON.stringify([stages, planMs(bake), planMs(timeout), maxSilent, healthUrl]);
+function fingerprint({ stages, bake, timeout, maxSilent, healthUrl, ...plan }: Plan): string {
+  const { maxUnavailable = MAX_UNAVAILABLE_DEFAULT, minInstances = 1, requireHealthCheck = false } = plan;
+  return JSON.stringify([stages, planMs(bake), planMs(timeout), maxSilent, healthUrl, maxUnavailable, minInstances, requireHealthCheck]);
 }
 
 export function isSamePlan(a: Plan, b: Plan): boolean {
@@ -95,4 +105,10 @@ export function rolloutInForce(namespace: string, policyOf: PolicyOf, keys?: rea
     else found ??= { plan: completePlan(policy.rollout), requiredBy: null };
   }
   return found ?? { plan: DEFAULT_PLAN, requiredBy: null };
+}
+
+/** The limit of the outermost policy that paces direct writes; null if none does. @param keys as for `rolloutInForce` */
+export function pacingInForce(namespace: string, policyOf: PolicyOf, keys?: readonly string[]): MaxUnavailable | null {
+  const rule = policiesOfKeys(namespace, policyOf, keys).findLast(({ value }) => value.rollout?.paceWrites === true)?.value.rollout;
+  return rule === undefined ? null : (rule.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT);
 }

@@ -4,14 +4,14 @@
  * - 1: the first.
  * - 2: groups: origins of rows, moves, the registry and its ledger, history of retired groups; namespaces in the records of requests.
  * - 3: people: documents and their epoch, people, ids of actors; numbers of changes; unfinished deletions of namespaces.
- * - 4 and 5: the tables and columns that are declared with that `since` (`tables/table.ts`).
+ * - 4 and later: the tables and columns that are declared with that `since` (`tables/table.ts`).
  */
 import type { Database } from 'better-sqlite3';
 import { StateFormatError } from './errors.ts';
 import { missingDdl } from './tables/create.ts';
 
 /** Format that this program writes. */
-export const FORMAT = 6;
+export const FORMAT = 7;
 
 /** `application_id` that marks a SQLite file as a Confman state ("CfmS"). */
 export const APPLICATION_ID = 0x43_66_6d_53;
@@ -282,6 +282,7 @@ export const MIGRATIONS: Migrations = new Map([
   [3, []],
   [4, []],
   [5, []],
+  [6, []],
 ]);
 
 /**

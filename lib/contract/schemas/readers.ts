@@ -1,7 +1,7 @@
 /** Schemas of readers: programs that follow a namespace, and the version that each has reached. */
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
-import { RolloutId } from './rollouts.ts';
+import { InstanceFailure, RolloutId } from './rollouts.ts';
 import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS } from '../rollouts.ts';
 
 export const READER_STATES = ['has', 'told', 'behind'] as const;
@@ -67,9 +67,14 @@ export const ReportReaderRequest = z
       .optional()
       .meta({ description: 'What the instance has done with the candidate' }),
     reason: z.enum(REJECTION_REASONS).optional(),
+    failure: InstanceFailure.optional().meta({ description: 'With `applying`, the failing check; with `rejected`, the cause' }),
   })
   .refine(({ rollout, status }) => (rollout === undefined) === (status === undefined), 'rollout and status are sent together')
   .refine(({ status, reason }) => reason === undefined || status === 'rejected', 'only a rejection has a reason')
+  .refine(
+    ({ status, failure }) => failure === undefined || status === 'applying' || status === 'rejected',
+    'only applying and rejected have a failure',
+  )
   .meta({ id: 'ReportReaderRequest' });
 export type ReportReaderRequest = z.infer<typeof ReportReaderRequest>;
 

@@ -1,11 +1,33 @@
 /** Schemas of staged rollouts. */
 import * as z from 'zod';
+import { FAILURE_SOURCES, SIGNAL_NAME } from '../instances.ts';
 import { textFault } from '../names.ts';
-import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS, ROLLOUT_ACTIONS, ROLLOUT_CAUSES, ROLLOUT_STATES, planMs } from '../rollouts.ts';
+import {
+  FINAL_STATUSES,
+  LIVE_STATUSES,
+  REJECTION_REASONS,
+  ROLLOUT_ACTIONS,
+  ROLLOUT_CAUSES,
+  ROLLOUT_STATES,
+  SELECTED_MAX,
+  planMs,
+} from '../rollouts.ts';
 import { type EntryType, KeyName, MESSAGE_CHARS_MAX, NamespaceName, NextCursor, Time, Version, validated } from './common.ts';
 
 const isWithinHours = (text: string, hours: number): boolean => planMs(text) >= 1000 && planMs(text) <= hours * 3_600_000;
 const STAGES = 'stages are up to 10 rising whole percentages that end in 100, such as 1, 10, 50, 100';
+const UNAVAILABLE = 'maxUnavailable is a number of instances from 1 to 10000, or a percentage from "1%" to "100%"';
+const MINIMUM = 'minInstances is a number from 1 to 10000';
+
+export const InstanceFailure = z
+  .strictObject({
+    source: z.enum(FAILURE_SOURCES),
+    exitCode: z.int().min(0).max(0xff_ff_ff_ff).optional(),
+    signal: z.string().regex(SIGNAL_NAME, 'a signal is a name such as SIGKILL').optional(),
+    status: z.int().min(100).max(999).optional().meta({ description: 'Of an HTTP response' }),
+    timedOut: z.boolean().optional(),
+  })
+  .meta({ id: 'InstanceFailure', description: 'What has failed in an instance, and how' });
 
 const FullPlan = z.strictObject({
   stages: z
@@ -27,6 +49,17 @@ const FullPlan = z.strictObject({
     .max(2048)
     .optional()
     .meta({ description: 'Must return 2xx throughout; its host must be in `webhook-allow`' }),
+  maxUnavailable: z
+    .union([z.int().min(1, UNAVAILABLE).max(SELECTED_MAX, UNAVAILABLE), z.string().regex(/^(?:[1-9]\d?|100)%$/, UNAVAILABLE)], UNAVAILABLE)
+    .optional()
+    .meta({ description: 'Instances of a service that may switch at once, as a number or a percentage. Absent below command level 7' }),
+  minInstances: z
+    .int(MINIMUM)
+    .min(1, MINIMUM)
+    .max(SELECTED_MAX, MINIMUM)
+    .optional()
+    .meta({ description: 'Fewest instances that must take part, of all services together' }),
+  requireHealthCheck: z.boolean().optional().meta({ description: 'Every instance must have a health check' }),
 });
 
 export const RolloutPlan = FullPlan.partial().meta({
@@ -37,6 +70,7 @@ export type RolloutPlan = z.infer<typeof RolloutPlan>;
 
 export const RolloutRule = FullPlan.partial().extend({
   required: z.boolean().optional().meta({ description: 'Entries change only through a rollout with this plan' }),
+  paceWrites: z.boolean().optional().meta({ description: '`maxUnavailable` also limits the restarts after a direct write' }),
 });
 
 export const RolloutId = z.string().min(1).max(64).meta({ description: 'Identifies one attempt to roll out a change request' });
@@ -50,7 +84,12 @@ export const RolloutControl = z
       minLength: 1,
       maxLength: MESSAGE_CHARS_MAX,
     }).optional(),
+    immediate: z
+      .boolean()
+      .optional()
+      .meta({ description: 'All instances return at once, regardless of `maxUnavailable`. Also for a rollback that is under way' }),
   })
+  .refine(({ action, immediate }) => action === 'rollback' || immediate === undefined, 'only rollback takes immediate')
   .refine(({ action, emergency }) => action === 'advance' || emergency === undefined, 'only advance takes emergency')
   .meta({ id: 'RolloutControl' });
 export type RolloutControl = z.infer<typeof RolloutControl>;
@@ -65,9 +104,27 @@ const RolloutInstance = z
     stage: z.int(),
     status: InstanceStatus.meta({ description: '`selected`: no report is known, as for most instances after a rollback' }),
     reason: z.enum(REJECTION_REASONS).nullable(),
+    service: z.string().optional(),
+    failure: InstanceFailure.optional().meta({ description: 'Its failing check, or why it has rejected' }),
   })
   .meta({ id: 'RolloutInstance' });
 export type RolloutInstance = z.infer<typeof RolloutInstance>;
+
+/** Most services in one response. */
+export const SERVICES_LISTED_MAX = 100;
+
+const RolloutService = z
+  .object({
+    name: z.string(),
+    stage: z.int().meta({ description: 'The latest stage that has selected one of its instances; 0 for none' }),
+    selected: z.int().meta({ description: 'Instances that have the candidate, or had it at the end' }),
+    accepted: z.int(),
+    left: z.int(),
+    unaffected: z.int(),
+    waiting: z.int().meta({ description: 'Connected instances that are not selected yet; 0 after the end' }),
+  })
+  .meta({ id: 'RolloutService' });
+export type RolloutService = z.infer<typeof RolloutService>;
 
 export const Rollout = z
   .object({
@@ -85,6 +142,11 @@ export const Rollout = z
     bakeRemainingMs: z.int().nullable(),
     total: z.int().meta({ description: 'Instances at the latest selection, without those known to be unaffected' }),
     counts: z.record(InstanceStatus, z.int()),
+    services: z
+      .array(RolloutService)
+      .optional()
+      .meta({ description: 'Up to 100, untested ones first. Absent if the rollout started below command level 7' }),
+    immediate: z.boolean().optional().meta({ description: 'Whether an operator has forced an immediate rollback' }),
     startedBy: z.string(),
     startedAt: Time,
     publishedVersion: Version.nullable(),
@@ -94,12 +156,35 @@ export const Rollout = z
   .meta({ id: 'Rollout' });
 export type Rollout = z.infer<typeof Rollout>;
 
+const ServicePreview = z
+  .object({
+    name: z.string(),
+    instances: z.int(),
+    withoutHealthCheck: z.int().meta({ description: 'Instances that declare no health check' }),
+    disconnected: z.int().meta({ description: 'Instances that have disconnected within 5 minutes, and are not back' }),
+  })
+  .meta({ id: 'ServicePreview' });
+export type ServicePreview = z.infer<typeof ServicePreview>;
+
+const RolloutCoverage = z
+  .object({
+    services: z.array(ServicePreview).meta({ description: 'Up to 100, by name' }),
+    serviceCount: z.int(),
+    withoutHealthCheck: z.int().meta({ description: 'Of all services' }),
+    disconnected: z.int().meta({ description: 'Of all services. They are not covered, and no part of `otherReaders`' }),
+    consulReaders: z.int().meta({ description: 'The part of `otherReaders` that uses the Consul protocol' }),
+    missing: z.array(z.string()).meta({ description: 'Nodes that did not respond: their readers are not counted' }),
+  })
+  .meta({ id: 'RolloutCoverage' });
+export type RolloutCoverage = z.infer<typeof RolloutCoverage>;
+
 export const RolloutPreview = z
   .object({
     plan: FullPlan,
     required: z.boolean(),
     instances: z.int().meta({ description: 'Connected readers that take part in rollouts' }),
     otherReaders: z.int().meta({ description: 'Known readers that get a change only at its publication' }),
+    coverage: RolloutCoverage.optional().meta({ description: 'Absent below command level 7' }),
     latest: z
       .object({ id: RolloutId, number: z.int(), state: z.enum(ROLLOUT_STATES), keys: z.array(KeyName) })
       .nullable()

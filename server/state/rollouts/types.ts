@@ -11,10 +11,24 @@ import {
   type RolloutState,
 } from '../../../lib/contract/rollouts.ts';
 import type { CandidateChange } from '../../../lib/contract/schemas/rollouts.ts';
-import { type Infer, count, list, nullable, object, oneOf, orElse, text } from '../commands/fields.ts';
+import { type Field, type Infer, added, count, flag, list, nullable, object, oneOf, orElse, text } from '../commands/fields.ts';
 import type { Origin } from '../../shards/import.ts';
 
-export const PLAN = object<Plan>({ stages: list(count), bake: text, timeout: text, maxSilent: count, healthUrl: orElse(text, null) });
+const countOrText: Field<number | string> = {
+  pack: (one) => one,
+  unpack: (stored, path, from) => (typeof stored === 'string' ? stored : count.unpack(stored, path, from)),
+};
+
+export const PLAN = object<Plan>({
+  stages: list(count),
+  bake: text,
+  timeout: text,
+  maxSilent: count,
+  healthUrl: orElse(text, null),
+  maxUnavailable: added(7, countOrText),
+  minInstances: added(7, count),
+  requireHealthCheck: added(7, flag),
+});
 
 /** The state of a rollout on which a decision is based. */
 export const BASIS = object({ id: text, sequence: count });
@@ -78,6 +92,8 @@ export interface RolloutHead {
   readonly leftInStage: number;
   /** Whether a user has ended the bake of this stage. */
   readonly advanced: boolean;
+  /** Whether an operator has exempted the rollback from `maxUnavailable`. */
+  readonly immediate?: boolean | undefined;
   /** Set once the last stage has passed. All other instances without a final report had accepted. */
   readonly silent?: readonly string[] | undefined;
   readonly cause: { readonly code: RolloutCause; readonly text: string; readonly blamed: readonly string[] } | null;
