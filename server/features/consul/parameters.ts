@@ -18,7 +18,7 @@ export const WAIT_MS_DEFAULT = 300_000;
 export const WAIT_MS_MAX = 600_000;
 /** Values of `flags` that mean nothing. The last one is sent by Traefik's library with every write. */
 const FLAGS_WITHOUT_MEANING = ['', '0', '3304740253564472344'];
-const DATACENTER = 'dc1';
+export const DATACENTER = 'dc1';
 const NUMBER = /^\d{1,20}$/;
 
 export interface ReadParameters {

@@ -2,6 +2,7 @@
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import type { ReadFacts } from '../../services/errors.ts';
 import { ClientGone } from '../../services/errors.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { WroteFacts } from '../../http/response.ts';
 import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
 import { toServiceError } from '../../http/problem-body.ts';
@@ -15,7 +16,8 @@ const TEXT_TYPE = 'text/plain; charset=utf-8';
 /** State that a read was answered from, for Consul's headers. */
 export interface IndexFacts {
   readonly index: number;
-  readonly read: ReadFacts;
+  /** Null for a constant response. */
+  readonly read: ReadFacts | null;
   readonly effective: 'leader' | 'consistent' | 'stale';
 }
 
@@ -31,7 +33,7 @@ export interface ConsulAnswer {
 export function sendConsul(api: ApiRuntime, request: ApiRequest, reply: ApiReply, { status, body, facts, wrote }: ConsulAnswer): void {
   const headers = ['cache-control', 'private, no-store'];
   if (facts !== undefined) {
-    const { leader, contactMs } = api.services.engine.view(facts.read.group);
+    const { leader, contactMs } = api.services.engine.view(facts.read?.group ?? CLUSTER_GROUP);
     headers.push('x-consul-index', String(facts.index), 'x-consul-knownleader', String(leader !== null));
     headers.push('x-consul-lastcontact', String(Math.round(contactMs ?? 0)), 'x-consul-effective-consistency', facts.effective);
     headers.push('x-consul-default-acl-policy', 'deny');

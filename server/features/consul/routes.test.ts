@@ -237,6 +237,23 @@ describe('access', () => {
     expect(await ask('health/service/web')).toMatchObject({ status: 404, text: expect.stringContaining('key-value part') as string });
     expect((await ask('status/leader', { key: null })).json()).toContain('127.0.0.1:');
   });
+
+  test('has an empty catalog, which health indicators read without a token', async () => {
+    const lists = ['catalog/services', 'catalog/nodes', 'catalog/datacenters', 'agent/services', 'agent/checks'];
+    const texts = await Promise.all(lists.map(async (path) => (await ask(path, { key: null })).text));
+    expect(texts).toEqual(['{}', '[]', '["dc1"]', '{}', '{}']);
+    expect((await ask('catalog/service/web')).status).toBe(404);
+    expect((await ask('status/peers')).json()).toContain((await ask('status/leader')).json());
+    expect((await ask('status/peers', { key: null })).status).toBe(403);
+  });
+
+  test('lets a watch of the catalog wait, unless its index is from elsewhere', async () => {
+    const { index } = await ask('catalog/services?wait=10m&index=-1');
+    expect((await ask('catalog/services?wait=10m&index=77')).index).toBe(index);
+    const began = performance.now();
+    expect(await ask(`catalog/services?wait=200ms&index=${index}`)).toMatchObject({ status: 200, text: '{}', index });
+    expect(performance.now() - began).toBeGreaterThan(190);
+  });
 });
 
 describe('a transaction that names a key several times', () => {

@@ -9,6 +9,7 @@ import type { WriteCall } from '../../services/call.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { type ReadFacts, ServiceError } from '../../services/errors.ts';
 import { blockingRead, inMode, shownIndex, stateOf } from './blocking-read.ts';
+import { CATALOG, Catalog } from './catalog.ts';
 import { type PathEntry, type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
 import { transact } from './transact.ts';
 import { type PathWritten, deletePath, deleteTree, putPath } from './write-paths.ts';
@@ -67,6 +68,14 @@ export function addConsulRoutes(app: FastifyInstance, api: ConsulRuntime): void 
     scope.get(`${CONSUL_PREFIX}status/leader`, { config: { right: 'open', sendFailure } }, (request, reply) => {
       sendConsul(api, request, reply, { status: 200, body: { json: leaderOf(api) } });
     });
+    const catalog = new Catalog(api);
+    for (const [path, json] of Object.entries(CATALOG))
+      scope.get(CONSUL_PREFIX + path, { config: { right: 'open', sendFailure } }, (request, reply) => {
+        void catalog.read(json, new URLSearchParams(splitOnce(request.raw.url ?? '', '?')[1]), goneSignal(reply)).then(
+          (answered) => sendConsul(api, request, reply, answered),
+          (error: unknown) => sendFailure(request, reply, error),
+        );
+      });
     done();
   });
 }
@@ -80,6 +89,8 @@ async function answer(api: ConsulRuntime, request: ApiRequest, reply: ApiReply):
   if (target === 'kv' || target.startsWith('kv/')) return keyValue({ ...asked, path: decoded(target.slice('kv/'.length)) });
   if (target === 'txn') return transaction({ ...asked, path: '' });
   if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: selfOf(api) } };
+  if (method === 'GET' && target === 'status/peers')
+    return { status: 200, body: { json: api.services.engine.members().map(({ url }) => new URL(url).host) } };
   throw new ConsulFault(404, 'Confman has the key-value part of Consul only: /v1/kv and /v1/txn');
 }
 

@@ -1,0 +1,48 @@
+/**
+ * The lists of Consul's catalog and agent, which are always empty. Libraries read them to check the connection, often without a token. A
+ * query for one service remains a 404, so that a load balancer which was pointed here by mistake does not drop its backends.
+ */
+import { ServiceError } from '../../services/errors.ts';
+import type { ApiRuntime } from '../../http/runtime.ts';
+import { DATACENTER, readParameters } from './parameters.ts';
+import type { ConsulAnswer } from './response.ts';
+
+/** The constant response of each path. */
+export const CATALOG: Readonly<Record<string, object>> = {
+  'catalog/services': {},
+  'catalog/nodes': [],
+  'catalog/datacenters': [DATACENTER],
+  'agent/services': {},
+  'agent/checks': {},
+};
+
+const INDEX = 1;
+
+export class Catalog {
+  readonly #api: ApiRuntime;
+  /** Counted apart from the blocking queries of keys, whose room an anonymous caller must not take. */
+  #waiting = 0;
+
+  constructor(api: ApiRuntime) {
+    this.#api = api;
+  }
+
+  /** A blocking query waits for its whole time, because a watch would otherwise repeat it without a pause. */
+  async read(json: object, query: URLSearchParams, gone: () => AbortSignal): Promise<ConsulAnswer> {
+    const { index, waitMs, mode } = readParameters(query);
+    if (index === INDEX) await this.#wait(waitMs, gone());
+    return { status: 200, body: { json }, facts: { index: INDEX, read: null, effective: mode === 'eventual' ? 'stale' : 'leader' } };
+  }
+
+  async #wait(ms: number, gone: AbortSignal): Promise<void> {
+    const { services, settings } = this.#api;
+    if (this.#waiting >= settings.blockingQueriesMax)
+      throw new ServiceError('too-many-waiters', `${this.#waiting} watches of the catalog are already waiting on this node`);
+    this.#waiting += 1;
+    try {
+      await services.waits.pause(ms, Infinity, gone);
+    } finally {
+      this.#waiting -= 1;
+    }
+  }
+}
