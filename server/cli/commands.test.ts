@@ -355,6 +355,21 @@ describe('the version between calls', () => {
     expect((await confman(['token', 'show'])).stdout).toBe(`${restored}\n`);
   });
 
+  test('is dropped and said once when another cluster is behind all endpoints', async () => {
+    const second = await TestNode.start();
+    for (const { url } of [api, second]) await confman(['put', 'app', 'k', 'x', '--endpoint', url]);
+    const token = { 'x-confman-token': 'bbbbbbbb.00000001/9:9' };
+    for (const node of [api, second])
+      node.intercept = ({ headers }) =>
+        String(headers['x-confman-min-version'] ?? '').includes('aaaaaaaa')
+          ? problem('version-of-another-cluster', { history: 'aaaaaaaa.00000001' })
+          : { headers: token, body: { value: 'y' } };
+    const get = async (): Promise<Ended> => confman(['get', 'app', 'k'], { env: { CONFMAN_ENDPOINT: `${api.url},${second.url}` } });
+    const [first, next] = [await get(), await get()];
+    await second.stop();
+    expect([first.stderr, next.stderr, next.stdout]).toEqual([expect.stringContaining('not the same cluster'), '', 'y']);
+  });
+
   test('forgets what cannot be read', async () => {
     await confman(['put', 'app', 'k', 'x']);
     writeFileSync(stateFile(), readFileSync(stateFile(), 'utf8').replace('/1:3', '/1:x'));

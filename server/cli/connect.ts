@@ -73,6 +73,7 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
   const before = session.export();
   const met = new Map<string, string>();
   const lost = new Set<string>();
+  let isReplaced = false;
   const { fetch, close } = httpFetch({ ca: values.ca === null ? undefined : readFileSync(values.ca, 'utf8') });
   const options: ClientOptions = {
     source: 'cli',
@@ -82,8 +83,10 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
     fetch: noting(jar.wrap(fetch), endpoints, met),
     session,
     onNotice: (notice) => {
-      if (notice.type === 'version-dropped' && notice.history !== null && notice.code !== 'version-of-another-cluster')
-        lost.add(notice.history);
+      if (notice.type === 'version-dropped') {
+        if (notice.code === 'version-of-another-cluster') isReplaced = true;
+        else if (notice.history !== null) lost.add(notice.history);
+      }
       void report(notice, io);
     },
     retry: { attemptsMax: 8 },
@@ -110,9 +113,9 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
     close: async () => {
       await close();
       const after = session.export();
-      if (after.token === before.token && after.clock === before.clock && lost.size === 0) return;
+      if (after.token === before.token && after.clock === before.clock && lost.size === 0 && !isReplaced) return;
       try {
-        await state.save(after, met, lost);
+        await state.save(after, met, lost, isReplaced ? endpoints : []);
       } catch (error) {
         // Long-running readers have state of their own, and warn about that.
         if (reader !== null) return;

@@ -78,8 +78,15 @@ export class StateFile {
    *
    * @param met the history that answered at each address
    * @param lost histories that the cluster has reported as lost
+   * @param replaced the command's addresses, if it has found another cluster there than before. Those that have not responded would
+   * otherwise bring the old token back
    */
-  async save(seen: SessionState, met: ReadonlyMap<string, string>, lost: ReadonlySet<string>): Promise<void> {
+  async save(
+    seen: SessionState,
+    met: ReadonlyMap<string, string>,
+    lost: ReadonlySet<string>,
+    replaced: readonly string[] = [],
+  ): Promise<void> {
     await this.#update((state) => {
       const clusters = new Map(Object.entries(state.clusters));
       for (const [cluster, session] of split(seen)) {
@@ -90,9 +97,14 @@ export class StateFile {
         known.observeClock(session.clock);
         clusters.set(cluster, known.export());
       }
-      const endpoints = { ...state.endpoints };
-      for (const [endpoint, history] of met) endpoints[endpoint] = clusterOf(history);
-      return { format: 1, clusters: Object.fromEntries(clusters), endpoints };
+      const endpoints = new Map(Object.entries(state.endpoints));
+      const [current] = met.values();
+      for (const endpoint of replaced) {
+        if (current === undefined) endpoints.delete(endpoint);
+        else endpoints.set(endpoint, clusterOf(current));
+      }
+      for (const [endpoint, history] of met) endpoints.set(endpoint, clusterOf(history));
+      return { format: 1, clusters: Object.fromEntries(clusters), endpoints: Object.fromEntries(endpoints) };
     });
   }
 
