@@ -139,7 +139,7 @@ export const changeRequestCommands: readonly Declaration[] = [
         description: 'open a request that rolls back a published one',
         kind: 'write',
         examples: ['requests revert shop/prod 1'],
-        load: async () => (await import('./requests.ts')).act('revert'),
+        load: async () => (await import('./requests.ts')).revert,
       },
       {
         usage: 'acknowledge <namespace> <number>',

@@ -22,7 +22,6 @@ const DONE = {
   close: 'closed',
   reopen: 'reopened',
   acknowledge: 'acknowledged',
-  revert: null,
 } as const;
 
 export function requestArguments([namespace, number = '']: readonly string[]): RequestName {
@@ -95,9 +94,24 @@ export function review(verdict: RequestReview['verdict']): Action {
     });
 }
 
-export function act(action: 'close' | 'reopen' | 'revert' | 'acknowledge'): Action {
+export function act(action: 'close' | 'reopen' | 'acknowledge'): Action {
   return async (run, args) =>
     send(run, args, DONE[action], async ({ client, write }, request) => client.changeRequests[action](request, {}, write));
+}
+
+/** Opens the request that reverts a published one, and names the command that makes it take effect. */
+export async function revert(run: Run, args: readonly string[]): Promise<undefined> {
+  const name = requestArguments(args);
+  await withClient(run, async (connection) => {
+    const { client, write, output } = connection;
+    const { required } = (await client.changeRequests.previewRollout(name.namespace, write)).data;
+    const { data } = await client.changeRequests.revert(name, {}, write);
+    const opened = `${data.namespace} ${data.number}`;
+    const isApproved = (await readRequest(connection, data).catch(() => null))?.approved === true;
+    const next = required ? `rollout start ${opened}` : `requests publish ${opened}${isApproved ? '' : ' --when-approved'}`;
+    const effect = `the values of #${name.number} stay in effect until it is published: confman ${next}\n`;
+    await print(run.io, output, data, () => receiptText(run, data) + effect);
+  });
 }
 
 export async function comment(run: Run, args: readonly string[]): Promise<undefined> {

@@ -57,6 +57,10 @@ test('starts, pauses, resumes, advances and watches', async () => {
     code: 0,
     stdout: `stage 1 of 4: 1 of 1 instance\n${[2, 3, 4].map((stage) => `stage ${stage} of 4: skipped, because it adds no instance\n`).join('')}published, version ${publishedVersion}\n`,
   });
+  expect(await cli(r, 'rollout rollback NS')).toMatchObject({
+    code: 4,
+    stderr: expect.stringContaining(`confman requests revert ${r.n.name} 1\n`) as string,
+  });
 
   const written: unknown[] = [];
   await new Progress({ isTerminal: true, columns: 80, write: (text) => Promise.resolve(void written.push(text)) }).show(baking);

@@ -1,10 +1,12 @@
 /** The `rollout` commands. */
+import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { RolloutAction } from '../../../../lib/contract/rollouts.ts';
+import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
-import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { CommandError, EXIT, UsageError, explain } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
@@ -67,14 +69,27 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
   });
 }
 
+/** Says how a rollout has ended, and which command continues from there. */
+function endText({ namespace, number, state }: Rollout): string {
+  return state === 'published'
+    ? `it was published, and its values are in effect. To restore the previous ones: confman requests revert ${namespace} ${number}`
+    : `it was rolled back. To try again: confman rollout start ${namespace} ${number}`;
+}
+
 export function control(action: RolloutAction): (run: Run, args: readonly string[]) => Promise<undefined> {
   return async (run, args) => {
     await withClient(run, async (connection) => {
       const { client, write, output } = connection;
       const name = await nameOf(connection, args);
-      const { id } = (await client.changeRequests.rollout(name, { ...write, ...LATEST })).data;
-      await client.changeRequests.controlRollout(name, { id, action, emergency: textOption(run, 'emergency') }, write);
-      const { data } = await client.changeRequests.rollout(name, { ...write, ...LATEST });
+      const latest = async (): Promise<Rollout> => (await client.changeRequests.rollout(name, { ...write, ...LATEST })).data;
+      const { id } = await latest();
+      try {
+        await client.changeRequests.controlRollout(name, { id, action, emergency: textOption(run, 'emergency') }, write);
+      } catch (cause) {
+        const ended = isConfmanError(cause, 'rollout-ended') ? await latest() : null;
+        throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
+      }
+      const data = await latest();
       await print(run.io, output, data, () => `${name.namespace} #${name.number}: ${printable(data.status)}\n`);
     });
   };
