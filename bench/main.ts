@@ -1,9 +1,10 @@
 /** `npm run bench` measures Confman on this machine as ratios to other programs on it. See docs/reference/benchmarks.md. */
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { expectFleet, measureFleet } from './fleet/fleet.ts';
 import { findGenerator } from './load/generator.ts';
 import { describeMachine } from './machine.ts';
-import { type Options, parseOptions, type Part, USAGE, UsageError } from './options.ts';
+import { FLEET_PARTS, type Options, parseOptions, type Part, USAGE, UsageError, WORKLOAD_PARTS } from './options.ts';
 import { expectAddedWait, measureAddedWait } from './parts/added-wait.ts';
 import { measureCatchUp } from './parts/catch-up.ts';
 import { expectBlockingQueries, measureBlockingQueries } from './parts/blocking-queries.ts';
@@ -28,6 +29,9 @@ const ROOT = join(import.meta.dirname, '..');
 /** Parts that need the console. */
 const WEB_PARTS: readonly Part[] = ['http-overhead', 'lateness'];
 
+/** Parts that etcd is a subject of. */
+const ETCD_PARTS: readonly Part[] = [...WORKLOAD_PARTS, ...FLEET_PARTS, 'inserts'];
+
 function build(options: Options): void {
   const web = options.only.some((part) => WEB_PARTS.includes(part));
   execFileSync(process.execPath, [join('scripts', 'build.mjs'), ...(web ? [] : ['--only', 'server'])], {
@@ -40,9 +44,10 @@ async function measure(context: Context): Promise<Report> {
   const { options, generator } = context;
   const startedMs = performance.now();
   const startedAt = new Date().toISOString();
-  const machine = describeMachine(ROOT);
+  const machine = describeMachine(context.root);
   const wanted = (part: Part): boolean => options.only.includes(part);
   const workload = await measureWorkload(context);
+  const fleet = await measureFleet(context);
   const reads = wanted('http-overhead') ? await measureReads(context) : null;
   const writes = wanted('inserts') ? await measureWrites(context) : null;
   const addedWait = wanted('added-wait') ? await measureAddedWait(context) : null;
@@ -65,6 +70,7 @@ async function measure(context: Context): Promise<Report> {
     rounds: options.rounds,
     secondsPerMeasurement: options.seconds,
     workload,
+    fleet,
     reads,
     writes,
     addedWait,
@@ -81,6 +87,7 @@ async function measure(context: Context): Promise<Report> {
     manyEntries,
     expectations: [
       ...(workload === null ? [] : expectWorkload(workload)),
+      ...(fleet === null ? [] : expectFleet(fleet)),
       ...(reads === null ? [] : expectReads(reads)),
       ...(writes === null ? [] : expectWrites(writes)),
       ...(addedWait === null ? [] : expectAddedWait(addedWait)),
@@ -96,7 +103,7 @@ async function measure(context: Context): Promise<Report> {
 
 async function run(argv: readonly string[]): Promise<void> {
   const options = parseOptions(argv);
-  build(options);
+  if (options.checkout === null) build(options);
   const processes = new Processes();
   const end = (): void => {
     void processes.end().then(() => process.exit(130));
@@ -104,8 +111,9 @@ async function run(argv: readonly string[]): Promise<void> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, end);
   try {
     const say = (text: string): void => void process.stderr.write(`${text}\n`);
-    const generator = await findGenerator(processes);
-    const report = await measure({ processes, generator, options, root: ROOT, say });
+    const needsGrpc = options.only.some((part) => ETCD_PARTS.includes(part));
+    const generator = await findGenerator(processes, needsGrpc);
+    const report = await measure({ processes, generator, options, root: resolve(options.checkout ?? ROOT), say });
     process.stdout.write(options.json ? `${JSON.stringify(report, null, 2)}\n` : `\n${formatReport(report)}`);
   } finally {
     await processes.end();

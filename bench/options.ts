@@ -13,6 +13,8 @@ export const WORKLOAD_PARTS = [
   'connections',
   'view',
 ] as const;
+/** Parts with thousands of subscribers. They run by default, and `fleet` names all of them. */
+export const FLEET_PARTS = ['fleet-memory', 'fleet-idle', 'fleet-change', 'fleet-death'] as const;
 /** Parts that run only if they are named. The letters from `a` on are aliases for them, in this order. */
 const OTHER_PARTS = [
   'http-overhead',
@@ -30,7 +32,7 @@ const OTHER_PARTS = [
   'external-log',
   'million',
 ] as const;
-const PARTS = [...WORKLOAD_PARTS, ...OTHER_PARTS] as const;
+const PARTS = [...WORKLOAD_PARTS, ...FLEET_PARTS, ...OTHER_PARTS] as const;
 export type Part = (typeof PARTS)[number];
 
 export interface Options {
@@ -41,6 +43,12 @@ export interface Options {
   /** Duration of one measurement of one subject. */
   readonly seconds: number;
   readonly rounds: number;
+  /** Size of the fleet. */
+  readonly subscribers: number;
+  /** Whether the fleet's subscribers take part in rollouts. */
+  readonly instances: boolean;
+  /** Root of the built checkout that is measured; null for this one. */
+  readonly checkout: string | null;
   /** Number of writes in part (added-wait) for each kind of read. */
   readonly samples: number;
   /** Duration of the load on the pages in part (lateness). */
@@ -60,16 +68,20 @@ export interface Options {
 export const USAGE = `usage: npm run bench -- [options]
 
   --only PARTS     separated by commas; docs/reference/benchmarks.md describes them
-                   by default: ${WORKLOAD_PARTS.join(', ')}
+                   by default: ${WORKLOAD_PARTS.join(', ')},
+                   and fleet, which is ${FLEET_PARTS.join(', ')}
                    others (also a to n): ${OTHER_PARTS.join(', ')}
   --quick          one round, and less data
   --seconds N      of each measurement (2)
   --rounds N       of each point; medians are of these (3)
+  --subscribers N  in (fleet), ten for each namespace (10000)
+  --instances      the subscribers take part in rollouts, as those of confman run do
   --kills N        of leaders, in (failover) (20)
   --missed N       writes, in (catch-up) (100000)
   --copy-mb N      of state, in (snapshot) (1024)
   --encrypted      an encrypted cluster as one more subject of the workload
   --against DIR    another built checkout, measured in turn with this one
+  --checkout DIR   another built checkout, measured instead of this one
   --json           one JSON document instead of tables
 `;
 
@@ -84,9 +96,12 @@ export function parseOptions(argv: readonly string[]): Options {
   return {
     json: values.json === true,
     encrypted: values.encrypted === true,
-    only: partsOf(values.only ?? WORKLOAD_PARTS.join(',')),
+    only: partsOf(values.only ?? [...WORKLOAD_PARTS, ...FLEET_PARTS].join(',')),
     seconds: whole('seconds', values.seconds ?? '2'),
     rounds: whole('rounds', values.rounds ?? (quick ? '1' : '3')),
+    subscribers: whole('subscribers', values.subscribers ?? (quick ? '1000' : '10000')),
+    instances: values.instances === true,
+    checkout: values.checkout ?? null,
     samples: quick ? 600 : 2_000,
     pageSeconds: quick ? 12 : 30,
     kills: whole('kills', values.kills ?? '20'),
@@ -105,6 +120,9 @@ function parse(argv: readonly string[]): {
     only?: string;
     seconds?: string;
     rounds?: string;
+    subscribers?: string;
+    instances?: boolean;
+    checkout?: string;
     kills?: string;
     missed?: string;
     'copy-mb'?: string;
@@ -121,6 +139,9 @@ function parse(argv: readonly string[]): {
         only: { type: 'string' },
         seconds: { type: 'string' },
         rounds: { type: 'string' },
+        subscribers: { type: 'string' },
+        instances: { type: 'boolean' },
+        checkout: { type: 'string' },
         kills: { type: 'string' },
         missed: { type: 'string' },
         'copy-mb': { type: 'string' },
@@ -133,7 +154,8 @@ function parse(argv: readonly string[]): {
 }
 
 function partsOf(text: string): readonly Part[] {
-  return text.split(',').map((name) => {
+  return text.split(',').flatMap((name): Part | readonly Part[] => {
+    if (name === 'fleet') return FLEET_PARTS;
     const part = PARTS.find((known) => known === name) ?? (name.length === 1 ? OTHER_PARTS['abcdefghijklmn'.indexOf(name)] : undefined);
     if (part === undefined) throw new UsageError(`there is no part ${name}`);
     return part;

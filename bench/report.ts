@@ -1,4 +1,6 @@
 /** Formats the results of a run as tables for people. */
+import type { FleetResults } from './fleet/fleet.ts';
+import type { NodeDeath, Reads } from './fleet/node-death.ts';
 import type { Machine } from './machine.ts';
 import type { AddedWait, Times } from './parts/added-wait.ts';
 import type { BlockingQueries } from './parts/blocking-queries.ts';
@@ -25,6 +27,7 @@ export interface Report {
   readonly rounds: number;
   readonly secondsPerMeasurement: number;
   readonly workload: Workload | null;
+  readonly fleet: FleetResults | null;
   readonly reads: readonly Point[] | null;
   readonly writes: Writes | null;
   readonly addedWait: readonly AddedWait[] | null;
@@ -49,6 +52,7 @@ export function formatReport(report: Report): string {
       `load by ${generator}; ${rounds} rounds of ${secondsPerMeasurement} s in turn; median (least..most)`,
   ];
   if (report.workload !== null) sections.push(...workloadSections(report.workload));
+  if (report.fleet !== null) sections.push(...fleetSections(report.fleet));
   if (report.reads !== null) sections.push(`(http-overhead) Token reads of 1 KB on a follower\n${pointTable(report.reads)}`);
   if (report.writes !== null) {
     const { started, points, etcd } = report.writes;
@@ -78,10 +82,11 @@ export function formatReport(report: Report): string {
   return `${sections.join('\n\n')}\n`;
 }
 
-function workloadSections({ rows, newConnections, view }: Workload): readonly string[] {
+function workloadSections({ rows, memoryMb, newConnections, view }: Workload): readonly string[] {
   const sections = rows.map(
     ({ scenario, point }) => `(${scenario.part}) ${scenario.title}; ratio: confman to this\n${pointTable([point])}`,
   );
+  if (memoryMb.length > 0) sections.push(`(reads-large) MB per node: ${memoryMb.map(figure).join(', ')}`);
   if (newConnections !== null) {
     const { newMs, establishedMs } = newConnections;
     sections.push(
@@ -90,6 +95,41 @@ function workloadSections({ rows, newConnections, view }: Workload): readonly st
   }
   if (view !== null) sections.push(`(view) One read by the client\n  view.get ${spread(view.viewUs)} µs, HTTP ${spread(view.httpUs)} µs`);
   return sections;
+}
+
+function fleetSections({ subscribers, namespaces, footprint, idle, deliveries, death }: FleetResults): readonly string[] {
+  const sections: string[] = [];
+  const fleet = `${subscribers} subscribers of ${namespaces} namespaces`;
+  if (footprint !== null) {
+    const { kbPerSubscriber, idleCpuMs } = footprint;
+    sections.push(`(fleet-memory) ${fleet}, idle\n  ${figure(kbPerSubscriber)} KB each; ${figure(idleCpuMs)} ms of CPU time per second`);
+  }
+  if (idle !== null) {
+    const { pairMs, mix } = idle;
+    sections.push(
+      `(fleet-idle) ${fleet} at one follower\n` +
+        `  write and read: ${spread(pairMs.beside)} ms beside them, ${spread(pairMs.alone)} ms alone; ratio ${spread(pairMs.ratio)}`,
+      `(fleet-idle) 90/10, 10,000 keys; ratio: beside them to this\n${pointTable([mix])}`,
+    );
+  }
+  if (deliveries.length > 0) {
+    const rows = deliveries.map(({ name, subscribers: count, ms, cpuUs }) => [String(count), name, spread(ms), figure(cpuUs)]);
+    const head = ['subscribers', 'subject', 'ms until the last', 'µs CPU each'];
+    sections.push(`(fleet-change) One change of 1 KB to the subscribers of one namespace\n${table([head, ...rows])}`);
+  }
+  if (death !== null) sections.push(`(fleet-death) kill -9 of the follower with ${fleet}\n${deathText(death)}`);
+  return sections;
+}
+
+function deathText({ ms, attempts, lists, missing, outdated, elections, cpuUs, reads }: NodeDeath): string {
+  const text = ({ count, failed, p50Ms, p99Ms, maxMs }: Reads): string =>
+    `${count}, ${failed} failed; ms p50 / p99 / most: ${[p50Ms, p99Ms, maxMs].map(figure).join(' / ')}`;
+  return [
+    `  the last resumed after ${figure(ms)} ms; ${attempts} connection attempts; ${figure(cpuUs)} µs of the survivors' CPU time each`,
+    `  ${lists} listed again, ${missing} did not resume, ${outdated} lack a write; ${elections} elections`,
+    `  reads meanwhile on established connections: ${text(reads.established)}`,
+    `  on new connections: ${text(reads.fresh)}`,
+  ].join('\n');
 }
 
 function groupSections({ groups, idleGroups, hop, scatter }: Report): readonly string[] {
@@ -121,11 +161,11 @@ function idleText({ groups, cpu, messagesPerSecond, appendsPerSecond, memoryMb }
 }
 
 function pointTable(points: readonly Point[]): string {
-  const rows = [['clients', 'subject', 'per second', 'p50 ms', 'p99 ms', 'errors', 'also', 'ratio']];
-  for (const { connections, subjects, ratios } of points) {
+  const rows = [['clients', 'subject', 'per second', 'p50 ms', 'p99 ms', 'errors', 'also', 'ratio', 'per CPU second']];
+  for (const { connections, subjects, ratios, cpuRatios } of points) {
     for (const { name, perSecond, p50Ms, p99Ms, errors, extra } of subjects) {
       const also = Object.entries(extra).map(([what, value]) => `${figure(value.median)} ${what}`);
-      const ratio = ratios[name];
+      const multiples = [ratios[name], cpuRatios[name]].map((ratio) => (ratio === undefined ? '' : spread(ratio)));
       rows.push([
         String(connections),
         name,
@@ -134,7 +174,7 @@ function pointTable(points: readonly Point[]): string {
         spread(p99Ms),
         String(errors),
         also.join(', '),
-        ratio === undefined ? '' : spread(ratio),
+        ...multiples,
       ]);
     }
   }

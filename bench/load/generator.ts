@@ -1,4 +1,4 @@
-/** The load generator of a run: wrk, or a separate Node.js process if wrk is not installed. */
+/** The load generator of a run: wrk, or a separate Node.js process. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -16,8 +16,9 @@ export interface Generator {
   run(load: Load): Promise<LoadResult>;
 }
 
-export async function findGenerator(processes: Processes): Promise<Generator> {
-  const version = await wrkVersion();
+/** @param needsGrpc whether etcd is a subject. wrk has no gRPC, and all subjects of a run get the same generator */
+export async function findGenerator(processes: Processes, needsGrpc: boolean): Promise<Generator> {
+  const version = needsGrpc ? null : await wrkVersion();
   return version === null ? nodeGenerator(processes) : wrkGenerator(version, processes.tempDir());
 }
 
@@ -75,7 +76,9 @@ end`;
 function wrkScript({ plan, port }: Load, seed: number): string {
   const { writes, token } = plan;
   return `local first, count, at, token = ${plan.first}, ${plan.count}, 0, ${luaString(token ?? '')}
-local requests = {${requestsByTurns(plan, port).map(luaRequest).join(', ')}}
+local requests = {${requestsByTurns(plan)
+    .map((request) => luaRequest(requestText(request, port)))
+    .join(', ')}}
 local write = ${writes === undefined ? 'nil' : luaRequest(requestText(writes.request, port))}
 local function padded(number) return string.format("%0${NUMBER_DIGITS}d", number) end
 math.randomseed(${seed})
@@ -104,7 +107,7 @@ function parseWrk(output: string): LoadResult {
 function nodeGenerator(processes: Processes): Generator {
   const child = processes.fork(new URL('./node-generator.ts', import.meta.url));
   return {
-    name: 'node (wrk is not installed: figures are lower, above all at many connections)',
+    name: 'Node.js',
     run: async (load) => {
       child.send(load);
       const [result] = (await once(child, 'message')) as [LoadResult];

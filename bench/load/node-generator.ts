@@ -1,17 +1,15 @@
-/**
- * Generates load if wrk is not installed. This module runs in its own process, and handles one load at a time. It saturates earlier than
- * wrk.
- */
+/** Generates load over HTTP/1.1 or gRPC, in its own process, one load at a time. It saturates earlier than wrk. */
 import { percentile } from '../stats.ts';
-import { Connection, headerOf } from './connection.ts';
+import { hasSucceeded, openClient } from './client.ts';
+import { headerOf } from './connection.ts';
 import type { Load, LoadResult } from './plan.ts';
-import { filled, requestsByTurns, requestText } from './plan.ts';
+import { requestsByTurns } from './plan.ts';
 
 const indexOf = (token: string): number => Number(/:(\d+)/.exec(token)?.[1]);
 
 async function run({ port, connections, seconds, plan }: Load): Promise<LoadResult> {
-  const requests = requestsByTurns(plan, port);
-  const write = plan.writes === undefined ? '' : requestText(plan.writes.request, port);
+  const requests = requestsByTurns(plan);
+  const { writes } = plan;
   let { token = '' } = plan;
   const timesMs: number[] = [];
   let errors = 0;
@@ -19,16 +17,16 @@ async function run({ port, connections, seconds, plan }: Load): Promise<LoadResu
   const startedMs = performance.now();
   const endMs = startedMs + seconds * 1_000;
   const client = async (): Promise<void> => {
-    const connection = await Connection.open(port);
+    const connection = await openClient(port, plan);
     while (performance.now() < endMs) {
       const n = plan.first + (plan.isRandom === true ? Math.floor(Math.random() * plan.count) : next % plan.count);
-      const text = Math.random() < (plan.writes?.share ?? 0) ? write : (requests[next % requests.length] ?? '');
+      const request = writes !== undefined && Math.random() < writes.share ? writes.request : (requests[next % requests.length] ?? plan);
       next += 1;
-      const { status, head, ms } = await connection.send(filled(text, { n, serial: next, token }));
-      const received = write === '' ? null : headerOf(head, 'x-confman-token');
-      if (received !== null && indexOf(received) > indexOf(token)) token = received;
-      timesMs.push(ms);
-      if (status >= 400) errors += 1;
+      const response = await connection.send(request, { n, serial: next, token });
+      const received = writes === undefined ? null : headerOf(response.head, 'x-confman-token');
+      if (received !== null && received !== token && indexOf(received) > indexOf(token)) token = received;
+      timesMs.push(response.ms);
+      if (!hasSucceeded(request, response)) errors += 1;
     }
     connection.close();
   };

@@ -1,9 +1,6 @@
 /** The requests that a load generator sends, and the results that it reports. */
 
-/**
- * Length of the zero-padded number of a request. Twelve digits are also valid base64, which decodes to nine bytes that are different for
- * each number.
- */
+/** Length of the zero-padded number of a request. */
 export const NUMBER_DIGITS = 12;
 /** Number of keys in each namespace of the realistic workload. */
 export const NAMESPACE_KEYS = 100;
@@ -12,10 +9,13 @@ export const PLACEHOLDER = /\{(n|namespace|serial|token)\}/g;
 
 /** A request with placeholders in its path, headers and body. */
 export interface RequestTemplate {
+  /** A method of HTTP, or `gRPC` for a call whose body is a protocol buffer in Latin-1. */
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
+  /** Size below which a response counts as an error. wrk does not check it. */
+  readonly responseBytesMin?: number | undefined;
 }
 
 export interface RequestPlan extends RequestTemplate {
@@ -32,7 +32,7 @@ export interface RequestPlan extends RequestTemplate {
   readonly writes?: { readonly share: number; readonly request: RequestTemplate } | undefined;
 }
 
-interface Values {
+export interface Values {
   readonly n: number;
   readonly serial: number;
   readonly token?: string | undefined;
@@ -55,8 +55,10 @@ export interface LoadResult {
 }
 
 export function filled(text: string, { n, serial, token = '' }: Values): string {
-  const numbers: Readonly<Record<string, number>> = { n, serial, namespace: Math.floor(n / NAMESPACE_KEYS) };
-  return text.replaceAll(PLACEHOLDER, (_, name: string) => (name === 'token' ? token : paddedNumber(numbers[name] ?? 0)));
+  return text.replace(PLACEHOLDER, (_, name: string) => {
+    if (name === 'token') return token;
+    return paddedNumber(name === 'serial' ? serial : Math.floor(name === 'n' ? n : n / NAMESPACE_KEYS));
+  });
 }
 
 /** Returns the text of a request with its placeholders. */
@@ -76,9 +78,9 @@ export function requestPieces(template: RequestTemplate, port: number): readonly
   return requestText(template, port).split('{n}');
 }
 
-/** Returns the texts of the requests that are sent in turn, one for each place. */
-export function requestsByTurns(plan: RequestPlan, port: number): readonly string[] {
-  return (plan.places ?? ['']).map((place) => requestText({ ...plan, path: plan.path.replace('{place}', place) }, port));
+/** Returns the requests that are sent in turn, one for each place. */
+export function requestsByTurns(plan: RequestPlan): readonly RequestTemplate[] {
+  return (plan.places ?? ['']).map((place) => ({ ...plan, path: plan.path.replace('{place}', place) }));
 }
 
 export function paddedNumber(n: number): string {

@@ -20,3 +20,15 @@ export interface Expectation {
   readonly measured: number;
   readonly met: boolean;
 }
+
+/** Returns the expectation that a figure is at least or at most `limit`; none if the figure was not measured. */
+export function expectation(
+  part: string,
+  what: string,
+  measured: number | undefined,
+  bound: 'least' | 'most',
+  limit: number,
+): Expectation[] {
+  if (measured === undefined || Number.isNaN(measured)) return [];
+  return [{ part, what: `${what}, at ${bound} ${limit}`, measured, met: bound === 'least' ? measured >= limit : measured <= limit }];
+}

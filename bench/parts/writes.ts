@@ -3,6 +3,7 @@ import type { LoadResult, RequestPlan } from '../load/plan.ts';
 import { putPlan, VALUE } from '../payload.ts';
 import { measurePoint, type Point, type Subject } from '../rounds.ts';
 import { ConfmanCluster } from '../subjects/confman.ts';
+import { putCall } from '../subjects/etcd-calls.ts';
 import { type EtcdCluster, etcdVersion, startEtcd } from '../subjects/etcd.ts';
 import { metricOf } from '../subjects/metrics.ts';
 import type { Context, Expectation } from './context.ts';
@@ -20,7 +21,7 @@ const WARM_UPS = [
 const KEYS_MAX = 1_000_000;
 const BATCHED_BELOW = 0.5;
 
-export const WRITES = { confman: 'confman', etcd: 'etcd, JSON gateway', against: 'other checkout' } as const;
+export const WRITES = { confman: 'confman', etcd: 'etcd', against: 'other checkout' } as const;
 export const FSYNCS = 'fsyncs per write';
 
 /** A subject with control over how long it is put under load. */
@@ -85,13 +86,10 @@ function confmanSubject({ generator, options }: Context, name: string, cluster: 
 }
 
 function etcdSubject({ generator, options }: Context, etcd: EtcdCluster): Loaded {
-  const value = Buffer.from(VALUE).toString('base64');
   let runs = 0;
   const load: Loaded['load'] = async (connections, seconds) => {
     const port = await etcd.leaderPort();
-    // etcd expects keys in base64. The padded number is valid base64 as it is.
-    const body = JSON.stringify({ key: '{n}', value });
-    const plan: RequestPlan = { method: 'POST', path: '/v3/kv/put', headers: {}, body, first: runs * KEYS_MAX, count: KEYS_MAX };
+    const plan: RequestPlan = { ...putCall('{n}', VALUE), first: runs * KEYS_MAX, count: KEYS_MAX };
     runs += 1;
     return withSyncs(
       async () => metricOf(await etcd.metrics(), 'etcd_disk_wal_fsync_duration_seconds_count'),

@@ -2,7 +2,7 @@
 import type { Generator } from '../load/generator.ts';
 import type { RequestPlan } from '../load/plan.ts';
 import type { Part } from '../options.ts';
-import type { Subject } from '../rounds.ts';
+import { CPU, type Subject } from '../rounds.ts';
 import { cpuMsOf, untilIdle } from '../usage.ts';
 import type { Freshness, Store } from './stores.ts';
 
@@ -20,12 +20,12 @@ export interface Scenario {
   readonly writes: number;
   /** `all` adds Confman with a workload token to the stores; `confman` leaves the other stores out. */
   readonly subjects: 'all' | 'stores' | 'confman';
-  /** Least throughput that is expected, as a multiple of etcd's. */
+  /** Least number of requests per CPU second that is expected, as a multiple of etcd's. */
   readonly target?: number;
 }
 
 const READS = { keys: FEW_KEYS, connections: 64, read: 'get', freshness: 'local', writes: 0, subjects: 'stores' } as const;
-export const POINT_READS: Scenario = { ...READS, part: 'reads', title: 'reads, 10,000 keys', subjects: 'all', target: 2 };
+export const POINT_READS: Scenario = { ...READS, part: 'reads', title: 'reads, 10,000 keys', subjects: 'all', target: 1.5 };
 export const MIXED: Scenario = {
   ...READS,
   part: 'mixed',
@@ -33,7 +33,7 @@ export const MIXED: Scenario = {
   freshness: 'fresh',
   writes: 0.1,
   subjects: 'all',
-  target: 1.5,
+  target: 1.3,
 };
 export const MANY_READS: Scenario = { ...READS, part: 'reads-large', title: 'reads, 100,000 keys', keys: MANY_KEYS };
 
@@ -74,7 +74,7 @@ export function subjectOf(generator: Generator, store: Store, scenario: Scenario
     const load = await generator.run({ port: follower.port, connections, seconds, plan: planOf(store, scenario) });
     if (scenario.writes > 0) await untilIdle(pids, store.token === undefined ? 1 : 2);
     const perRequest = (ms: number): number => (ms * 1_000) / load.requests;
-    return { load, extra: { 'µs CPU': perRequest(cpuMsOf(...pids) - allMs), 'at the leader': perRequest(cpuMsOf(leader.pid) - leaderMs) } };
+    return { load, extra: { [CPU]: perRequest(cpuMsOf(...pids) - allMs), 'at the leader': perRequest(cpuMsOf(leader.pid) - leaderMs) } };
   };
   return { name: store.name, run };
 }

@@ -3,12 +3,15 @@ import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConsistencyMode } from '../../lib/contract/model.ts';
+import { must } from '../../lib/kernel/assert.ts';
 import { TestIssuer } from '../../server/auth/testing/test-issuer.ts';
+import { openClient, sendChecked } from '../load/client.ts';
 import { NAMESPACE_KEYS, paddedNumber, type RequestTemplate } from '../load/plan.ts';
 import { VALUE } from '../payload.ts';
 import type { Processes } from '../processes.ts';
 import { ConfmanCluster } from '../subjects/confman.ts';
 import { type ConsulCluster, startConsul } from '../subjects/consul.ts';
+import { putAllCall, putCall, rangeCall } from '../subjects/etcd-calls.ts';
 import { etcdVersion, startEtcd } from '../subjects/etcd.ts';
 
 /** `local`: a follower reads its own state. `fresh`: the read sees every write that the client has had acknowledged. */
@@ -29,10 +32,22 @@ const TRACE = { traceparent: '00-0af7651916cd43dd8448{serial}-b7ad{serial}-01' }
 const BASE64_VALUE = Buffer.from(VALUE).toString('base64');
 /** Consul allows 64 operations in a transaction. */
 const BATCH = 50;
+/** Keys that fit into one frame of HTTP/2. */
+const GRPC_BATCH = 10;
 const LOADERS = 4;
+const ONE = { responseBytesMin: VALUE.length };
+const ALL = { responseBytesMin: NAMESPACE_KEYS * VALUE.length };
 const AUDIENCE = 'https://confman.example.com';
 
 const isLocal = (freshness: Freshness): boolean => freshness === 'local' || freshness === 'eventual';
+
+export async function followerOf(store: Pick<Store, 'name' | 'nodes' | 'leaderPort'>): Promise<Store['nodes'][number]> {
+  const leaderPort = await store.leaderPort();
+  return must(
+    store.nodes.find(({ port }) => port !== leaderPort),
+    `${store.name} has a follower`,
+  );
+}
 
 async function load(keys: number, write: (namespace: string, keys: readonly string[]) => Promise<unknown>): Promise<void> {
   let next = 0;
@@ -61,6 +76,14 @@ export interface ConfmanStores {
   readonly byToken: Store;
 }
 
+export async function loadConfman(cluster: ConfmanCluster, keys: number): Promise<void> {
+  const { leader } = await cluster.roles();
+  await load(keys, async (namespace, some) => {
+    const operations = some.map((key) => ({ op: 'put', key, value: VALUE }));
+    return cluster.ask(leader, `/namespaces/bench%2F${namespace}/batch`, { method: 'POST', body: { operations } });
+  });
+}
+
 export async function confmanStores(
   processes: Processes,
   root: string,
@@ -79,10 +102,7 @@ export async function confmanStores(
   const { leader, follower } = await cluster.roles();
   if (isEncrypted && (await cluster.ask<{ activeKeyId: string | null }>(leader, '/cluster/encryption')).activeKeyId === null)
     throw new Error(`${name} has no active encryption key`);
-  await load(keys, async (namespace, some) => {
-    const operations = some.map((key) => ({ op: 'put', key, value: VALUE }));
-    return cluster.ask(leader, `/namespaces/bench%2F${namespace}/batch`, { method: 'POST', body: { operations } });
-  });
+  await loadConfman(cluster, keys);
   const sub = 'system:serviceaccount:bench:web';
   const rule = { issuer: issuer.url, when: [{ claim: 'sub', is: sub }], role: 'editor', namespaces: ['bench'] };
   await cluster.ask(follower, '/access-rules/bench', { method: 'PUT', body: rule });
@@ -123,8 +143,8 @@ export async function confmanStores(
         headers: { ...headers, 'Content-Type': 'application/json' },
         body: JSON.stringify({ value: VALUE }),
       },
-      get: (freshness) => read('/{n}', freshness),
-      list: (freshness) => read('?values=true&limit=1000', freshness),
+      get: (freshness) => ({ ...read('/{n}', freshness), ...ONE }),
+      list: (freshness) => ({ ...read('?values=true&limit=1000', freshness), ...ALL }),
     };
   };
   return { cluster, byKey: store(name, secret), byToken: store(`${name}, workload token`, jwt) };
@@ -136,23 +156,19 @@ export async function etcdStore(processes: Processes, keys: number): Promise<Sto
   if (version === null) return null;
   const etcd = await startEtcd(processes, version);
   const port = await etcd.leaderPort();
-  // etcd expects keys in base64, which padded numbers are.
-  await load(keys, async (namespace, some) =>
-    send(port, 'POST', '/v3/kv/txn', { success: some.map((key) => ({ requestPut: { key: namespace + key, value: BASE64_VALUE } })) }),
-  );
-  const post = (operation: string, body: object): RequestTemplate => ({
-    method: 'POST',
-    path: `/v3/kv/${operation}`,
-    headers: TRACE,
-    body: JSON.stringify(body),
+  await load(keys, async (namespace, some) => {
+    const client = await openClient(port, { method: 'gRPC' });
+    const names = some.map((key) => namespace + key);
+    while (names.length > 0) await sendChecked(client, putAllCall(names.splice(0, GRPC_BATCH), VALUE));
+    client.close();
   });
   return {
     ...etcd,
     name: `etcd ${version}`,
     keys,
-    put: post('put', { key: '{namespace}{n}', value: BASE64_VALUE }),
-    get: (freshness) => post('range', { key: '{namespace}{n}', serializable: isLocal(freshness) }),
-    list: (freshness) => post('range', { key: '{namespace}', range_end: '{namespace}////', serializable: isLocal(freshness) }),
+    put: { ...putCall('{namespace}{n}', VALUE), headers: TRACE },
+    get: (freshness) => ({ ...rangeCall('{namespace}{n}', { isPrefix: false, isLocal: isLocal(freshness) }), headers: TRACE, ...ONE }),
+    list: (freshness) => ({ ...rangeCall('{namespace}', { isPrefix: true, isLocal: isLocal(freshness) }), headers: TRACE, ...ALL }),
   };
 }
 
@@ -179,7 +195,7 @@ export async function consulStore(processes: Processes, keys: number): Promise<S
     name: `Consul ${consul.version}`,
     keys,
     put: { method: 'PUT', path: '/v1/kv/{namespace}/{n}', headers: TRACE, body: VALUE },
-    get: (freshness) => read('{n}?', freshness),
-    list: (freshness) => read('?recurse&', freshness),
+    get: (freshness) => ({ ...read('{n}?', freshness), ...ONE }),
+    list: (freshness) => ({ ...read('?recurse&', freshness), ...ALL }),
   };
 }
