@@ -54,6 +54,7 @@ async function open(run: Run, connection: Connection, namespace: string, proposa
   const publishes = (emergency !== undefined || whenApproved) && (kept === undefined || !isUnderWay(run, kept.request));
   const publication = publishes ? { emergency, whenApproved, rollout } : undefined;
   const message = textOption(run, 'message')?.trim() || title;
+  await announceRollout(run, connection, namespace);
   const { receipt, unordered, failure } = await openChangeRequest(
     client,
     { namespace, operations, message, origin, part, existing: kept?.receipt, publication },
@@ -75,7 +76,12 @@ async function open(run: Run, connection: Connection, namespace: string, proposa
 
 async function rolloutOf(run: Run): Promise<RolloutPlan | undefined> {
   if (textOption(run, 'emergency')?.trim() === '') throw new UsageError('--emergency needs a reason');
-  return flagOption(run, 'rollout') ? (await import('../rollouts/wait.ts')).planOf(run) : undefined;
+  return flagOption(run, 'rollout') ? (await import('../rollouts/plan.ts')).planOf(run) : undefined;
+}
+
+/** With `--rollout`, says which readers it would protect. */
+async function announceRollout(run: Run, connection: Connection, namespace: string): Promise<void> {
+  if ((await rolloutOf(run)) !== undefined) await (await import('../rollouts/coverage.ts')).announce(run, connection, namespace);
 }
 
 /** Opens one request and prints it. With `--dry-run` it is only validated. */
@@ -93,6 +99,7 @@ export async function propose(
     return print(run.io, output, receipt, () => receiptText(run, receipt));
   }
   await allowingReview(run, client.config.dryRunBatch(namespace, { operations: [...operations] }, write));
+  await announceRollout(run, connection, namespace);
   return print(run.io, output, { dryRun: true, namespace }, () => `${namespace}: a change request would be opened\n`);
 }
 

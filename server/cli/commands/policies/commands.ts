@@ -4,7 +4,7 @@ import type { Declaration } from '../../declaration.ts';
 export const policyCommands: readonly Declaration[] = [
   {
     usage: 'policy',
-    description: 'manage policies: protection, secret keys, schemas and review',
+    description: 'manage policies: protection, secret keys, schemas, review and rollouts',
     section: 'Environments and policies',
     commands: [
       {
@@ -35,6 +35,7 @@ export const policyCommands: readonly Declaration[] = [
         ],
         examples: [
           'policy set shop/prod protected=true label=production secret=db/url,pin',
+          'policy set shop/prod rollout.paceWrites=true rollout.maxUnavailable=25% rollout.requireHealthCheck=true',
           'policy set shop schemas=@schemas.json --dry-run',
           'policy set shop/prod --file policy.yaml',
         ],

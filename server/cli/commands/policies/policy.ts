@@ -133,14 +133,15 @@ async function readData(run: Run, file: string): Promise<unknown> {
   return yamlData(text) ?? null;
 }
 
-/** Applies `a.b=value`. The value is read as JSON, text or a list, whichever the schema of the field accepts first. */
+/** Applies `a.b=value`. The value is read as JSON, text, or a list of texts or numbers, whichever the schema of the field accepts first. */
 async function assign(run: Run, policy: Fields, assignment: string): Promise<Fields> {
   const [, name, text] = /^(\w+(?:\.\w+)*)=([^]*)$/.exec(assignment) ?? [];
   if (name === undefined || text === undefined) throw new UsageError(`"${assignment}" is not FIELD=VALUE, such as protected=true`);
   const names = name.split('.');
   if (text === '') return withField(policy, names, undefined);
   if (text.startsWith('@')) return withField(policy, names, await readData(run, text.slice(1)));
-  const values: unknown[] = [text, text.split(',').map((part) => part.trim())];
+  const parts = text.split(',').map((part) => part.trim());
+  const values: unknown[] = [text, parts, parts.map(Number)];
   try {
     values.unshift(JSON.parse(text));
   } catch (cause) {
@@ -148,7 +149,7 @@ async function assign(run: Run, policy: Fields, assignment: string): Promise<Fie
   }
   const fits = (value: unknown): boolean =>
     Policy.safeParse(withField(policy, names, value)).error?.issues.some(
-      ({ code, path }) => code === 'invalid_type' && path.join('.') === name,
+      ({ code, path }) => code === 'invalid_type' && (path.join('.') === name || (value === parts && path.slice(0, -1).join('.') === name)),
     ) !== true;
   return withField(policy, names, values.find(fits) ?? values[0]);
 }

@@ -5,6 +5,11 @@ import type { Declaration } from '../../declaration.ts';
 const planOptions = [
   ['--stages <percentages>', 'stages of the rollout; by default those of the policy, or 1,10,50,100'],
   ['--bake <duration>', 'how long each stage runs, or "manual"; by default as in the policy, or 2m'],
+  ['--max-unavailable <count>', 'instances of a service that switch at once, such as 2; by default as in the policy, or 25%'],
+  ['--accept-timeout <duration>', 'time that an instance has to accept; by default as in the policy, or 5m'],
+  ['--max-silent <percentage>', 'selected instances that may stop reporting; by default as in the policy, or 5%'],
+  ['--min-instances <count>', 'refuse to start with fewer instances'],
+  ['--require-health-check', 'refuse to start if an instance has no health check'],
   ['--health-url <url>', 'roll back if this URL fails three times in a row'],
   ['--detach', 'do not wait for the end of the rollout'],
 ] as const;
@@ -64,9 +69,10 @@ export const rolloutCommands: readonly Declaration[] = [
       },
       {
         usage: 'rollback <namespace> [number]',
-        description: 'return all instances to the published values',
+        description: 'return all instances to the published values, healthy ones in batches',
         kind: 'write',
-        examples: ['rollout rollback shop/prod 1', 'rollout rollback shop/prod'],
+        options: [['--immediate', 'restart all of them at once, also if the rollback is already under way']],
+        examples: ['rollout rollback shop/prod 1', 'rollout rollback shop/prod --immediate'],
         load: async () => (await import('./rollouts.ts')).control('rollback'),
       },
     ],

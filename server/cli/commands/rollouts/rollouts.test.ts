@@ -67,6 +67,21 @@ test('starts, pauses, resumes, advances and watches', async () => {
   expect(written.at(-1)).toBe(`\r\u001B[K[${'#'.repeat(20)}] 1/1 ${baking.status}`);
 });
 
+test.each(['--max-unavailable 0%', '--accept-timeout 2h', '--max-silent 26', '--min-instances many'])('refuses %s', async (flags) => {
+  const { code, stderr } = await bed.run(['rollout', 'start', 'shop', ...flags.split(' ')]);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(`${flags.split(' ')[0]} is a`)]);
+});
+
+test('takes the plan from the policy and the flags', async () => {
+  const r = await prepared();
+  await r.connect();
+  const env = { CONFMAN_ENDPOINT: r.n.bed.urls.join(), CONFMAN_KEY: r.n.bed.apis.adminKey };
+  const fields = ['rollout.stages=5,100', 'rollout.maxUnavailable=10%', 'rollout.paceWrites=true'];
+  expect(await bed.run(['policy', 'set', r.n.name, ...fields], { env })).toMatchObject({ code: 0 });
+  await cli(r, 'rollout start NS --max-unavailable 2 --accept-timeout 30s --max-silent 0% --min-instances 1 --detach');
+  expect((await r.show()).plan).toMatchObject({ stages: [5, 100], maxUnavailable: 2, timeout: '30s', maxSilent: 0, minInstances: 1 });
+});
+
 test('run restarts a program that ends with a candidate, without splay', () => {
   const options = { settleMs: 250, splayMs: 60_000, graceMs: 1000, minUptimeMs: 1000, signals: false };
   const fallback: Wanted = { environment: 'published', files: '' };

@@ -1,17 +1,20 @@
 /** The `rollout` commands. */
+import { serviceProgress } from '../../../../lib/changes/rollout-text.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
+import { failureText } from '../../../../lib/contract/instances.ts';
 import type { RolloutAction } from '../../../../lib/contract/rollouts.ts';
-import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
+import type { Rollout, RolloutInstance } from '../../../../lib/contract/schemas/rollouts.ts';
 import { confirmOption, flagOption, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { withClient } from '../../with-client.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT, UsageError, explain } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
-import { printable } from '../../text-table.ts';
-import { stageLines } from './progress.ts';
-import { afterStart, planOf, watchRollout } from './wait.ts';
+import { announce, coverageLines, linesText } from './coverage.ts';
+import { planOf } from './plan.ts';
+import { returnLines, stageLines } from './progress.ts';
+import { afterStart, watchRollout } from './wait.ts';
 
 const LATEST = { consistency: 'linearizable' } as const;
 
@@ -43,8 +46,14 @@ export async function start(run: Run, args: readonly string[]): Promise<undefine
   await withClient(run, async (connection) => {
     const number = given ?? (await onlyOpenRequest(connection, namespace));
     const options = { ...connection.write, confirm: confirmOption(run, namespace) };
+    await announce(run, connection, namespace);
     await afterStart(run, connection, (await connection.client.changeRequests.publish({ namespace, number }, body, options)).data);
   });
+}
+
+function instanceLine({ status: state, name, caller, service, stage, failure }: RolloutInstance): string {
+  const owners = [...new Set([service ?? caller, caller])].join(', ');
+  return `  ${state.padEnd(10)} ${name} (${owners}, stage ${stage})${failure === undefined ? '' : `: ${failureText(failure)}`}`;
 }
 
 export async function status(run: Run, args: readonly string[]): Promise<undefined> {
@@ -53,27 +62,28 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
     if (flagOption(run, 'watch')) return watchRollout(run, connection, await nameOf(connection, args));
     const { client, read, output } = connection;
     const preview = (await client.changeRequests.previewRollout(namespace, read)).data;
-    const connected = `connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`;
+    const connected = [`connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`, ...coverageLines(preview)];
     const number = given ?? preview.latest?.number;
-    if (number === undefined) return print(run.io, output, preview, () => `${namespace} has had no rollout\n${connected}\n`);
+    if (number === undefined) return print(run.io, output, preview, () => linesText([`${namespace} has had no rollout`, ...connected]));
     const { data } = await client.changeRequests.rollout({ namespace, number }, read);
-    const instances = data.instances.map((one) => `  ${one.status.padEnd(10)} ${one.name} (${one.caller}, stage ${one.stage})`);
     const lines = [
       `${namespace} #${number}: ${data.status}`,
-      connected,
+      ...connected,
       ...stageLines(data),
-      ...instances,
+      ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),
+      ...data.instances.map(instanceLine),
       ...(data.nextCursor === null ? [] : ['  and more']),
     ];
-    return print(run.io, output, data, () => lines.map((line) => `${printable(line)}\n`).join(''));
+    return print(run.io, output, data, () => linesText(lines));
   });
 }
 
 /** Says how a rollout has ended, and which command continues from there. */
-function endText({ namespace, number, state }: Rollout): string {
+function endText(rollout: Rollout): string {
+  const { namespace, number, state } = rollout;
   return state === 'published'
     ? `it was published, and its values are in effect. To restore the previous ones: confman requests revert ${namespace} ${number}`
-    : `it was rolled back. To try again: confman rollout start ${namespace} ${number}`;
+    : [`it was rolled back. To try again: confman rollout start ${namespace} ${number}`, ...returnLines(rollout)].join('\n  ');
 }
 
 export function control(action: RolloutAction): (run: Run, args: readonly string[]) => Promise<undefined> {
@@ -82,15 +92,17 @@ export function control(action: RolloutAction): (run: Run, args: readonly string
       const { client, write, output } = connection;
       const name = await nameOf(connection, args);
       const latest = async (): Promise<Rollout> => (await client.changeRequests.rollout(name, { ...write, ...LATEST })).data;
-      const { id } = await latest();
+      const { id, plan } = await latest();
+      // Without a limit every rollback is immediate, and the nodes may not know the field.
+      const immediate = (flagOption(run, 'immediate') && plan.maxUnavailable !== undefined) || undefined;
       try {
-        await client.changeRequests.controlRollout(name, { id, action, emergency: textOption(run, 'emergency') }, write);
+        await client.changeRequests.controlRollout(name, { id, action, immediate, emergency: textOption(run, 'emergency') }, write);
       } catch (cause) {
         const ended = isConfmanError(cause, 'rollout-ended') ? await latest() : null;
         throw ended?.id === id ? new CommandError(`${explain(cause)}\n  ${endText(ended)}`, EXIT.conflict, { cause }) : cause;
       }
       const data = await latest();
-      await print(run.io, output, data, () => `${name.namespace} #${name.number}: ${printable(data.status)}\n`);
+      await print(run.io, output, data, () => linesText([`${name.namespace} #${name.number}: ${data.status}`, ...returnLines(data)]));
     });
   };
 }

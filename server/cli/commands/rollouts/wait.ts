@@ -1,30 +1,22 @@
-/** Reads the plan of a rollout from the options, and waits for the rollout's end. */
+/** Waits for the end of a rollout, and says what it has achieved. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { finalCoverage, gapLines } from '../../../../lib/changes/rollout-text.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { isActive } from '../../../../lib/contract/rollouts.ts';
 import type { RequestReceipt } from '../../../../lib/contract/schemas/change-requests.ts';
-import { type Rollout, RolloutPlan } from '../../../../lib/contract/schemas/rollouts.ts';
-import { flagOption, textOption } from '../../arguments.ts';
+import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
+import { flagOption } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
-import { CommandError, EXIT, UsageError } from '../../exit.ts';
+import { CommandError, EXIT } from '../../exit.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { printable } from '../../text-table.ts';
-import { Progress } from './progress.ts';
+import { UNKNOWN_COVERAGE, previewOf } from './coverage.ts';
+import { Progress, returnLines } from './progress.ts';
 
 const POLL_MS = 500;
 const APPROVAL_POLL_MS = 2000;
-
-export function planOf(run: Run): RolloutPlan {
-  const stages = textOption(run, 'stages')
-    ?.split(',')
-    .map((text) => Number(text.replace(/%$/, '')));
-  const { data, error } = RolloutPlan.safeParse({ stages, bake: textOption(run, 'bake'), healthUrl: textOption(run, 'healthUrl') });
-  if (error === undefined) return data;
-  const [issue] = error.issues;
-  throw new UsageError(issue?.path[0] === 'healthUrl' ? '--health-url is an http or https URL' : `--${issue?.message}`);
-}
 
 /** Repeats `look` until it returns something. The rollout outlasts an outage, and so does this. */
 async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, look: () => Promise<T | null>): Promise<T> {
@@ -40,7 +32,9 @@ async function poll<T>({ io }: Run, progress: Progress, intervalMs: number, look
   }
 }
 
-async function untilEnded(run: Run, { client, write }: Connection, name: RequestName, progress: Progress): Promise<Rollout> {
+/** @param isOwn whether this command has started the rollout. The readers of today say nothing about one that had ended before */
+async function untilEnded(run: Run, connection: Connection, name: RequestName, progress: Progress, isOwn: boolean): Promise<Rollout> {
+  const { client, write } = connection;
   const options = { ...write, consistency: 'linearizable', restricted: 'omit' } as const;
   const id = await poll(run, progress, APPROVAL_POLL_MS, async () => {
     const { whenApproved, status, steps, rollout } = (await client.changeRequests.get(name, options)).data;
@@ -52,21 +46,31 @@ async function untilEnded(run: Run, { client, write }: Connection, name: Request
     if (last?.kind === 'rollout-start' && rollout !== undefined) return rollout.id;
     throw new CommandError(`the rollout has not started: ${printable(last?.text || status)}`);
   });
-  return poll(run, progress, POLL_MS, async () => {
+  const atStart = await previewOf(connection, name.namespace);
+  let isCurrent = isOwn;
+  const ended = await poll(run, progress, POLL_MS, async () => {
     const { data, meta } = await client.changeRequests.rollout(name, options);
     if (data.id !== id) throw new CommandError('the rollout was rolled back, and somebody has started another one', EXIT.rolledBack);
     if (meta.token !== null) client.session.observe(meta.token);
     await progress.show(data);
+    isCurrent ||= isActive(data.state);
     return isActive(data.state) ? null : data;
   });
+  if (!isCurrent) return ended;
+  if (ended.state === 'published') {
+    // The change is published, so an interruption must no longer fail the command.
+    const atEnd = (await previewOf(connection, name.namespace).catch(() => null)) ?? atStart;
+    await progress.lines(atEnd === null ? [UNKNOWN_COVERAGE] : gapLines(finalCoverage(atStart ?? atEnd, atEnd)));
+  } else await progress.lines(returnLines(ended));
+  return ended;
 }
 
 /** @throws CommandError unless the request is published */
-export async function watchRollout(run: Run, connection: Connection, name: RequestName): Promise<void> {
+export async function watchRollout(run: Run, connection: Connection, name: RequestName, isOwn = false): Promise<void> {
   const { io } = run;
   const { output } = connection;
   const progress = new Progress(output === 'json' || output === 'yaml' ? io.stderr : io.stdout);
-  const rollout = await untilEnded(run, connection, name, progress).catch(async (error: unknown) => {
+  const rollout = await untilEnded(run, connection, name, progress, isOwn).catch(async (error: unknown) => {
     await progress.clear();
     if (!io.interrupted.aborted) throw error;
     throw new CommandError(`detached; the rollout continues: confman rollout status ${name.namespace} ${name.number} --watch`);
@@ -77,7 +81,7 @@ export async function watchRollout(run: Run, connection: Connection, name: Reque
 
 export async function afterStart(run: Run, connection: Connection, receipt: RequestReceipt): Promise<void> {
   const { namespace, number } = receipt;
-  if (!flagOption(run, 'detach')) return watchRollout(run, connection, receipt);
+  if (!flagOption(run, 'detach')) return watchRollout(run, connection, receipt, true);
   return print(
     run.io,
     connection.output,

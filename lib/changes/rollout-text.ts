@@ -1,0 +1,63 @@
+/** Describes in words what a rollout protects and what it does not, for the console and the command line alike. */
+import type { Rollout, RolloutPreview, RolloutService, ServicePreview } from '../contract/schemas/rollouts.ts';
+import { isActive } from '../contract/rollouts.ts';
+import { truncateList } from '../kernel/truncate.ts';
+
+const SERVICES_SHOWN_MAX = 10;
+
+export function countOf(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** Returns the texts whose count is not 0. */
+function nonZero(...parts: readonly (readonly [count: number, text: string])[]): readonly string[] {
+  return parts.flatMap(([count, text]) => (count > 0 ? [text] : []));
+}
+
+function serviceLine({ name, instances, withoutHealthCheck, disconnected }: ServicePreview): string {
+  const gaps = nonZero(
+    [withoutHealthCheck, `${withoutHealthCheck} without a health check`],
+    [disconnected, `${disconnected} disconnected`],
+  );
+  return `${name}: ${[countOf(instances, 'instance'), ...gaps].join(', ')}`;
+}
+
+/** A line for each service whose instances can take part. */
+export function serviceLines({ coverage }: RolloutPreview): readonly string[] {
+  return coverage === undefined ? [] : truncateList(coverage.services.map(serviceLine), SERVICES_SHOWN_MAX, coverage.serviceCount);
+}
+
+/** A line for each kind of reader that a rollout does not protect. */
+export function gapLines({ coverage, otherReaders }: RolloutPreview): readonly string[] {
+  const { disconnected = 0, consulReaders = 0, withoutHealthCheck = 0, missing = [] } = coverage ?? {};
+  const uncovered = nonZero(
+    [disconnected, countOf(disconnected, 'disconnected instance')],
+    [consulReaders, countOf(consulReaders, 'Consul reader')],
+    [otherReaders - consulReaders, countOf(otherReaders - consulReaders, 'other reader')],
+    [missing.length, `any readers of ${missing.join(' and ')} (no response)`],
+  );
+  return nonZero(
+    [uncovered.length, `not covered: ${uncovered.join(', ')}; these get the change untested, all at once`],
+    [withoutHealthCheck, `no health check: ${countOf(withoutHealthCheck, 'instance')}; errors and hangs go unnoticed there`],
+    [coverage === undefined ? 1 : 0, 'until all nodes are upgraded, rollouts do not tell services apart or limit restarts'],
+  );
+}
+
+/**
+ * The coverage at the end of a rollout. Nodes forget a reader a few minutes after it has disconnected, so those that were missing at the
+ * start still count, unless as many instances have connected since.
+ */
+export function finalCoverage(start: RolloutPreview, end: RolloutPreview): RolloutPreview {
+  if (start.coverage === undefined || end.coverage === undefined) return end;
+  const stillMissing = start.coverage.disconnected - Math.max(0, end.instances - start.instances);
+  return { ...end, coverage: { ...end.coverage, disconnected: Math.max(end.coverage.disconnected, stillMissing) } };
+}
+
+/** How far a rollout has got in one service. */
+export function serviceProgress({ state }: Pick<Rollout, 'state'>, service: RolloutService): string {
+  const { selected, accepted, left, unaffected, waiting } = service;
+  const reach = isActive(state)
+    ? `${selected} of ${selected + waiting} selected, ${accepted} accepted`
+    : `reached ${countOf(selected, 'instance')}`;
+  return [reach, ...nonZero([left, `${left} shut down`], [unaffected, `${unaffected} unaffected`])].join(', ');
+}

@@ -1,0 +1,34 @@
+/** Tells before and after a rollout which readers it protects. */
+import { countOf, gapLines, serviceLines } from '../../../../lib/changes/rollout-text.ts';
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import type { RolloutPreview } from '../../../../lib/contract/schemas/rollouts.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import { printable } from '../../text-table.ts';
+
+export const UNKNOWN_COVERAGE = 'the readers could not be counted, so it is unknown which of them are not covered';
+
+/** Null if the cluster does not respond with one, which is no reason to fail a rollout. */
+export async function previewOf({ client, write }: Connection, namespace: string): Promise<RolloutPreview | null> {
+  try {
+    return (await client.changeRequests.previewRollout(namespace, write)).data;
+  } catch (error) {
+    if (isConfmanError(error) && error.code !== 'aborted') return null;
+    throw error;
+  }
+}
+
+export function coverageLines(preview: RolloutPreview): readonly string[] {
+  return [...serviceLines(preview).map((line) => `  ${line}`), ...gapLines(preview)];
+}
+
+export function linesText(lines: readonly string[]): string {
+  return lines.map((line) => `${printable(line)}\n`).join('');
+}
+
+/** Writes to standard error, so that standard output has only the course of the rollout. */
+export async function announce({ io }: Run, connection: Connection, namespace: string): Promise<void> {
+  const preview = await previewOf(connection, namespace);
+  if (preview === null) return io.stderr.write(linesText([UNKNOWN_COVERAGE]));
+  return io.stderr.write(linesText([`${namespace}: ${countOf(preview.instances, 'instance')} can take part`, ...coverageLines(preview)]));
+}
