@@ -18,7 +18,7 @@ import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
-import { StartRolloutDialog } from './request-rollout.tsx';
+import { StartRolloutDialog } from './start-rollout-dialog.tsx';
 
 const PUBLISH_LABELS = {
   publish: 'Publish',

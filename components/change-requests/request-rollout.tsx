@@ -3,18 +3,15 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { confirmDeletionLabel } from '../entries/review/strings.ts';
-import { audienceText } from '../rollouts/strings.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
-import { RolloutInstances, RolloutStages } from '../rollouts/rollout-progress.tsx';
+import { RolloutInstances, RolloutServices, RolloutStages } from '../rollouts/rollout-progress.tsx';
 import { Button } from '../ui/button.tsx';
 import { fieldText } from '../ui/field.tsx';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { RolloutAction } from '../../lib/contract/rollouts.ts';
-import type { Rollout, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
-import type { StepDialogProps } from './step-dialog.tsx';
+import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
@@ -22,7 +19,7 @@ import { rolloutQuery } from '../rollouts/queries.ts';
 
 const ACTION_LABELS = { pause: 'Pause', resume: 'Resume', advance: 'Advance', rollback: 'Roll back' } as const;
 
-/** The latest rollout of a change request: what it waits for, its stages and its instances. */
+/** The latest rollout of a change request: what it waits for, its stages, services and instances. */
 export function RequestRollout(props: RequestProps): ReactElement {
   const { data, error } = useQuery(rolloutQuery(useConsole().reader, props.request));
   const rollout = data?.data;
@@ -43,6 +40,7 @@ export function RequestRollout(props: RequestProps): ReactElement {
               {props.request.allowed.includes('close') ? <RolloutControls {...props} rollout={rollout} /> : null}
             </div>
             <RolloutStages rollout={rollout} />
+            <RolloutServices rollout={rollout} />
             <RolloutInstances rollout={rollout} />
           </>
         )}
@@ -96,32 +94,6 @@ function RolloutControls({ rollout, ...props }: RequestProps & { readonly rollou
         </StepDialog>
       ) : null}
     </>
-  );
-}
-
-interface StartProps extends RequestProps {
-  readonly preview: RolloutPreview;
-  /** Whether the name of the namespace has to be typed. */
-  readonly guarded: boolean;
-  readonly onClose: () => void;
-}
-
-/** Asks for the plan of a rollout, and starts it. */
-export function StartRolloutDialog({ preview: { plan, required, instances, otherReaders }, guarded, ...props }: StartProps): ReactElement {
-  const { request, iteration } = props;
-  const call: StepDialogProps['call'] = async (api, form) => {
-    const rollout = { stages: fieldText(form, 'stages').split(',').map(Number), bake: fieldText(form, 'bake') };
-    return api.publish(request, { iteration, whenApproved: true, rollout }, { confirm: guarded ? fieldText(form, 'name') : undefined });
-  };
-  const lead = `${audienceText(instances, otherReaders)} ${request.approved ? '' : 'It starts once the request is approved.'}`;
-  return (
-    <StepDialog {...props} title="Roll out gradually" lead={lead} submit="Roll out gradually" call={call}>
-      <RequiredField label="Stages, in percent" name="stages" defaultValue={plan.stages.join(', ')} readOnly={required} />
-      <RequiredField label='Bake time per stage, or "manual"' name="bake" defaultValue={plan.bake} readOnly={required} />
-      {guarded ? (
-        <RequiredField label={confirmDeletionLabel(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
-      ) : null}
-    </StepDialog>
   );
 }
 

@@ -25,7 +25,6 @@ export function inheritedRules(path: string, policyOf: PolicyOf): readonly InFor
 
 function rowsOf(policy: PolicyContent): readonly (readonly [term: string, lines: readonly string[]])[] {
   const { review, rollout, schemas = [], restricted = [], secret = [], own = [] } = policy;
-  const { stages, bake } = completePlan(rollout ?? {});
   const shortened = (json: string): string => (json.length > SCHEMA_CHARS_MAX ? `${json.slice(0, SCHEMA_CHARS_MAX)}…` : json);
   const rows: readonly (readonly [string, readonly string[]])[] = [
     [
@@ -35,7 +34,8 @@ function rowsOf(policy: PolicyContent): readonly (readonly [term: string, lines:
         : [`${pluralize(review.approvals, 'approval', 'approvals')} from ${review.approvers?.join(' or ') ?? 'editors or administrators'}`],
     ],
     ['Emergencies', policy.emergency === false ? ['Nobody may publish without review'] : []],
-    ['Rollout', rollout === undefined ? [] : [rollout.required === true ? 'Required' : 'Default plan', planText(stages, bake)]],
+    ['Rollout', rollout === undefined ? [] : [rollout.required === true ? 'Required' : 'Default plan', planText(completePlan(rollout))]],
+    ['Direct writes', rollout?.paceWrites === true ? ['Restart instances in batches'] : []],
     ['Deletions', policy.protected === true ? ['Have to be confirmed'] : []],
     ['Schemas', schemas.map(({ keys, schema }) => `${keys}: ${shortened(JSON.stringify(schema))}`)],
     ['Required keys', policy.required ?? []],

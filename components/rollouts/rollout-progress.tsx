@@ -1,9 +1,10 @@
 import type { ReactElement } from 'react';
+import { countOf, serviceProgress } from '../../lib/changes/rollout-text.ts';
+import { failureText } from '../../lib/contract/instances.ts';
 import { isActive } from '../../lib/contract/rollouts.ts';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { Badge } from '../ui/badge.tsx';
 import { cx } from '../ui/cx.ts';
-import { countOf } from './strings.ts';
 
 const STATUS_LABELS = {
   selected: 'Selected',
@@ -57,17 +58,31 @@ export function RolloutStages({ rollout: { stages, stage, state } }: { readonly 
   );
 }
 
+/** How far each service has got, with its departures. */
+export function RolloutServices({ rollout }: { readonly rollout: Rollout }): ReactElement {
+  return (
+    <ul aria-label="Services" className="flex flex-col gap-1 text-xs empty:hidden">
+      {rollout.services?.map((service) => (
+        <li key={service.name} className="break-words">
+          <span className="font-medium">{service.name}</span>: <span className="text-ink-soft">{serviceProgress(rollout, service)}</span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
 /** The selected instances, failures first. */
 export function RolloutInstances({ rollout: { instances, counts } }: { readonly rollout: Rollout }): ReactElement {
   const hidden = Object.values(counts).reduce((sum, count) => sum + count, 0) - instances.length;
   return (
     <ul aria-label="Instances" className="divide-y border-t text-sm empty:hidden">
-      {instances.map(({ id, name, caller, stage, status, reason }) => (
+      {instances.map(({ id, name, caller, service, stage, status, reason, failure }) => (
         <li key={id} className="flex flex-wrap items-center gap-x-3 gap-y-1 py-1.5">
           <span className="font-mono text-xs break-all">{name}</span>
           <span className="mr-auto text-xs text-ink-soft">
-            {caller} · stage {stage}
+            {[...new Set([service ?? caller, caller])].join(' · ')} · stage {stage}
           </span>
+          {failure === undefined ? null : <span className="text-xs font-medium text-bad">{failureText(failure)}</span>}
           <Badge tone={TONES[status]}>
             {STATUS_LABELS[status]}
             {reason === null ? '' : `: ${REASON_LABELS[reason]}`}

@@ -4,7 +4,7 @@ import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
 import { useMemo, useRef, useState } from 'react';
 import { useIsProtected, useNeedsApproval } from '../../policies/environment.tsx';
 import { planText } from '../../policies/strings.ts';
-import { audienceText } from '../../rollouts/strings.ts';
+import { RolloutCoverage } from '../../rollouts/rollout-coverage.tsx';
 import { formatNumber } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
 import { Button } from '../../ui/button.tsx';
@@ -114,7 +114,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
               </CheckField>
             </Notice>
           )}
-          <p className="text-xs text-ink-soft empty:hidden">{audience}</p>
+          {audience}
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
           {guarded.map((namespace) => (
             <TypedName
@@ -172,13 +172,20 @@ function Atomicity({ batches, namespaces }: { readonly batches: number; readonly
 function rolloutOffer(
   { rollouts, deletes, locked }: ReviewDialogProps,
   batches: number,
-): { readonly audience: string | null; readonly isOptional: boolean; readonly isRequired: boolean } {
+): { readonly audience: ReactElement | null; readonly isOptional: boolean; readonly isRequired: boolean } {
   const [preview] = rollouts.values();
   if (preview === undefined || batches !== 1 || deletes !== undefined || (preview.instances === 0 && !preview.required))
     return { audience: null, isOptional: false, isRequired: false };
-  const { required, instances, otherReaders, plan } = preview;
+  const { required, plan } = preview;
   return {
-    audience: `${required ? 'A policy requires a rollout for this namespace.' : ''} ${audienceText(instances, otherReaders)} ${planText(plan.stages, plan.bake)}`,
+    audience: (
+      <div className="flex flex-col gap-0.5">
+        <RolloutCoverage preview={preview} />
+        <p className="text-xs text-ink-soft">
+          {required ? 'A policy requires a rollout for this namespace.' : ''} {planText(plan)}
+        </p>
+      </div>
+    ),
     isOptional: !required && !locked,
     isRequired: required,
   };
