@@ -9,7 +9,7 @@ import { type CliEnding, confman } from '../cluster/cli.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { until } from '../cluster/until.ts';
 
-const CLI = join(import.meta.dirname, '..', '..', 'dist', 'cli.mjs');
+export const CLI = join(import.meta.dirname, '..', '..', 'dist', 'cli.mjs');
 /** Prints its value and crashes with `bad`. Otherwise it runs until its input ends, so it cannot outlive the test. */
 const PROGRAM = 'echo "$V"; [ "$V" != bad ] && exec cat';
 
@@ -19,27 +19,31 @@ export class Fleet {
   readonly client: NodeClient['client'];
   /** Processes in the order of their names: web-0, web-1 and so on. */
   readonly members: { readonly child: ChildProcess; output: string }[] = [];
+  readonly env: Record<string, string>;
   readonly #close: NodeClient['close'];
-  readonly #env: Record<string, string>;
+  readonly #key: string;
+  /** The change request of the latest `start`. */
+  #number = 1;
 
-  constructor({ folder, nodes, adminKey }: RealCluster) {
+  constructor({ folder, nodes, adminKey }: RealCluster, key: string) {
+    this.#key = key;
     const endpoints = nodes.map(({ url }) => url);
     this.folder = mkdtempSync(join(folder, 'fleet-'));
     this.namespace = basename(this.folder);
     const node = createNodeClient({ endpoints, key: adminKey });
     this.client = node.client;
     this.#close = async () => node.close();
-    this.#env = { PATH: process.env['PATH'] ?? '', HOME: this.folder, CONFMAN_ENDPOINT: endpoints.join(), CONFMAN_KEY: adminKey };
+    this.env = { PATH: process.env['PATH'] ?? '', HOME: this.folder, CONFMAN_ENDPOINT: endpoints.join(), CONFMAN_KEY: adminKey };
   }
 
   /** @param onEnd registers the cleanup */
-  static async open(cluster: RealCluster, onEnd: (stop: () => Promise<void>) => void): Promise<Fleet> {
-    const fleet = new Fleet(cluster);
+  static async open(cluster: RealCluster, onEnd: (stop: () => Promise<void>) => void, key = 'v'): Promise<Fleet> {
+    const fleet = new Fleet(cluster, key);
     onEnd(async () => {
       await Promise.all(fleet.members.map(async (_, at) => fleet.stop(at)));
       await fleet.#close();
     });
-    await fleet.client.config.put(fleet.namespace, 'v', { value: 'good' });
+    await fleet.client.config.put(fleet.namespace, key, { value: 'good' });
     return fleet;
   }
 
@@ -47,7 +51,7 @@ export class Fleet {
     const all = [cli, command, '-n', this.namespace, '--name', `web-${this.members.length}`, ...args];
     const child = spawn(process.execPath, all, {
       cwd: this.folder,
-      env: this.#env as NodeJS.ProcessEnv,
+      env: this.env as NodeJS.ProcessEnv,
       stdio: ['pipe', 'pipe', 'ignore'],
     });
     const member = { child, output: '' };
@@ -72,28 +76,36 @@ export class Fleet {
     );
   }
 
-  async put(value: string, ...flags: readonly string[]): Promise<CliEnding> {
-    return confman(['put', this.namespace, 'v', value, '--rollout', ...flags], this.#env);
+  async cli(...args: readonly string[]): Promise<CliEnding> {
+    return confman(args, this.env);
   }
 
-  async start(value: string, rollout: RolloutPlan): Promise<void> {
+  async put(value: string, ...flags: readonly string[]): Promise<CliEnding> {
+    return this.cli('put', this.namespace, this.#key, value, '--rollout', ...flags);
+  }
+
+  async start(value: string, rollout: RolloutPlan, others: readonly { op: 'put'; key: string; value: string }[] = []): Promise<void> {
     const { data } = await this.client.changeRequests.create(this.namespace, {
       title: 'Change',
-      operations: [{ op: 'put', key: 'v', value }],
+      operations: [{ op: 'put', key: this.#key, value }, ...others],
     });
+    this.#number = data.number;
     await this.client.changeRequests.publish(data, { iteration: 1, rollout });
   }
 
-  /** Waits until the rollout of the first request fits, or is no longer running. */
+  /** Waits until the rollout of the latest `start` fits, or is no longer running. */
   async until(fits: (rollout: Rollout) => boolean = () => false): Promise<Rollout> {
     return until('the rollout gets there', async () => {
-      const { data } = await this.client.changeRequests.rollout({ namespace: this.namespace, number: 1 }, { consistency: 'linearizable' });
+      const { data } = await this.client.changeRequests.rollout(
+        { namespace: this.namespace, number: this.#number },
+        { consistency: 'linearizable' },
+      );
       return (data.state !== 'running' || fits(data)) && data;
     });
   }
 
   async revision(): Promise<number> {
-    return (await this.client.config.get(this.namespace, 'v', { consistency: 'linearizable' })).data.revision;
+    return (await this.client.config.get(this.namespace, this.#key, { consistency: 'linearizable' })).data.revision;
   }
 
   async stop(at: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
