@@ -12,6 +12,8 @@ import { Cluster, Keys, Lab, SignIn } from './resources/cluster.ts';
 import { Config } from './resources/config.ts';
 import { Namespaces } from './resources/namespaces.ts';
 import { Readers } from './resources/readers.ts';
+import { Restarts } from './resources/restarts.ts';
+import type { PermitOptions, Permits } from './permits.ts';
 import { AccessRules, OwnKeys, People } from './resources/people.ts';
 import { Policies } from './resources/policies.ts';
 import { Shards } from './resources/shards.ts';
@@ -69,6 +71,7 @@ export class ConfmanClient {
   readonly signIn: SignIn;
   readonly lab: Lab;
   readonly readers: Readers;
+  readonly restarts: Restarts;
   readonly #exchange: Exchange;
 
   constructor(exchange: Exchange) {
@@ -88,6 +91,7 @@ export class ConfmanClient {
     this.signIn = new SignIn(exchange);
     this.lab = new Lab(exchange);
     this.readers = new Readers(exchange);
+    this.restarts = new Restarts(exchange);
   }
 
   /** Versions that this client has seen or written so far. `session.export()` returns them for another process. */
@@ -182,6 +186,11 @@ export class ConfmanClient {
   /** Returns a live view of a namespace, which is read without requests. See `View`. */
   async subscribe(namespace: string, options: SubscribeOptions = {}): Promise<View> {
     return (await import('./view/view.ts')).View.open(this.#exchange, namespace, options);
+  }
+
+  /** Returns the restart permit of a program that accepts the states of its views itself. See `Permits`. */
+  async permits(options: PermitOptions = {}): Promise<Permits> {
+    return new (await import('./permits.ts')).Permits(this.#exchange, options);
   }
 
   /** Yields the console's events: status, changes, audit and moves. See `consoleEvents`. */

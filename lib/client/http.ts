@@ -21,6 +21,7 @@ export interface Attempt {
   /** JSON text; null for no body. */
   readonly body: string | null;
   readonly timeoutMs: number;
+  readonly lasting?: boolean | undefined;
   readonly deadline: Deadline;
   /** Number of the attempt, counted from 1. */
   readonly number: number;
@@ -46,7 +47,7 @@ export interface HttpParts {
 export async function attemptOnce(parts: HttpParts, attempt: Attempt): Promise<RawAnswer> {
   const limit = startDeadline(parts.environment, Math.min(attempt.timeoutMs, attempt.deadline.remainingMs()), attempt.deadline.signal);
   try {
-    const answer = await fetchFollowing(parts, attempt, limit.signal, {});
+    const answer = await fetchFollowing(parts, attempt, limit.signal, attempt.lasting === true ? { lasting: true } : {});
     const body = await answer.text();
     observe(parts, answer);
     if ((answer.status >= 200 && answer.status < 300) || answer.status === 304)

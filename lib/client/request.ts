@@ -36,6 +36,8 @@ export interface WriteRequest {
   readonly repeatable: 'key' | 'always' | 'never';
   /** What the write may change. Cached responses for it are dropped, and views of the namespace are awaited. */
   readonly changes?: WriteScope | undefined;
+  /** Whether the node keeps the request open, so that it must not take a connection from other requests. */
+  readonly lasting?: boolean | undefined;
 }
 
 export interface WriteScope {

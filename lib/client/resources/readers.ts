@@ -4,7 +4,7 @@ import type { Exchange } from '../exchange.ts';
 import type { Answer, CallOptions, ReadOptions } from '../types.ts';
 
 /** The keys for which a report counts. */
-export type ReaderUsage = Pick<ReportReaderRequest, 'keys' | 'pinned'>;
+export type ReaderUsage = Pick<ReportReaderRequest, 'keys' | 'pinned' | 'fallback'>;
 
 /** Methods of `/readers`: the programs that follow a namespace, and the version that each has reached. */
 export class Readers {
@@ -30,9 +30,9 @@ export class Readers {
   async report(
     namespace: string,
     version: string,
-    { keys, pinned, ...options }: CallOptions & ReaderUsage = {},
+    { keys, pinned, fallback, ...options }: CallOptions & ReaderUsage = {},
   ): Promise<Answer<ReportReaderAnswer>> {
-    const body = { namespace, version, keys, pinned };
+    const body = { namespace, version, keys, pinned, fallback };
     return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/readers', body, options, repeatable: 'always' });
   }
 }

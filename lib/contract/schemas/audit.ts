@@ -53,7 +53,14 @@ export type WatchChange = z.infer<typeof WatchChange>;
 
 /** Data of the event `change`: everything that one command changed. The `id` of the event is its token with histories. */
 export const WatchEvent = z
-  .object({ version: Version, changes: z.array(WatchChange), actor: z.string(), message: z.string(), hlc: z.string() })
+  .object({
+    version: Version,
+    changes: z.array(WatchChange),
+    actor: z.string(),
+    message: z.string(),
+    hlc: z.string(),
+    paced: z.boolean().optional().meta({ description: 'True if a program needs a permit to restart with this change' }),
+  })
   .meta({ id: 'WatchEvent' });
 export type WatchEvent = z.infer<typeof WatchEvent>;
 

@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { KeyName, NamespaceName, Version } from './common.ts';
 import { InstanceFailure, RolloutId } from './rollouts.ts';
+import { CONDITIONS } from '../restarts.ts';
 import { FINAL_STATUSES, LIVE_STATUSES, REJECTION_REASONS } from '../rollouts.ts';
 
 export const READER_STATES = ['has', 'told', 'behind'] as const;
@@ -26,6 +27,11 @@ export const ReaderRow = z
     reportedAt: z.string().nullable().meta({ description: 'Time of its last report; null for a watcher that never confirms' }),
     connected: z.boolean().meta({ description: 'Whether it has an open stream or blocking query' }),
     stalled: z.boolean().meta({ description: 'Whether it sends reports, but has not confirmed the current revision within 30 s' }),
+    condition: z
+      .enum(CONDITIONS)
+      .optional()
+      .meta({ description: 'It runs on last known good values, is held back, or waits for a permit' }),
+    failure: InstanceFailure.optional().meta({ description: 'Why it runs on last known good values' }),
     unaffected: z.boolean().optional().meta({ description: 'Only between nodes' }),
     reports: z
       .array(z.object({ version: z.string(), at: z.string() }))
@@ -61,6 +67,7 @@ export const ReportReaderRequest = z
       .strictObject({ version: Version, keys: KeyPatterns })
       .optional()
       .meta({ description: 'Keys that it still uses at an older version' }),
+    fallback: InstanceFailure.optional().meta({ description: 'Why the reader runs on last known good values, if it does' }),
     rollout: RolloutId.optional(),
     status: z
       .enum([...LIVE_STATUSES, ...FINAL_STATUSES])

@@ -1,0 +1,206 @@
+/** The restart permit of one instance: it asks before the program switches to other values, and reports how the switch has ended. */
+import { type Failure, SERVICE_HEADER } from '../contract/instances.ts';
+import { PERMIT_POLL_MS, type PermitState, SWITCH_NAMESPACES_MAX, type SwitchStatus } from '../contract/restarts.ts';
+import { INSTANCE_HEADER, REPORT_MS } from '../contract/rollouts.ts';
+import type { Permit, PermitRequest } from '../contract/schemas/restarts.ts';
+import { linkedSignal } from '../kernel/on-abort.ts';
+import { pauseBefore } from './backoff.ts';
+import { pause } from './environment.ts';
+import { ConfmanError, isConfmanError } from './errors.ts';
+import type { Exchange } from './exchange.ts';
+import { type Switch, digestOf, pacedParts } from './switch.ts';
+
+export type WaitReason = 'waiting' | 'held' | 'unreachable';
+
+export interface PermitOptions {
+  /** By default the name of the API key or workload. */
+  readonly service?: string | undefined;
+  /** Called when a switch is delayed, and whenever the reason changes. */
+  readonly onWait?: ((reason: WaitReason) => void) | undefined;
+}
+
+type Target = Pick<PermitRequest, 'values' | 'namespaces'>;
+
+/** Time for a request that a node does not keep open, and for final reports before the caller goes on. */
+const requestMs = 3000;
+/** Without a response, an instance goes ahead at a random time in this range, so that a fleet does not do so at once. */
+const unreachableMs = { min: 30_000, max: 120_000 };
+/** Time after a switch in which a failure is blamed on it, and for which a final report is retried. */
+const blameMs = 300_000;
+const retry = { attemptsMax: Infinity, pauseMsBase: 100, pauseMsMax: 2000 };
+
+export class Permits {
+  readonly #exchange: Exchange;
+  readonly #options: PermitOptions;
+  readonly #instance: string;
+  readonly #closed = new AbortController();
+  readonly #reports = new Set<Promise<void>>();
+  #sequence = 0;
+  /** `origin` is what the program ran before it began to switch. */
+  #holding: { readonly target: Target; readonly origin: Switch['from']; readonly stop: () => void } | null = null;
+  #released: { readonly target: Target; readonly atMs: number } | null = null;
+
+  constructor(exchange: Exchange, options: PermitOptions = {}) {
+    this.#exchange = exchange;
+    this.#options = options;
+    this.#instance = exchange.environment.uniqueId();
+  }
+
+  /**
+   * Resolves when the program may switch. A program that is failing, or still has its permit, may do so at once. The permit is renewed
+   * until `release`, `fail` or `close`.
+   *
+   * @throws ConfmanError `aborted`
+   */
+  async acquire(change: Switch, signal?: AbortSignal): Promise<void> {
+    const holding = this.#holding;
+    const earlier = holding === null ? [] : pacedParts({ ...change, from: holding.origin });
+    const parts = new Map(earlier.map((part) => [part.namespace, part]));
+    for (const part of pacedParts(change)) parts.set(part.namespace, { ...part, ...parts.get(part.namespace) });
+    if (parts.size === 0) {
+      if (this.#released !== null && this.#released.target.values !== digestOf(change)) this.#released = null;
+      return;
+    }
+    const target = { values: digestOf(change), namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX) };
+    if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
+    const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
+    try {
+      const state = await this.#wait(target, waiting.signal);
+      this.#released = null;
+      if (state === 'none') return;
+      // The coordinator has to know that the switch has begun, in case the values kill this process.
+      await this.#hold(target, change.from);
+      waiting.signal.throwIfAborted();
+    } catch (cause) {
+      if (this.#holding?.target === target) this.#end('cancelled');
+      throw waiting.signal.aborted ? new ConfmanError('aborted', 'the caller ended the call', { cause }) : cause;
+    } finally {
+      waiting.release();
+    }
+  }
+
+  /** Returns the permit, because the program works with its new values. */
+  release(): void {
+    if (this.#holding !== null) this.#released = { target: this.#holding.target, atMs: this.#exchange.environment.now() };
+    this.#end('healthy');
+  }
+
+  /** Reports that the program has failed during its switch, or soon after. Resolves when that is stored, or after a few seconds. */
+  async fail(failure?: Failure): Promise<void> {
+    const released = this.#released;
+    this.#released = null;
+    if (this.#holding !== null) this.#end('failed', failure);
+    else if (released !== null && this.#exchange.environment.now() - released.atMs < blameMs)
+      this.#report(released.target, 'failed', failure);
+    await this.#delivered();
+  }
+
+  /** Returns the permit without a verdict on the values, and ends all requests. */
+  async close(): Promise<void> {
+    this.#end('cancelled');
+    if (this.#reports.size > 0) await this.#delivered();
+    this.#closed.abort();
+  }
+
+  /** @returns null if the cluster has not responded for too long */
+  async #wait(target: Target, signal: AbortSignal): Promise<'granted' | 'none' | null> {
+    const { environment } = this.#exchange;
+    const patienceMs = unreachableMs.min + environment.random() * (unreachableMs.max - unreachableMs.min);
+    let reason: WaitReason | null = null;
+    let status: SwitchStatus = 'requested';
+    for (let failures = 0, giveUpMs = Infinity; ;) {
+      const sequence = ++this.#sequence;
+      const state = await this.#send({ ...target, status, sequence }, signal);
+      // The permit may have been on its way. With the same number, this does not cancel a later request.
+      if (signal.aborted) void this.#send({ ...target, status: 'cancelled', sequence }, this.#closed.signal);
+      signal.throwIfAborted();
+      if (state === 'granted' || state === 'none') return state;
+      // An outage does not end a hold: the values are known to fail.
+      const next: WaitReason = state ?? (reason === 'held' ? 'held' : 'unreachable');
+      if (next !== reason && (state !== null || failures > 0)) this.#options.onWait?.((reason = next));
+      status = state ?? 'requested';
+      if (state !== null) [failures, giveUpMs] = [0, Infinity];
+      else {
+        if (next !== 'held') giveUpMs = Math.min(giveUpMs, environment.now() + patienceMs);
+        if (environment.now() >= giveUpMs) return null;
+        await pause(environment, this.#backoffMs(failures++), signal);
+      }
+    }
+  }
+
+  /** Starts to renew a permit. Resolves after the first attempt. */
+  async #hold(target: Target, origin: Switch['from']): Promise<void> {
+    const { environment } = this.#exchange;
+    const renewing = linkedSignal(this.#closed.signal);
+    const { signal } = renewing;
+    this.#holding?.stop();
+    this.#holding = { target, origin, stop: () => renewing.abort() };
+    this.#released = null;
+    const renew = async (failures: number): Promise<void> => {
+      const state = await this.#send({ ...target, status: 'switching', sequence: ++this.#sequence }, signal);
+      pause(environment, state === null ? this.#backoffMs(failures) : REPORT_MS, signal).then(
+        () => void renew(state === null ? failures + 1 : 0),
+        () => undefined,
+      );
+    };
+    await renew(0);
+  }
+
+  #end(status: SwitchStatus, failure?: Failure): void {
+    const holding = this.#holding;
+    this.#holding = null;
+    holding?.stop();
+    if (holding !== null) this.#report(holding.target, status, failure);
+  }
+
+  /** Retries a final report with one sequence number, so that it cannot end a later switch. */
+  #report(target: Target, status: SwitchStatus, failure: Failure | undefined): void {
+    const { environment } = this.#exchange;
+    const { signal } = this.#closed;
+    const request = { ...target, status, failure, sequence: ++this.#sequence };
+    const endMs = environment.now() + blameMs;
+    const deliver = async (): Promise<void> => {
+      for (let failures = 0; (await this.#send(request, signal)) === null && environment.now() < endMs; failures++)
+        await pause(environment, this.#backoffMs(failures), signal);
+    };
+    const report: Promise<void> = deliver()
+      .catch(() => undefined)
+      .finally(() => this.#reports.delete(report));
+    this.#reports.add(report);
+  }
+
+  async #delivered(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const cancel = this.#exchange.environment.after(requestMs, resolve);
+      void Promise.all(this.#reports).then(cancel).then(resolve);
+    });
+  }
+
+  #backoffMs(failures: number): number {
+    return pauseBefore(failures, retry, retry.pauseMsBase, () => this.#exchange.environment.random());
+  }
+
+  /** @returns null if the request has failed */
+  async #send(body: PermitRequest, signal: AbortSignal): Promise<PermitState | null> {
+    const { service } = this.#options;
+    const headers = { [INSTANCE_HEADER]: this.#instance, ...(service === undefined ? {} : { [SERVICE_HEADER]: service }) };
+    const lasting = body.status === 'waiting' || body.status === 'held';
+    const limits = lasting ? { maxWaitMs: PERMIT_POLL_MS, timeoutMs: PERMIT_POLL_MS + requestMs } : { timeoutMs: requestMs };
+    try {
+      const { data } = await this.#exchange.call<Permit>({
+        kind: 'write',
+        method: 'POST',
+        path: '/api/v1/permits',
+        headers,
+        body,
+        options: { signal, retry: false, ...limits },
+        lasting,
+        repeatable: 'always',
+      });
+      return data.state;
+    } catch (error) {
+      // Nodes of earlier releases do not have the route.
+      return isConfmanError(error) && error.status === 404 ? 'none' : null;
+    }
+  }
+}

@@ -1,0 +1,73 @@
+/** Describes a program's switch from one state of its namespaces to another, for a request for a permit. Pure. */
+import { SWITCH_KEYS_MAX } from '../contract/restarts.ts';
+import type { NamespaceSwitch } from '../contract/schemas/restarts.ts';
+import type { Snapshot } from './view/state.ts';
+
+export interface Switch {
+  /** What the program runs, one snapshot per namespace. */
+  readonly from: readonly Snapshot[];
+  readonly to: readonly Snapshot[];
+  /** Whether the program uses a key; by default all. A write to another key does not end a hold. */
+  readonly uses?: ((namespace: string, key: string) => boolean) | undefined;
+  /** The program is failing already, so it does not wait. */
+  readonly failing?: boolean | undefined;
+}
+
+const publishedOf = (snapshot: Snapshot): Snapshot & { readonly pacedChanges?: number | undefined } =>
+  snapshot.rollout?.published ?? snapshot;
+
+function differs(a: Snapshot, b: Snapshot, key: string): boolean {
+  const [one, other] = [a.entries.get(key), b.entries.get(key)];
+  return one?.value !== other?.value || one?.type !== other?.type;
+}
+
+function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): NamespaceSwitch | null {
+  const { namespace } = to;
+  const [before, after] = [publishedOf(from), publishedOf(to)];
+  const mayBePaced = before.pacedChanges === undefined || before.pacedChanges !== after.pacedChanges;
+  const isSameRollout = from.rollout?.id === to.rollout?.id;
+  if (from === to || (isSameRollout && !mayBePaced)) return null;
+  const changed = [...new Set([...from.entries.keys(), ...to.entries.keys()])].filter(
+    (key) => differs(from, to, key) && (uses?.(namespace, key) ?? true),
+  );
+  const written = mayBePaced ? changed.filter((key) => differs(before, after, key)) : [];
+  const dropsCandidate = !isSameRollout && changed.some((key) => differs(from, before, key));
+  const candidate = isSameRollout || changed.length === 0 ? undefined : to.rollout?.id;
+  if (written.length === 0 && !dropsCandidate && candidate === undefined) return null;
+  return {
+    namespace,
+    ...(written.length === 0 ? {} : { keys: written.length > SWITCH_KEYS_MAX ? [] : written }),
+    ...(candidate === undefined ? {} : { candidate }),
+    ...(dropsCandidate ? { leaves: from.rollout?.id } : {}),
+  };
+}
+
+/** The namespaces in which the switch may need a permit. */
+export function pacedParts({ from, to, uses }: Switch): readonly NamespaceSwitch[] {
+  return [...new Map(to.map((snapshot) => [snapshot.namespace, snapshot])).values()].flatMap((next) => {
+    const running = from.find(({ namespace }) => namespace === next.namespace);
+    return (running === undefined ? null : switchOf(running, next, uses)) ?? [];
+  });
+}
+
+function hashOf(text: string, factor: number): number {
+  let hash = text.length;
+  for (let at = 0; at < text.length; at++) {
+    hash = Math.imul(hash ^ (text.codePointAt(at) ?? 0), factor);
+    hash ^= hash >>> 15;
+  }
+  return hash;
+}
+
+/** Equal for instances that will run the same revisions, in whatever order they have learned them. It says nothing about a value. */
+export function digestOf({ to, uses }: Switch): string {
+  const names = to.flatMap(({ namespace, entries, rollout }) => [
+    ...(rollout === undefined ? [] : [`${namespace}\n${rollout.id}`]),
+    ...[...entries.values()]
+      .filter(({ key }) => uses?.(namespace, key) ?? true)
+      .map(({ key, revision }) => `${revision}\n${namespace}\n${key}`),
+  ]);
+  return [0x9e_37_79_b1, 0x85_eb_ca_6b]
+    .map((factor) => names.reduce((sum, name) => (sum + hashOf(name, factor)) >>> 0, 0).toString(36))
+    .join('-');
+}

@@ -1,0 +1,27 @@
+/** States and timings of restart permits, which the API and its clients share. */
+
+/** What an instance says about its switch. The first three ask for a permit, and name the last response. The last three return it. */
+export const SWITCH_STATUSES = ['requested', 'waiting', 'held', 'switching', 'healthy', 'failed', 'cancelled'] as const;
+export type SwitchStatus = (typeof SWITCH_STATUSES)[number];
+
+/** `none`: the switch needs no permit, or has ended. */
+export const PERMIT_STATES = ['granted', 'waiting', 'held', 'none'] as const;
+export type PermitState = (typeof PERMIT_STATES)[number];
+
+/** Why an instance does not run the current values. */
+export const CONDITIONS = ['fallback', 'held', 'waiting'] as const;
+export type Condition = (typeof CONDITIONS)[number];
+
+/** What has happened to the instance that holds back the others. */
+export const HOLD_CAUSES = ['failed', 'silent', 'timeout'] as const;
+export type HoldCause = (typeof HOLD_CAUSES)[number];
+
+/** What a hold interrupts. */
+export const HOLD_KINDS = ['write', 'rollback'] as const;
+export type HoldKind = (typeof HOLD_KINDS)[number];
+
+/** Longest time for which a node keeps a request for a permit open. */
+export const PERMIT_POLL_MS = 20_000;
+/** Most keys that a request names per namespace. */
+export const SWITCH_KEYS_MAX = 64;
+export const SWITCH_NAMESPACES_MAX = 64;

@@ -1,0 +1,98 @@
+/** Schemas of restart permits and holds. */
+import * as z from 'zod';
+import {
+  CONDITIONS,
+  HOLD_CAUSES,
+  HOLD_KINDS,
+  PERMIT_STATES,
+  SWITCH_KEYS_MAX,
+  SWITCH_NAMESPACES_MAX,
+  SWITCH_STATUSES,
+} from '../restarts.ts';
+import { KeyName, NamespaceName, Time } from './common.ts';
+import { InstanceFailure, RolloutId } from './rollouts.ts';
+
+const NamespaceSwitch = z.strictObject({
+  namespace: NamespaceName,
+  keys: z
+    .array(KeyName)
+    .max(SWITCH_KEYS_MAX)
+    .optional()
+    .meta({ description: 'Published entries that change. An empty list stands for more than can be named' }),
+  candidate: RolloutId.optional().meta({ description: 'The rollout whose candidate the instance takes' }),
+  leaves: RolloutId.optional().meta({ description: 'The rollout whose candidate it gives up' }),
+});
+export type NamespaceSwitch = z.infer<typeof NamespaceSwitch>;
+
+export const PermitRequest = z
+  .strictObject({
+    sequence: z.int().min(0).meta({ description: 'Rises with every request of the instance' }),
+    status: z.enum(SWITCH_STATUSES),
+    values: z
+      .string()
+      .regex(/^[\w-]{1,64}$/, 'values is a digest of 1 to 64 letters, digits, "-" and "_"')
+      .meta({ description: 'Digest of the keys and revisions that the instance will use' }),
+    namespaces: z
+      .array(NamespaceSwitch)
+      .min(1)
+      .max(SWITCH_NAMESPACES_MAX)
+      .refine((all) => new Set(all.map(({ namespace }) => namespace)).size === all.length, 'name each namespace once'),
+    failure: InstanceFailure.optional(),
+  })
+  .refine(({ status, failure }) => failure === undefined || status === 'failed', 'only the status failed has a failure')
+  .meta({ id: 'PermitRequest' });
+export type PermitRequest = z.infer<typeof PermitRequest>;
+
+export const Permit = z
+  .object({ state: z.enum(PERMIT_STATES).meta({ description: '`none`: the switch needs no permit, or has ended' }) })
+  .meta({ id: 'Permit' });
+export type Permit = z.infer<typeof Permit>;
+
+const RestartHold = z
+  .object({
+    namespace: NamespaceName,
+    service: z.string(),
+    kind: z.enum(HOLD_KINDS),
+    instance: z.string().meta({ description: 'Name of the instance that has failed' }),
+    cause: z.enum(HOLD_CAUSES),
+    failure: InstanceFailure.optional(),
+    status: z.string().meta({ description: 'The above in words' }),
+    since: Time,
+  })
+  .meta({ id: 'RestartHold' });
+export type RestartHold = z.infer<typeof RestartHold>;
+
+const InstanceCondition = z
+  .object({
+    namespace: NamespaceName,
+    name: z.string(),
+    condition: z.enum(CONDITIONS),
+    kind: z.enum(HOLD_KINDS).optional().meta({ description: 'What it waits to switch for; absent for a candidate' }),
+    failure: InstanceFailure.optional().meta({ description: 'Why it runs on last known good values' }),
+  })
+  .meta({ id: 'InstanceCondition' });
+export type InstanceCondition = z.infer<typeof InstanceCondition>;
+
+export const Restarts = z
+  .object({
+    holds: z.array(RestartHold).meta({ description: 'Oldest first, at most 1000' }),
+    counts: z.record(z.enum(CONDITIONS), z.int()).meta({ description: 'Instances, once per namespace' }),
+    returning: z.int().meta({ description: 'Those of them that wait or are held back in a rollback, and still run its candidate' }),
+    instances: z.array(InstanceCondition).meta({ description: 'Those on last known good values first, at most 1000' }),
+    missing: z.array(z.string()).meta({ description: 'Nodes that did not respond: their instances are not counted' }),
+  })
+  .meta({ id: 'Restarts' });
+export type Restarts = z.infer<typeof Restarts>;
+
+export const RestartsQuery = z.strictObject({ namespace: NamespaceName.optional() });
+export type RestartsQuery = z.infer<typeof RestartsQuery>;
+
+export const ReleaseRequest = z
+  .strictObject({
+    service: z.string().min(1).max(256).optional().meta({ description: 'By default all services' }),
+  })
+  .meta({ id: 'ReleaseRequest' });
+export type ReleaseRequest = z.infer<typeof ReleaseRequest>;
+
+export const Released = z.object({ released: z.int().meta({ description: 'Number of holds that have ended' }) }).meta({ id: 'Released' });
+export type Released = z.infer<typeof Released>;
