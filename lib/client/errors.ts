@@ -11,8 +11,9 @@ import type { Problem } from '../contract/schemas/problem.ts';
  * - `aborted`: the caller's signal ended the call.
  * - `invalid-answer`: the answer did not come from a node of Confman.
  * - `invalid-options`: the options of the call contradict each other or are incomplete.
+ * - `on-fallback`: a view cannot show a version, because it has returned to the last known good values.
  */
-export type ClientCode = 'unreachable' | 'deadline' | 'aborted' | 'invalid-answer' | 'invalid-options';
+export type ClientCode = 'unreachable' | 'deadline' | 'aborted' | 'invalid-answer' | 'invalid-options' | 'on-fallback';
 
 export interface ConfmanErrorDetails extends ErrorOptions {
   readonly status?: number | undefined;

@@ -23,7 +23,7 @@ import type { Environment } from './environment.ts';
 import type { Fetch } from './fetch.ts';
 import type { Attempt, HttpParts, OpenStream, RawAnswer } from './http.ts';
 import type { ReadRequest, Request, WriteRequest } from './request.ts';
-import type { Answer, ClientOptions, Notice, RetryPolicy, Timeouts } from './types.ts';
+import type { Answer, ClientOptions, CloseOptions, Notice, RetryPolicy, Timeouts } from './types.ts';
 
 const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCacheMs: 3000, streamIdleMs: 16_000 };
 /** Time that a node waits for a version if the request names no other. */
@@ -36,7 +36,7 @@ export interface Subscription {
   readonly afterWrite?: (token: string) => Promise<void>;
   /** Resolves when the last reports on rollouts are delivered. */
   readonly leave?: () => Promise<void>;
-  readonly close: () => void;
+  readonly close: (options?: CloseOptions) => void;
 }
 
 export class Exchange {

@@ -2,6 +2,7 @@
 export { createClient, ConfmanClient } from './create-client.ts';
 export type { AuditOptions, SearchOptions } from './create-client.ts';
 export { ConfmanError, isConfmanError } from './errors.ts';
+export type { Failure } from '../contract/instances.ts';
 export type { Rollout, RolloutControl, RolloutPlan, RolloutPreview } from '../contract/schemas/rollouts.ts';
 export type { ListRequestsOptions, RequestName } from './resources/change-requests.ts';
 export type { Listing, PageOptions } from './listing.ts';

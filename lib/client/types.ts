@@ -1,4 +1,5 @@
 /** Options and answers of the client. Durations are in milliseconds. */
+import type { Failure } from '../contract/instances.ts';
 import type { ConsistencyMode } from '../contract/model.ts';
 import type { AnswerCache } from './cache.ts';
 import type { Environment } from './environment.ts';
@@ -54,6 +55,12 @@ export interface ConditionalWriteOptions extends WriteOptions {
   readonly ifMatch?: string | undefined;
   /** `*` if the entry must not exist yet. */
   readonly ifNoneMatch?: '*' | undefined;
+}
+
+/** Options for the end of a view or a client. */
+export interface CloseOptions {
+  /** Whether the program ends because it has failed. The candidate that it runs is rejected then. */
+  readonly failed?: boolean | undefined;
 }
 
 /** One group's part of `X-Confman-Replica`. It describes the replica that answered, and how current it was. */
@@ -117,8 +124,17 @@ export type Notice =
   | { readonly type: 'retry'; readonly endpoint: string; readonly attempt: number; readonly delayMs: number; readonly code: string }
   /** The cluster could not be reached, and a kept answer was returned. */
   | { readonly type: 'from-cache'; readonly path: string; readonly ageMs: number; readonly code: string }
-  /** A listener or the `apply` of a view has thrown `error`. */
+  /** A listener or the `apply` of a view has thrown `error`, `apply` has run out of time, or `healthy` keeps failing. */
   | { readonly type: 'callback-failed'; readonly namespace: string; readonly message: string; readonly error: unknown }
+  /** A view has returned to the last known good values, because the published ones have failed. */
+  | { readonly type: 'fallback'; readonly namespace: string; readonly failure: Failure; readonly message: string }
+  /** `apply` waits for other instances of the service, for the end of a hold after a failure, or for the cluster. */
+  | {
+      readonly type: 'apply-delayed';
+      readonly namespace: string;
+      readonly reason: 'waiting' | 'held' | 'unreachable';
+      readonly message: string;
+    }
   /** The last-known-good file could not be read or written, so after a restart its answers may be old or missing. `message` is for people. */
   | { readonly type: 'file-failed'; readonly file: string; readonly message: string };
 

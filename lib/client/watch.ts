@@ -14,7 +14,6 @@ import type { Deadline } from './deadline.ts';
 import type { Exchange } from './exchange.ts';
 import type { ServerEvent } from './sse.ts';
 import type { ReadOptions } from './types.ts';
-import { INSTANCE_HEADER } from '../contract/rollouts.ts';
 import type { RolloutEvent } from '../contract/schemas/rollouts.ts';
 
 export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consistency' | 'minVersion' | 'maxWaitMs' | 'restricted'> {
@@ -28,8 +27,8 @@ export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consis
 }
 
 interface LiveOptions extends WatchOptions {
-  /** Id with which the watcher takes part in rollouts. */
-  readonly instance?: string | undefined;
+  /** Headers with which the watcher takes part in rollouts. */
+  readonly instanceHeaders?: Readonly<Record<string, string>> | undefined;
 }
 
 export type WatchItem =
@@ -128,8 +127,7 @@ async function* watchOnce(
 ): AsyncGenerator<LiveItem, void, undefined> {
   const resume = position.resumeText();
   const since = resume === null ? options.since : undefined;
-  const instance = options.instance === undefined ? {} : { [INSTANCE_HEADER]: options.instance };
-  const headers = { accept: 'text/event-stream', ...instance, ...(resume === null ? {} : { 'last-event-id': resume }) };
+  const headers = { accept: 'text/event-stream', ...options.instanceHeaders, ...(resume === null ? {} : { 'last-event-id': resume }) };
   const { namespace, prefix, values, consistency, minVersion, maxWaitMs } = options;
   const read = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
   const { answer, close, endpoint } = await askingFor(options, async (subtree) => {

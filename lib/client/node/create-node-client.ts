@@ -5,7 +5,7 @@ import { Exchange } from '../exchange.ts';
 import { LastKnownGood } from './last-known-good.ts';
 import { tokenIn } from './token-file.ts';
 import { undiciFetch } from './undici-fetch.ts';
-import type { ClientOptions, Notice } from '../types.ts';
+import type { ClientOptions, CloseOptions, Notice } from '../types.ts';
 
 export interface NodeClientOptions extends Omit<ClientOptions, 'fetch' | 'cache'> {
   /** File that keeps the last answers (mode 0600). Answers from it are marked `fromCache`. */
@@ -25,7 +25,7 @@ export interface NodeClientOptions extends Omit<ClientOptions, 'fetch' | 'cache'
 export interface NodeClient {
   readonly client: ConfmanClient;
   /** Closes the views and connections, and writes the file of last answers. */
-  close(): Promise<void>;
+  close(options?: CloseOptions): Promise<void>;
 }
 
 /** @throws ConfmanError `invalid-options` when the options contradict each other */
@@ -45,9 +45,9 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
   const exchange = new Exchange({ ...options, key, headers, fetch, cache, onNotice: options.onNotice ?? warnOfCallback });
   return {
     client: new ConfmanClient(exchange),
-    close: async () => {
+    close: async (how) => {
       const subscriptions = [...exchange.subscriptions];
-      for (const subscription of subscriptions) subscription.close();
+      for (const subscription of subscriptions) subscription.close(how);
       cache?.flush();
       await Promise.all(subscriptions.map(async (subscription) => subscription.leave?.()));
       await close();
@@ -57,6 +57,9 @@ export function createNodeClient(options: NodeClientOptions): NodeClient {
 
 function warnOfCallback(notice: Notice): void {
   if (notice.type === 'callback-failed') process.emitWarning(notice.message, { type: 'ConfmanWarning', code: 'CONFMAN_CALLBACK_FAILED' });
+  if (notice.type === 'fallback') process.emitWarning(notice.message, { type: 'ConfmanWarning', code: 'CONFMAN_FALLBACK' });
+  if (notice.type === 'apply-delayed' && notice.reason === 'held')
+    process.emitWarning(notice.message, { type: 'ConfmanWarning', code: 'CONFMAN_HELD_BACK' });
 }
 
 /**

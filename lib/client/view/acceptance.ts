@@ -1,117 +1,282 @@
-/** Decides which state of a view has worked. Only that state is saved as last known good and reported to the cluster. */
-import { isConfmanError } from '../errors.ts';
-import { Readers } from '../resources/readers.ts';
-import { Throttle } from './throttle.ts';
-import type { Exchange } from '../exchange.ts';
-import type { ReaderUsage } from '../resources/readers.ts';
-import type { SnapshotSource } from './source.ts';
-import type { NamespaceState, Snapshot } from './state.ts';
+/** Decides whether the state that a program was given works, and what follows: it is saved, accepted or rejected, or the view falls back. */
+import { type Failure, failureText } from '../../contract/instances.ts';
+import { REPORT_MS, type RejectionReason } from '../../contract/rollouts.ts';
+import { linkedSignal } from '../../kernel/on-abort.ts';
+import { pause } from '../environment.ts';
+import { Applier } from './applier.ts';
 import type { Candidate } from './candidate.ts';
+import type { Fallback } from './fallback.ts';
+import type { Health } from './health.ts';
+import { HealthMonitor } from './health-monitor.ts';
+import type { SubscribeOptions } from './options.ts';
+import { Reporter, type ReporterParts, type UsageReport } from './reporter.ts';
+import type { SnapshotSource } from './source.ts';
+import type { Snapshot } from './state.ts';
+import { Throttle } from './throttle.ts';
 
-export interface AcceptanceOptions {
-  /**
-   * Puts a state to use. It gets the first state and every later one, one call at a time; states that are superseded during a call are
-   * skipped. A state is accepted only if this succeeds. With `apply`, a view of a whole namespace takes part in rollouts.
-   */
-  readonly apply?: ((snapshot: Snapshot) => unknown) | undefined;
-  /** With `false`, only `view.accept` accepts a state. */
-  readonly autoAccept?: boolean | undefined;
-}
+export type { UsageReport };
 
-export interface AcceptanceParts {
-  readonly exchange: Exchange;
+export interface AcceptanceParts extends ReporterParts {
   readonly source: SnapshotSource;
-  readonly state: NamespaceState;
   readonly candidate: Candidate;
-  readonly prefix: string | undefined;
-  readonly closed: AbortSignal;
+  readonly fallback: Fallback;
+  readonly onFallback: (failure: Failure) => void;
   readonly onError: (error: unknown) => void;
 }
 
-/** What the program runs: the version, and the keys for which it counts. */
-export type UsageReport = ReaderUsage & { readonly version: string };
-
-/** Nodes hold reports in memory only, so they are resent. */
-const reportMs = 10_000;
+const applyTimeoutMsDefault = 60_000;
+const startupTimeoutMsDefault = 30_000;
 
 export class Acceptance {
+  readonly reporter: Reporter;
   readonly #parts: AcceptanceParts;
-  readonly #options: AcceptanceOptions;
+  readonly #options: SubscribeOptions;
   readonly #throttle: Throttle;
-  #applying = false;
-  #cancelReport: (() => void) | null = null;
+  readonly #applier: Applier | null;
+  readonly #monitor: HealthMonitor<Failure>;
+  /** Settles `open`; null afterwards. */
+  #opening: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | null = null;
+  /** The state that `apply` got last. */
+  #given: Snapshot | null = null;
+  /** The state for which `healthy` runs, and its latest verdict. */
+  #checked: { readonly snapshot: Snapshot; verdict: Health<Failure>['verdict'] } | null = null;
+  #applyFailure: Failure | null = null;
+  #checkFailure: Failure | null = null;
+  /** The state that was saved last. If it fails before `endMs`, `previous` is the last known good one again. */
+  #probation: { readonly snapshot: Snapshot; readonly previous: Snapshot | null; readonly endMs: number } | null = null;
 
-  constructor(parts: AcceptanceParts, options: AcceptanceOptions) {
+  constructor(parts: AcceptanceParts, options: SubscribeOptions) {
+    const { exchange, closed, fallback } = parts;
+    const { environment } = exchange;
+    const { apply, applyTimeoutMs = applyTimeoutMsDefault } = options;
     this.#parts = parts;
     this.#options = options;
-    this.#throttle = new Throttle(parts.exchange.environment);
+    this.reporter = new Reporter(parts);
+    this.#throttle = new Throttle(environment);
+    this.#monitor = new HealthMonitor({
+      environment,
+      check: async (signal) => this.#check(signal),
+      intervalMs: () => REPORT_MS,
+      onResult: (health) => this.#onResult(health),
+    });
+    this.#applier =
+      apply === undefined
+        ? null
+        : new Applier({
+            environment,
+            apply,
+            timeoutMs: applyTimeoutMs,
+            closed,
+            wanted: () => fallback.snapshot(),
+            turn: () => null,
+            onStart: (snapshot) => this.#onStart(snapshot),
+            onApplied: (snapshot) => this.#onApplied(snapshot),
+            onThrown: (snapshot, error, isCancelled) => this.#onThrown(snapshot, error, isCancelled),
+            onOverdue: (snapshot, error) => this.#onOverdue(snapshot, error),
+          });
   }
 
-  /** Offers the current state to the program. @throws what `apply` throws */
-  async offer(): Promise<void> {
-    const { state, candidate, source, closed, onError } = this.#parts;
-    const { apply } = this.#options;
-    if (apply === undefined) {
-      this.#soon(() => (source.isPersistent ? this.accept(state.snapshot()) : this.report({ version: state.changeToken ?? '0:0' })));
-      return;
-    }
-    if (this.#applying || closed.aborted) return;
-    const snapshot = candidate.snapshot();
-    this.#applying = true;
-    try {
-      await apply(snapshot);
-      if (snapshot.rollout === undefined) this.#soon(() => this.accept(snapshot));
-      else if (this.#options.autoAccept !== false) this.accept(snapshot);
-    } catch (error) {
-      if (snapshot.rollout !== undefined) candidate.decline(snapshot.rollout.id, 'invalid');
-      throw error;
-    } finally {
-      this.#applying = false;
-      if (candidate.snapshot() !== snapshot) this.offer().catch(onError);
-    }
+  get #failure(): Failure | null {
+    return this.#applyFailure ?? this.#checkFailure;
   }
 
+  /** Offers the first state. Resolves when the program has it, or one that stands in for it. @throws what `apply` throws */
+  async open(): Promise<void> {
+    if (this.#applier === null || this.#parts.closed.aborted) return this.offer();
+    return new Promise((resolve, reject) => {
+      this.#opening = { resolve, reject };
+      this.offer();
+    });
+  }
+
+  /** Offers the current state to the program. */
+  offer(): void {
+    const { state, candidate, fallback, source } = this.#parts;
+    if (this.#applier !== null) {
+      this.#applier.withdraw(candidate.id);
+      return this.#applier.offer();
+    }
+    this.#stopChecks();
+    const needsSnapshot = source.isPersistent || this.#options.healthy !== undefined;
+    this.#soon(() => (needsSnapshot ? this.accept(fallback.snapshot()) : this.reporter.report({ version: state.changeToken ?? '0:0' })));
+  }
+
+  /** The program uses `snapshot`. With `healthy`, it counts as working once that has passed. */
   accept(snapshot: Snapshot, usage: Partial<UsageReport> = {}): void {
-    if (snapshot.rollout === undefined) this.#parts.source.save(snapshot);
-    else this.#parts.candidate.applied(snapshot.rollout.id);
-    this.report({ version: snapshot.token ?? '0:0', ...usage });
+    const { rollout, fallback, token } = snapshot;
+    if (rollout !== undefined && !this.#isGiven(snapshot)) return;
+    if (this.#options.healthy === undefined) this.#works(snapshot);
+    else if (this.#given === null || this.#isGiven(snapshot)) this.#startChecks(snapshot);
+    this.reporter.report({ version: token ?? '0:0', ...(fallback === undefined ? {} : { fallback: fallback.failure }), ...usage });
   }
 
-  report(usage: UsageReport): void {
-    const { exchange, closed } = this.#parts;
-    if (closed.aborted) return;
-    this.#cancelReport?.();
-    this.#cancelReport = exchange.environment.after(reportMs, () => this.report(usage));
-    // A lost report only affects the list of readers, and the next one replaces it.
-    this.#send(usage).catch(() => undefined);
+  /** Records the result of a check of the state that `apply` got last. */
+  setFailing(failure: Failure | null): void {
+    const begins = failure !== null && this.#failure === null;
+    this.#checkFailure = failure;
+    this.#tellTrial();
+    // A failing program does not wait for its turn.
+    if (begins) this.#applier?.offer();
+  }
+
+  decline(snapshot: Snapshot, why: RejectionReason | 'unaffected', failure?: Failure): void {
+    if (snapshot.rollout === undefined) return;
+    if (why !== 'unaffected' && this.#isGiven(snapshot)) {
+      this.#checkFailure ??= failure ?? { source: 'program' };
+    }
+    this.#parts.candidate.decline(snapshot.rollout.id, why, failure);
+  }
+
+  /** The program ends because it has failed. */
+  blame(): void {
+    this.#throttle.flush();
+    this.#distrust(this.#given ?? this.#parts.fallback.snapshot());
+    this.#stopChecks();
+    this.#checkFailure ??= { source: 'program' };
+    this.#tellTrial();
+  }
+
+  /** Takes no further part in rollouts. A candidate is rejected if the program is failing with it. */
+  async leave(): Promise<void> {
+    const { candidate, closed } = this.#parts;
+    const checked = this.#checked;
+    // Whatever ends the program may have noticed a failure since the latest check.
+    if (checked?.snapshot.rollout !== undefined && this.#failure === null && !closed.aborted) {
+      const failure = await this.#check(closed);
+      if (failure !== null && this.#checked === checked) this.setFailing(failure);
+    }
+    await candidate.leave();
   }
 
   close(): void {
-    this.#cancelReport?.();
+    this.reporter.stop();
+    this.#applier?.close();
     this.#throttle.flush();
+    this.#stopChecks();
     this.#parts.source.refresh(0);
+    void this.leave();
   }
 
-  #soon(accept: () => void): void {
-    if (this.#options.autoAccept !== false && !this.#parts.closed.aborted) this.#throttle.schedule(this.#parts.state.entries.size, accept);
+  /** Whether `apply` got this state last. A candidate stays the same one when other keys change beneath it. */
+  #isGiven({ rollout, token }: Snapshot): boolean {
+    return rollout?.id === this.#given?.rollout?.id && (rollout !== undefined || token === this.#given?.token);
   }
 
-  async #send({ version, ...usage }: UsageReport): Promise<void> {
-    const { exchange, state, prefix, closed } = this.#parts;
-    const readers = new Readers(exchange);
-    // A view with a prefix gets no event for other keys, and is up to date all the same.
-    const reached = prefix !== undefined && version === state.changeToken ? (state.head.token ?? version) : version;
-    const options = { signal: closed, retry: false };
-    try {
-      await readers.report(state.head.namespace, reached, {
-        keys: prefix === undefined ? undefined : [`${prefix}*`],
-        ...usage,
-        ...options,
-      });
-    } catch (error) {
-      // Nodes of earlier releases accept only a version.
-      if (isConfmanError(error) && [400, 413, 422].includes(error.status))
-        await readers.report(state.head.namespace, usage.pinned?.version ?? version, options);
+  #tellTrial(): void {
+    this.#parts.candidate.trial(this.#given)?.setFailing(this.#failure);
+  }
+
+  #soon(work: () => void): void {
+    if (this.#options.autoAccept !== false && !this.#parts.closed.aborted) this.#throttle.schedule(this.#parts.state.entries.size, work);
+  }
+
+  #onStart(snapshot: Snapshot): void {
+    if (snapshot.rollout === undefined || !this.#isGiven(snapshot)) {
+      this.#stopChecks();
+      [this.#applyFailure, this.#checkFailure] = [null, null];
     }
+    this.#given = snapshot;
+  }
+
+  #onApplied(snapshot: Snapshot): void {
+    this.#applyFailure = null;
+    this.#tellTrial();
+    if (snapshot.rollout === undefined) this.#soon(() => this.accept(snapshot));
+    else if (this.#options.autoAccept !== false) this.accept(snapshot);
+    this.#opening?.resolve();
+    this.#opening = null;
+  }
+
+  #onThrown(snapshot: Snapshot, error: unknown, isCancelled: boolean): void {
+    const wasOverdue = this.#applyFailure?.timedOut === true;
+    if (!isCancelled) this.#failed(snapshot, (this.#applyFailure ??= { source: 'apply' }));
+    if (!this.#failOpening(snapshot, error) && !isCancelled && !wasOverdue) this.#parts.onError(error);
+  }
+
+  #onOverdue(snapshot: Snapshot, error: Error): void {
+    const isFinal = this.#options.applyTimeoutMs !== undefined || this.#options.fallback === true;
+    const failure = { source: 'apply', timedOut: true } as const;
+    this.#applyFailure = failure;
+    if (isFinal) this.#failed(snapshot, failure);
+    this.#tellTrial();
+    if (!isFinal || !this.#failOpening(snapshot, error)) this.#parts.onError(error);
+  }
+
+  /** Makes `open` reject, unless it has settled, or `fallback` has another state to try. @returns whether it rejects */
+  #failOpening(snapshot: Snapshot, error: unknown): boolean {
+    const { fallback, closed } = this.#parts;
+    if (this.#opening === null || (this.#options.fallback === true && !closed.aborted && fallback.snapshot() !== snapshot)) return false;
+    this.#opening.reject(error);
+    this.#opening = null;
+    return true;
+  }
+
+  #startChecks(snapshot: Snapshot): void {
+    const { rollout } = snapshot;
+    const before = this.#checked?.snapshot;
+    if (this.#parts.closed.aborted || before === snapshot || (rollout !== undefined && before?.rollout?.id === rollout.id)) return;
+    this.#checked = { snapshot, verdict: 'starting' };
+    this.#monitor.start(this.#options.startupTimeoutMs ?? (rollout === undefined ? startupTimeoutMsDefault : Infinity));
+  }
+
+  #stopChecks(): void {
+    this.#monitor.stop();
+    this.#checked = null;
+  }
+
+  async #check(signal: AbortSignal): Promise<Failure | null> {
+    const failure = { source: 'health-function' } as const;
+    const limit = linkedSignal(signal);
+    const ask = async (): Promise<Failure | null> => ((await this.#options.healthy?.()) === false ? failure : null);
+    const timeout = pause(this.#parts.exchange.environment, REPORT_MS, limit.signal).then(
+      () => ({ ...failure, timedOut: true }),
+      () => null,
+    );
+    const result = await Promise.race([ask().catch(() => failure), timeout]);
+    limit.abort();
+    return result;
+  }
+
+  #onResult({ verdict, cause }: Health<Failure>): void {
+    const checked = this.#checked;
+    if (checked === null) return;
+    const { snapshot, verdict: before } = checked;
+    checked.verdict = verdict;
+    if (cause === null) this.#works(snapshot);
+    else this.#distrust(snapshot);
+    if (cause !== null && verdict === 'failed' && before !== 'failed') {
+      this.#checkFailure = cause;
+      if (snapshot.rollout === undefined) this.#parts.onError(new Error(failureText(cause)));
+      this.#failed(snapshot, cause);
+    } else this.setFailing(cause);
+  }
+
+  #works(snapshot: Snapshot): void {
+    const { candidate, source, exchange } = this.#parts;
+    if (snapshot.rollout !== undefined) return candidate.trial(snapshot)?.accept();
+    const previous = source.lastKnownGood;
+    if (snapshot.fallback !== undefined || previous === snapshot) return;
+    const endMs = exchange.environment.now() + (this.#options.startupTimeoutMs ?? startupTimeoutMsDefault);
+    if (this.#probation?.snapshot !== snapshot) this.#probation = { snapshot, previous, endMs };
+    source.save(snapshot);
+  }
+
+  /** A check may pass before new values have had any effect, so a failure soon afterwards takes that back. */
+  #distrust(snapshot: Snapshot): void {
+    const { source, exchange } = this.#parts;
+    const probation = this.#probation;
+    if (probation?.snapshot !== snapshot || source.lastKnownGood !== snapshot || exchange.environment.now() >= probation.endMs) return;
+    if (probation.previous !== null) source.save({ ...probation.previous, fromCache: false });
+  }
+
+  #failed(snapshot: Snapshot, failure: Failure): void {
+    const { candidate, fallback, source, onFallback } = this.#parts;
+    if (snapshot.rollout !== undefined)
+      candidate.decline(snapshot.rollout.id, failure.source === 'apply' ? 'invalid' : 'unhealthy', failure);
+    else if (this.#options.fallback === true) {
+      this.#throttle.flush();
+      if (source.lastKnownGood !== null && fallback.begin(snapshot, source.lastKnownGood, failure)) onFallback(failure);
+    }
+    this.#applier?.offer();
   }
 }

@@ -1,20 +1,13 @@
 /** The part of a view in rollouts: it lays a candidate over the published entries, which stay untouched beneath it. */
-import { type TrialParts, Trial } from './trial.ts';
+import { type TrialParts, type TrialReport, Trial } from './trial.ts';
+import type { Failure } from '../../contract/instances.ts';
 import type { FinalStatus, RejectionReason } from '../../contract/rollouts.ts';
 import type { CandidateChange, RolloutEvent } from '../../contract/schemas/rollouts.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { EntryChange, Snapshot } from './state.ts';
 
-export interface CandidateOptions {
-  /** With `false`, a view with `apply` takes no part in rollouts. */
-  readonly rollouts?: boolean | undefined;
-  /** Called every 5 s while a candidate is in use. It fails by returning `false`, throwing, or taking longer than that. */
-  readonly healthy?: (() => unknown) | undefined;
-  /** Called when this view rejects a candidate, before it returns to the published entries. */
-  readonly onReject?: ((reason: RejectionReason) => void) | undefined;
-}
-
-interface CandidateParts extends Omit<TrialParts, 'instance' | 'onUnhealthy'>, Pick<CandidateOptions, 'onReject'> {
+interface CandidateParts extends TrialParts {
+  readonly onReject: (reason: RejectionReason) => void;
   /** Called when a candidate has come or gone without a change of the published entries. */
   readonly onChange: (changes: readonly EntryChange[]) => void;
 }
@@ -32,7 +25,6 @@ const leaveMs = 3000;
 const pastMax = 16;
 
 export class Candidate {
-  readonly instance: string;
   readonly #parts: CandidateParts;
   readonly #unsent = new Map<AbortController, Promise<unknown>>();
   #current: Current | null = null;
@@ -41,7 +33,11 @@ export class Candidate {
 
   constructor(parts: CandidateParts) {
     this.#parts = parts;
-    this.instance = parts.exchange.environment.uniqueId();
+  }
+
+  /** The rollout whose candidate the view has; null if it has none. */
+  get id(): string | null {
+    return this.#current?.trial.id ?? null;
   }
 
   entry(key: string): FullEntry | undefined {
@@ -69,18 +65,18 @@ export class Candidate {
     if (event.id === null || !this.#fits(event.changes)) return;
     const { id, changes } = event;
     this.#past = [id, ...this.#past].slice(0, pastMax);
-    const trial = new Trial(id, { ...this.#parts, instance: this.instance, onUnhealthy: () => this.decline(id, 'unhealthy') });
+    const trial = new Trial(id, this.#parts);
     const differences = changes.map((change) => ({
       key: change.key,
       entry: this.#entryOf(change),
       previous: state.entries.get(change.key) ?? null,
     }));
     if (this.#isLeaving || differences.every(({ entry, previous }) => entry?.value === previous?.value && entry?.type === previous?.type)) {
-      this.#finish(trial, this.#isLeaving ? 'left' : 'unaffected');
+      this.#finish(trial, { status: this.#isLeaving ? 'left' : 'unaffected' });
       return;
     }
     this.#current = { trial, changes, entries: new Map(differences.map(({ key, entry }) => [key, entry ?? undefined])), snapshot: null };
-    trial.start();
+    void trial.start();
     onChange(differences);
   }
 
@@ -92,26 +88,31 @@ export class Candidate {
     return others.length === changes.length && !this.#parts.state.head.deleted ? changes : [...others, ...this.#drop()];
   }
 
-  applied(id: string): void {
-    if (this.#current?.trial.id === id) this.#current.trial.applied();
+  /** The trial of the candidate in `snapshot`, unless it has ended. */
+  trial(snapshot: Snapshot | null): Trial | undefined {
+    return snapshot?.rollout?.id === this.id ? this.#current?.trial : undefined;
   }
 
-  decline(id: string, why: RejectionReason | 'unaffected' | 'left'): void {
+  decline(id: string, why: RejectionReason | 'unaffected' | 'left', failure?: Failure): void {
     const trial = this.#current?.trial;
     if (trial?.id !== id) return;
     const changes = this.#drop();
-    if (why === 'unaffected' || why === 'left') this.#finish(trial, why);
+    if (why === 'unaffected' || why === 'left') this.#finish(trial, { status: why });
     else {
-      this.#finish(trial, 'rejected', why);
-      this.#parts.onReject?.(why);
+      this.#finish(trial, { status: 'rejected', reason: why, failure });
+      this.#parts.onReject(why);
     }
     this.#parts.onChange(changes);
   }
 
-  /** Declines this candidate and all later ones. Resolves when the final reports are delivered, or their time is up. */
+  /**
+   * Declines this candidate and all later ones. It is rejected if the program is failing with it. Resolves when the final reports are
+   * delivered, or their time is up.
+   */
   async leave(): Promise<void> {
     this.#isLeaving = true;
-    if (this.#current !== null) this.decline(this.#current.trial.id, 'left');
+    const trial = this.#current?.trial;
+    if (trial !== undefined) this.decline(trial.id, trial.failure === null ? 'left' : 'unhealthy', trial.failure ?? undefined);
     if (this.#unsent.size === 0) return;
     const cancel = this.#parts.exchange.environment.after(leaveMs, () => {
       for (const sending of this.#unsent.keys()) sending.abort();
@@ -120,11 +121,11 @@ export class Candidate {
     cancel();
   }
 
-  #finish(trial: Trial, status: FinalStatus, reason?: RejectionReason): void {
+  #finish(trial: Trial, report: TrialReport<FinalStatus>): void {
     const sending = new AbortController();
     this.#unsent.set(
       sending,
-      trial.finish(status, reason, sending.signal).finally(() => this.#unsent.delete(sending)),
+      trial.finish(report, sending.signal).finally(() => this.#unsent.delete(sending)),
     );
   }
 

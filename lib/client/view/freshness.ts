@@ -65,6 +65,13 @@ export class Freshness {
   }
 }
 
+/** Whether a state at version `reached` is known to include `token`, without asking the cluster. */
+export function includes(reached: string | null, token: string): boolean {
+  const freshness = new Freshness();
+  freshness.advance(reached);
+  return freshness.demand(token, () => undefined) === null;
+}
+
 function parseDemanded(text: string): Token {
   try {
     return parseToken(text);

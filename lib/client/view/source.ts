@@ -46,6 +46,8 @@ export class SnapshotSource {
   readonly #options: SourceOptions;
   readonly #cache: AnswerCache | null;
   #saved: { readonly snapshot: Snapshot; readonly atMs: number } | null = null;
+  /** The state that an earlier process has saved, until this one saves its own. */
+  #loaded: Snapshot | null = null;
 
   constructor(exchange: Exchange, namespace: string, options: SourceOptions) {
     this.#exchange = exchange;
@@ -62,11 +64,17 @@ export class SnapshotSource {
     return this.#cache !== null;
   }
 
+  /** The state that was saved last. That of an earlier process counts only if the view could have started from it. */
+  get lastKnownGood(): Snapshot | null {
+    return this.#saved?.snapshot ?? this.#loaded;
+  }
+
   /** Reads the first snapshot. The last known good state stands in for an unavailable cluster, unless `options` demand freshness. */
   async first(options: ReadOptions): Promise<Loaded> {
     const snapshot = acceptsCached(options) && this.#options.maxAgeMs !== 0 ? await this.#load() : null;
     if (snapshot === null) return this.list(options);
     const { timeouts, environment } = this.#exchange;
+    if (environment.now() - snapshot.confirmedAtMs <= (this.#options.maxAgeMs ?? Infinity)) this.#loaded = snapshot;
     const timeoutMs = Math.min(timeouts.beforeCacheMs + (options.maxWaitMs ?? 0), options.timeoutMs ?? timeouts.totalMs);
     try {
       return await this.list({ ...options, timeoutMs });
@@ -133,7 +141,7 @@ export class SnapshotSource {
   save(snapshot: Snapshot): void {
     // A state that was only loaded must not replace what another process has saved since.
     const isNews = !snapshot.fromCache || (this.#saved?.snapshot === snapshot && this.#saved.atMs < snapshot.confirmedAtMs);
-    this.#saved = { snapshot, atMs: snapshot.confirmedAtMs };
+    [this.#saved, this.#loaded] = [{ snapshot, atMs: snapshot.confirmedAtMs }, null];
     if (isNews) void this.#cache?.store(storedSnapshot(snapshot, this.#options.prefix, this.restricted));
   }
 

@@ -1,4 +1,5 @@
 /** The entries of one namespace in memory, and immutable snapshots of them. */
+import type { Failure } from '../../contract/instances.ts';
 import type { WatchEvent } from '../../contract/schemas/audit.ts';
 import type { FullEntry } from '../resources/config.ts';
 
@@ -15,6 +16,8 @@ export interface Snapshot {
   readonly confirmedAtMs: number;
   /** Set if `entries` include the candidate of a rollout. `published` is the same state without it. */
   readonly rollout?: { readonly id: string; readonly published: Snapshot } | undefined;
+  /** Set if these are last known good entries that stand in for `published`, with which the program has failed. */
+  readonly fallback?: { readonly failure: Failure; readonly published: Snapshot } | undefined;
 }
 
 /** A change of one key. `entry` is null after a deletion, and `previous` for a new key. */
@@ -22,6 +25,14 @@ export interface EntryChange {
   readonly key: string;
   readonly entry: FullEntry | null;
   readonly previous: FullEntry | null;
+}
+
+export function differences(before: Snapshot['entries'], after: Snapshot['entries']): readonly EntryChange[] {
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .map((key) => ({ key, entry: after.get(key) ?? null, previous: before.get(key) ?? null }))
+    .filter(
+      ({ entry, previous }) => entry?.version !== previous?.version || entry?.value !== previous?.value || entry?.type !== previous?.type,
+    );
 }
 
 /** A change costs only its own size: entries are copied when somebody asks for a snapshot. */
@@ -94,9 +105,7 @@ export class NamespaceState {
 
   /** Replaces all entries, and returns the differences. */
   replace({ entries, ...head }: Snapshot): readonly EntryChange[] {
-    const changes = [...new Set([...this.#entries.keys(), ...entries.keys()])]
-      .map((key) => ({ key, entry: entries.get(key) ?? null, previous: this.#entries.get(key) ?? null }))
-      .filter(({ entry, previous }) => entry?.version !== previous?.version || entry?.value !== previous?.value);
+    const changes = differences(this.#entries, entries);
     [this.#entries, this.#head, this.#snapshot] = [new Map(entries), head, null];
     this.#changeToken = head.token;
     return changes;

@@ -1,51 +1,60 @@
-/** Reports on one candidate, from its arrival until it is dropped, and checks the program's health meanwhile. */
-import {
-  type FinalStatus,
-  HEALTH_FAILURES_MAX,
-  INSTANCE_HEADER,
-  type LiveStatus,
-  REPORT_MS,
-  type RejectionReason,
-} from '../../contract/rollouts.ts';
+/** Reports on one candidate, from its arrival until it is dropped. */
+import type { Failure } from '../../contract/instances.ts';
+import { type FinalStatus, INSTANCE_HEADER, type LiveStatus, REPORT_MS, type RejectionReason } from '../../contract/rollouts.ts';
 import { pauseBefore } from '../backoff.ts';
 import { pause } from '../environment.ts';
 import { isConfmanError } from '../errors.ts';
 import type { Exchange } from '../exchange.ts';
+import { isUnknownField } from './reporter.ts';
 import type { NamespaceState } from './state.ts';
 
 export interface TrialParts {
   readonly exchange: Exchange;
   readonly state: NamespaceState;
   readonly instance: string;
-  readonly healthy: (() => unknown) | undefined;
-  readonly onUnhealthy: () => void;
   /** Called when a node could not take a report. It may not learn of a rollback either. */
   readonly onUnavailable: () => void;
+}
+
+export interface TrialReport<Status> {
+  readonly status: Status;
+  readonly reason?: RejectionReason | undefined;
+  readonly failure?: Failure | undefined;
 }
 
 export class Trial {
   readonly id: string;
   readonly #parts: TrialParts;
   readonly #ended = new AbortController();
-  #status: LiveStatus = 'applying';
-  #isApplied = false;
-  #failures = 0;
+  #isAccepted = false;
+  #failure: Failure | null = null;
 
   constructor(id: string, parts: TrialParts) {
     this.id = id;
     this.#parts = parts;
   }
 
-  start(): void {
-    // A report after a failed check would let the stage pass.
-    void this.#repeat(async () => this.#failures === 0 && this.#report());
+  /** What fails in the program while it has this candidate. */
+  get failure(): Failure | null {
+    return this.#failure;
   }
 
-  /** The program runs with the candidate. */
-  applied(): void {
-    if (this.#isApplied) return;
-    this.#isApplied = true;
-    void this.#repeat(async () => this.#check());
+  async start(): Promise<void> {
+    const { signal } = this.#ended;
+    while (!signal.aborted)
+      await Promise.all([this.#report(), pause(this.#parts.exchange.environment, REPORT_MS, signal).catch(() => undefined)]);
+  }
+
+  accept(): void {
+    if (this.#isAccepted) return;
+    this.#isAccepted = true;
+    if (this.#failure === null) void this.#report();
+  }
+
+  setFailing(failure: Failure | null): void {
+    const hasChanged = (failure === null) !== (this.#failure === null);
+    this.#failure = failure;
+    if (hasChanged && (failure !== null || this.#isAccepted)) void this.#report();
   }
 
   stop(): void {
@@ -53,46 +62,21 @@ export class Trial {
   }
 
   /** Retries a final report until the cluster has committed or refused it. */
-  async finish(status: FinalStatus, reason: RejectionReason | undefined, signal: AbortSignal): Promise<void> {
+  async finish(report: TrialReport<FinalStatus>, signal: AbortSignal): Promise<void> {
     const { environment, retry } = this.#parts.exchange;
-    for (let failures = 0; !(await this.#send({ status, reason }, signal)) && !signal.aborted; failures++) {
+    for (let failures = 0; !(await this.#send(report, signal)) && !signal.aborted; failures++) {
       const delayMs = pauseBefore(failures, retry, null, () => environment.random());
       await pause(environment, delayMs, signal).catch(() => undefined);
     }
   }
 
-  async #repeat(work: () => Promise<unknown>): Promise<void> {
-    while (!this.#ended.signal.aborted) await Promise.all([work(), this.#interval()]);
-  }
-
-  async #interval(): Promise<false> {
-    await pause(this.#parts.exchange.environment, REPORT_MS, this.#ended.signal).catch(() => undefined);
-    return false;
-  }
-
-  async #check(): Promise<void> {
-    const { healthy, onUnhealthy } = this.#parts;
-    const ask = async (): Promise<boolean> => (await healthy?.()) !== false;
-    const passed = await Promise.race([ask().catch(() => false), this.#interval()]);
-    if (this.#ended.signal.aborted) return;
-    if (this.#status === 'accepted') {
-      this.#failures = passed ? 0 : this.#failures + 1;
-      if (this.#failures >= HEALTH_FAILURES_MAX) onUnhealthy();
-    } else if (passed) {
-      this.#status = 'accepted';
-      await this.#report();
-    }
-  }
-
   async #report(): Promise<void> {
-    await this.#send({ status: this.#status }, this.#ended.signal);
+    const failure = this.#failure ?? undefined;
+    await this.#send({ status: this.#isAccepted && failure === undefined ? 'accepted' : 'applying', failure }, this.#ended.signal);
   }
 
   /** @returns false if a retry may help */
-  async #send(
-    report: { readonly status: LiveStatus | FinalStatus; readonly reason?: RejectionReason | undefined },
-    signal: AbortSignal,
-  ): Promise<boolean> {
+  async #send(report: TrialReport<LiveStatus | FinalStatus>, signal: AbortSignal): Promise<boolean> {
     const { exchange, state, instance, onUnavailable } = this.#parts;
     const body = { namespace: state.head.namespace, version: state.head.token ?? '0:0', rollout: this.id, ...report };
     const headers = { [INSTANCE_HEADER]: instance };
@@ -108,6 +92,9 @@ export class Trial {
       });
       return true;
     } catch (error) {
+      // For nodes of earlier releases, `applying` would start the bake time again, whereas a missing report only keeps it from ending.
+      if (report.failure !== undefined && isUnknownField(error))
+        return (report.status === 'applying' && this.#isAccepted) || this.#send({ ...report, failure: undefined }, signal);
       if (!isConfmanError(error) || !error.retryable) return true;
       if (exchange.canFailOver) onUnavailable();
       return false;

@@ -1,69 +1,52 @@
 /** A live view: a namespace in memory, which a stream keeps current. */
-import { linkedSignal, onAbort } from '../../kernel/on-abort.ts';
-import { pauseBefore } from '../backoff.ts';
-import { startDeadline } from '../deadline.ts';
-import { pause } from '../environment.ts';
-import { ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
-import { watchLive } from '../watch.ts';
-import { Acceptance } from './acceptance.ts';
-import { Freshness } from './freshness.ts';
-import { SnapshotSource } from './source.ts';
-import { NamespaceState } from './state.ts';
-import { cachedValue } from './values.ts';
-import type { LinkedSignal } from '../../kernel/on-abort.ts';
+import { type Failure, failureText } from '../../contract/instances.ts';
+import type { RejectionReason } from '../../contract/rollouts.ts';
+import { type LinkedSignal, linkedSignal, onAbort } from '../../kernel/on-abort.ts';
+import { ConfmanError } from '../errors.ts';
 import type { Exchange, Subscription } from '../exchange.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { Conversion, ValueSchema } from '../typed-value.ts';
-import type { CallOptions, ReadOptions } from '../types.ts';
-import type { LiveItem } from '../watch.ts';
-import type { AcceptanceOptions, UsageReport } from './acceptance.ts';
-import type { Demand } from './freshness.ts';
-import type { Loaded, SourceOptions } from './source.ts';
-import type { EntryChange, Snapshot } from './state.ts';
-import { Candidate, type CandidateOptions } from './candidate.ts';
-import type { RejectionReason } from '../../contract/rollouts.ts';
+import type { CallOptions, CloseOptions } from '../types.ts';
+import { Acceptance } from './acceptance.ts';
+import { Candidate } from './candidate.ts';
+import { Fallback } from './fallback.ts';
+import { Feed } from './feed.ts';
+import { includes } from './freshness.ts';
+import { instanceHeaders, instanceId } from './identity.ts';
+import { type SubscribeOptions, checkOptions, isInstance } from './options.ts';
+import type { UsageReport } from './reporter.ts';
+import { type Loaded, SnapshotSource } from './source.ts';
+import { type EntryChange, NamespaceState, type Snapshot } from './state.ts';
+import { cachedValue } from './values.ts';
 
-/** The read options apply to the first read. `signal` also closes the view. */
-export interface SubscribeOptions extends ReadOptions, SourceOptions, AcceptanceOptions, CandidateOptions {}
+export type { SubscribeOptions };
 
-/** Time in which the stream normally delivers a version, before the cluster is asked for it. */
-const streamGraceMs = 25;
-/** Pauses after a refusal. They are long, because somebody has to restore access first. */
-const refusedRetry = { attemptsMax: Infinity, pauseMsBase: 1000, pauseMsMax: 30_000 };
 const noConversion = {};
 
 export class View {
   readonly namespace: string;
   readonly #exchange: Exchange;
-  readonly #prefix: string | undefined;
   readonly #source: SnapshotSource;
   readonly #state: NamespaceState;
+  readonly #feed: Feed;
+  readonly #fallback: Fallback;
   readonly #acceptance: Acceptance;
-  readonly #candidate: Candidate;
-  readonly #isInstance: boolean;
   readonly #lifetime: LinkedSignal;
-  readonly #freshness = new Freshness();
   readonly #changeListeners = new Set<(changes: readonly EntryChange[]) => unknown>();
   readonly #statusListeners = new Set<() => unknown>();
-  /** Writes of this client that have resolved and that the view lacks. */
-  readonly #missedWrites = new Set<Demand>();
-  #error: ConfmanError | null;
   #status: string;
-  /** The stream, once it has caught up. Only then is it reopened for a version, so that waiting callers cannot starve it. */
-  #idleStream: LinkedSignal | null = null;
-  /** Version that the node of the next stream must have. */
-  #streamVersion: string | undefined;
 
   /** @throws ConfmanError of the first read, or what `apply` throws for the first state */
   static async open(exchange: Exchange, namespace: string, options: SubscribeOptions): Promise<View> {
+    checkOptions(options);
     const lifetime = linkedSignal(...(options.signal === undefined ? [] : [options.signal]));
     const earlyWrites: string[] = [];
     let view: View | null = null;
     const subscription: Subscription = {
       namespace,
-      close: () => lifetime.abort(),
+      close: (how) => (view === null ? lifetime.abort() : view.close(how)),
       leave: async () => view?.leave(),
-      afterWrite: async (token) => (view === null ? void earlyWrites.push(token) : view.#afterWrite(token)),
+      afterWrite: async (token) => (view === null ? void earlyWrites.push(token) : view.#feed.afterWrite(token)),
     };
     exchange.subscriptions.add(subscription);
     onAbort(lifetime.signal, () => exchange.subscriptions.delete(subscription));
@@ -71,8 +54,8 @@ export class View {
       const source = new SnapshotSource(exchange, namespace, options);
       const opened = new View(exchange, source, await source.first({ ...options, signal: lifetime.signal }), lifetime, options);
       view = opened;
-      void opened.#run();
-      await Promise.all([opened.#acceptance.offer(), ...earlyWrites.map(async (token) => opened.#afterWrite(token))]);
+      void opened.#feed.run();
+      await Promise.all([opened.#acceptance.open(), ...earlyWrites.map(async (token) => opened.#feed.afterWrite(token))]);
       return opened;
     } catch (error) {
       lifetime.abort();
@@ -81,33 +64,38 @@ export class View {
   }
 
   private constructor(exchange: Exchange, source: SnapshotSource, first: Loaded, lifetime: LinkedSignal, options: SubscribeOptions) {
-    const { snapshot } = first;
-    const { prefix } = options;
-    this.namespace = snapshot.namespace;
-    this.#exchange = exchange;
-    this.#prefix = prefix;
-    this.#source = source;
-    this.#lifetime = lifetime;
-    this.#state = new NamespaceState(snapshot);
-    this.#error = first.error;
-    this.#status = this.#statusText();
-    if (!snapshot.fromCache) this.#freshness.advance(snapshot.token);
-    const onError = (error: unknown): void => this.#callbackFailed(error);
+    const { namespace } = first.snapshot;
+    const state = new NamespaceState(first.snapshot);
+    const instance = isInstance(options) ? instanceId(exchange, namespace) : '';
+    const checked = options.healthy !== undefined || options.checked;
+    const onChange = (changes: readonly EntryChange[]): void => this.#changed(changes);
     const candidate = new Candidate({
       exchange,
-      state: this.#state,
-      healthy: options.healthy,
+      state,
+      instance,
       onReject: (reason) => void this.#call(() => options.onReject?.(reason)),
-      onChange: (changes) => this.#changed(changes),
-      onUnavailable: () => this.#idleStream?.abort(),
+      onChange,
+      onUnavailable: () => this.#feed.reopen(),
     });
-    this.#candidate = candidate;
-    this.#isInstance = options.apply !== undefined && options.rollouts !== false && (prefix ?? '') === '';
-    onAbort(lifetime.signal, () => void candidate.leave());
+    const parts = { exchange, source, state, candidate, prefix: options.prefix, closed: lifetime.signal };
+    const headers = instance === '' ? undefined : instanceHeaders(instance, { ...options, checked });
+    this.namespace = namespace;
+    this.#exchange = exchange;
+    this.#source = source;
+    this.#state = state;
+    this.#lifetime = lifetime;
+    this.#feed = new Feed({ ...parts, instanceHeaders: headers, onChange, onStatus: () => this.#publishStatus() }, first.error);
+    this.#fallback = new Fallback(state, candidate);
     this.#acceptance = new Acceptance(
-      { exchange, source, candidate, state: this.#state, prefix, closed: lifetime.signal, onError },
+      {
+        ...parts,
+        fallback: this.#fallback,
+        onFallback: (failure) => this.#fellBack(failure),
+        onError: (error) => this.#callbackFailed(error),
+      },
       options,
     );
+    this.#status = this.#statusText();
     onAbort(lifetime.signal, () => this.#acceptance.close());
   }
 
@@ -119,7 +107,7 @@ export class View {
   get<T>(key: string, options: Conversion & { readonly schema: ValueSchema<T>; readonly fallback?: T | undefined }): T;
   get(key: string, options?: Conversion & { readonly fallback?: unknown }): unknown;
   get(key: string, options: Conversion & { readonly fallback?: unknown } = noConversion): unknown {
-    const entry = this.#candidate.entry(key);
+    const entry = this.#fallback.entry(key);
     if (entry !== undefined) return cachedValue(entry, options);
     if (options.fallback !== undefined) return options.fallback;
     throw new ConfmanError('entry-not-found', `there is no entry ${key} in ${this.namespace}`);
@@ -127,32 +115,42 @@ export class View {
 
   /** Returns an entry with its text and metadata. */
   entry(key: string): FullEntry | undefined {
-    return this.#candidate.entry(key);
+    return this.#fallback.entry(key);
   }
 
   /** Returns all entries, for reads that must agree across an `await`. */
   snapshot(): Snapshot {
-    return this.#candidate.snapshot();
+    return this.#fallback.snapshot();
   }
 
   /** Version up to which the view has every change. */
   get token(): string | null {
-    return this.#state.head.token;
+    return (this.#fallback.inUse ?? this.#state.head).token;
   }
 
   /** Time since the cluster last confirmed the view. A healthy stream does that every 5 s. */
   get ageMs(): number {
-    return Math.max(0, this.#exchange.environment.now() - this.#state.head.confirmedAtMs);
+    return Math.max(0, this.#exchange.environment.now() - (this.#fallback.inUse ?? this.#state.head).confirmedAtMs);
   }
 
-  /** Whether the view is not being updated, or lacks a write of this client. */
+  /** Whether the view is not being updated, lacks a write of this client, or is on fallback. */
   get stale(): boolean {
-    return this.#error !== null || this.#missedWrites.size > 0 || this.#lifetime.signal.aborted;
+    return this.#feed.stale || this.#fallback.inUse !== null;
   }
 
   /** Why the view is not being updated; null if it is. */
   get error(): ConfmanError | null {
-    return this.#error;
+    return this.#feed.error;
+  }
+
+  /** What has failed with the published entries, while the view shows the last known good ones instead; otherwise null. */
+  get fallback(): Failure | null {
+    return this.#fallback.inUse?.fallback?.failure ?? null;
+  }
+
+  /** The state that this view has saved last, or else the one that it found at its start. */
+  get lastKnownGood(): Snapshot | null {
+    return this.#source.lastKnownGood;
   }
 
   /** Calls back once per write or batch, after all of it is visible. @returns a function that removes the listener */
@@ -161,7 +159,7 @@ export class View {
     return () => void this.#changeListeners.delete(listener);
   }
 
-  /** Calls back when `stale` or the code of `error` changes. @returns a function that removes the listener */
+  /** Calls back when `stale`, `fallback` or the code of `error` changes. @returns a function that removes the listener */
   onStatus(listener: () => unknown): () => void {
     this.#statusListeners.add(listener);
     return () => void this.#statusListeners.delete(listener);
@@ -170,168 +168,67 @@ export class View {
   /**
    * Resolves once the view is at least as fresh as `token`, which may come from any client and any namespace.
    *
-   * @throws ConfmanError as a read with `minVersion` does
+   * @throws ConfmanError as a read with `minVersion` does, or `on-fallback` if the last known good entries in use may be older
    */
-  async atLeast(token: string, { signal, timeoutMs }: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
-    let reached = false;
-    const demand = this.#freshness.demand(token, () => {
-      reached = true;
-      waiting.abort();
-    });
-    if (demand === null) return;
-    const { environment, timeouts } = this.#exchange;
-    const waiting = linkedSignal(this.#lifetime.signal, ...(signal === undefined ? [] : [signal]));
-    const deadline = startDeadline(environment, timeoutMs ?? timeouts.totalMs, waiting.signal);
-    let failure: unknown = null;
-    try {
-      await pause(environment, streamGraceMs, deadline.signal);
-      this.#freshness.resolve(demand, await this.#source.resolve(token, deadline.signal));
-      this.#reopenIfRequested();
-      await new Promise<void>((resolve) => void onAbort(deadline.signal, resolve));
-    } catch (error) {
-      failure = error;
-    }
-    this.#freshness.demands.delete(demand);
-    deadline.close();
-    waiting.release();
-    if (!(reached as boolean)) throw deadline.signal.aborted ? deadline.error(failure) : failure;
+  async atLeast(token: string, options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
+    await this.#feed.atLeast(token, options);
+    if (this.fallback === null || includes(this.token, token)) return;
+    const message = `the view of ${this.namespace} shows last known good values, because ${failureText(this.fallback)} with the published ones`;
+    throw new ConfmanError('on-fallback', message);
   }
 
-  /** Saves a snapshot as last known good, and reports it as in use. For views with `autoAccept: false`. */
+  /** Saves a snapshot as last known good or accepts its candidate, and reports it as in use. For views with `autoAccept: false`. */
   accept(snapshot: Snapshot, usage?: Partial<UsageReport>): void {
     this.#acceptance.accept(snapshot, usage);
   }
 
   /** Reports what the program uses, without saving anything. */
   report(usage: UsageReport): void {
-    this.#acceptance.report(usage);
+    this.#acceptance.reporter.report(usage);
+  }
+
+  /** Reports that the program's own check fails with the state that `apply` got last, or with null that it passes again. */
+  setFailing(failure: Failure | null): void {
+    this.#acceptance.setFailing(failure);
   }
 
   /** Rejects the candidate in a snapshot, or reports that the program does not use it. The view returns to the published entries. */
-  decline({ rollout }: Snapshot, why: RejectionReason | 'unaffected'): void {
-    if (rollout !== undefined) this.#candidate.decline(rollout.id, why);
+  decline(snapshot: Snapshot, why: RejectionReason | 'unaffected', failure?: Failure): void {
+    this.#acceptance.decline(snapshot, why, failure);
   }
 
-  /** Leaves rollouts before a shutdown, which would otherwise look like a crash. `close` does the same, but does not wait for the report. */
-  async leave(): Promise<void> {
-    await this.#candidate.leave();
+  /**
+   * Leaves rollouts before a shutdown, which would otherwise look like a crash. With a candidate, `healthy` runs once more. The candidate is
+   * rejected if that or the latest check fails, or with `failed`.
+   */
+  async leave(options?: CloseOptions): Promise<void> {
+    if (options?.failed === true) this.#acceptance.blame();
+    await this.#acceptance.leave();
   }
 
-  /** Stops the updates. The entries stay readable. */
-  close(): void {
+  /** Stops the updates, and leaves rollouts without a further check and without waiting for the report. The entries stay readable. */
+  close(options?: CloseOptions): void {
+    if (options?.failed === true) this.#acceptance.blame();
     this.#lifetime.abort();
   }
 
-  /** Waits until a write of this client is visible. If it cannot become so in time, the view is stale until it is. */
-  async #afterWrite(token: string): Promise<void> {
-    // The write may have come from a client with a session of its own. The next list has to include it.
-    this.#exchange.session.observe(token);
-    try {
-      if (!this.stale) return await this.atLeast(token, { timeoutMs: this.#exchange.timeouts.beforeCacheMs });
-    } catch {
-      // The write has succeeded, so its caller gets no error.
-    }
-    const missed: Demand | null = this.#freshness.demand(token, () => void (missed !== null && this.#missedWrites.delete(missed)));
-    if (missed !== null) this.#missedWrites.add(missed);
-    this.#publishStatus();
-  }
-
-  /** A new stream reports its position as soon as it has caught up, whereas an idle one does so only every 5 s. */
-  #reopenIfRequested(): void {
-    const version = this.#idleStream === null ? null : this.#freshness.takeRequest();
-    if (version === null) return;
-    this.#streamVersion = version;
-    this.#idleStream?.abort();
-    this.#idleStream = null;
-  }
-
-  async #run(): Promise<void> {
-    const { environment, retry } = this.#exchange;
-    const { signal } = this.#lifetime;
-    const instance = this.#isInstance ? this.#candidate.instance : undefined;
-    let mustList = this.#state.head.fromCache;
-    for (let failures = 0; !signal.aborted;) {
-      const stream = linkedSignal(signal);
-      try {
-        if (mustList) await this.#relist();
-        mustList = false;
-        const since = this.token ?? undefined;
-        const options = {
-          namespace: this.namespace,
-          prefix: this.#prefix,
-          restricted: this.#source.restricted,
-          since,
-          minVersion: this.#streamVersion,
-          signal: stream.signal,
-        };
-        for await (const item of watchLive(this.#exchange, { ...options, instance })) {
-          if (stream.signal.aborted) break;
-          failures = 0;
-          this.#receive(item, stream);
-          // A missed write that the stream has not delivered by now changed nothing, or the node lags. A list settles both.
-          mustList = item.type === 'compacted' || (item.type === 'heartbeat' && this.#missedWrites.size > 0);
-          if (mustList) break;
-        }
-      } catch (cause) {
-        if (stream.signal.aborted) continue;
-        this.#error = isConfmanError(cause) ? cause : new ConfmanError('invalid-answer', String(cause), { cause });
-        this.#publishStatus();
-        const delayMs = pauseBefore(failures++, this.#error.retryable ? retry : refusedRetry, null, () => environment.random());
-        await pause(environment, delayMs, signal).catch(() => undefined);
-      } finally {
-        stream.release();
-        this.#idleStream = null;
-      }
-    }
-  }
-
-  async #relist(): Promise<void> {
-    // The list demands the session's token, which includes these.
-    const included = [...this.#missedWrites];
-    const { snapshot, error } = await this.#source.relist(this.#lifetime.signal);
-    const changes = this.#candidate.rebase(this.#state.replace(snapshot));
-    [this.#error, this.#streamVersion] = [error, undefined];
-    for (const demand of included) this.#freshness.release(demand);
-    this.#changed(changes);
-    this.#publishStatus();
-  }
-
-  #receive(item: LiveItem, stream: LinkedSignal): void {
-    const nowMs = this.#exchange.environment.now();
-    switch (item.type) {
-      case 'change':
-        this.#changed(this.#candidate.rebase(this.#state.apply(item.change, item.token, nowMs)));
-        break;
-      case 'rollout':
-        this.#state.confirm(item.token, null);
-        this.#candidate.receive(item.rollout);
-        break;
-      case 'heartbeat':
-        this.#state.confirm(item.token, item.stale ? null : nowMs);
-        this.#freshness.advance(item.token);
-        [this.#error, this.#idleStream] = [item.stale ? staleReplicaError() : null, stream];
-        this.#source.refresh();
-        this.#reopenIfRequested();
-        break;
-      case 'disconnected':
-        [this.#error, this.#idleStream] = [item.error, null];
-        break;
-      case 'compacted':
-        this.#error = new ConfmanError('unreachable', `the stream cannot resume: ${item.message}`, { retryable: true });
-        break;
-      case 'bookmark':
-    }
-    this.#publishStatus();
-  }
-
-  #changed(changes: readonly EntryChange[]): void {
-    this.#freshness.advance(this.token);
+  #changed(underlying: readonly EntryChange[]): void {
+    const changes = this.#fallback.update(underlying);
+    this.#feed.advance();
     if (changes.length > 0) for (const listener of this.#changeListeners) void this.#call(() => listener(changes));
-    void this.#call(async () => this.#acceptance.offer());
+    this.#acceptance.offer();
+    if (this.#status.startsWith('fallback') !== (this.fallback !== null)) this.#publishStatus();
+  }
+
+  #fellBack(failure: Failure): void {
+    const { namespace } = this;
+    const message = `${failureText(failure)} with the published values of ${namespace}: returning to the last known good values`;
+    this.#changed([]);
+    this.#exchange.notify({ type: 'fallback', namespace, failure, message });
   }
 
   #statusText(): string {
-    return this.#error?.code ?? String(this.stale);
+    return `${this.fallback === null ? 'published' : 'fallback'} ${this.error?.code ?? this.stale}`;
   }
 
   #publishStatus(): void {

@@ -32,7 +32,7 @@ async function started(options: SubscribeOptions = {}): Promise<{ r: RolloutFixt
   const applied: unknown[] = [];
   const view = await open(r, {
     ...options,
-    apply: (snapshot) => [applied.push(snapshot.entries.get('a')?.value), options.apply?.(snapshot)],
+    apply: (snapshot, call) => [applied.push(snapshot.entries.get('a')?.value), options.apply?.(snapshot, call)],
   });
   await eventually(async () => expect(await r.start()).toBe('open'));
   return { r, view, applied };

@@ -1,0 +1,188 @@
+/** Keeps the published state of a view current over one stream, and knows how fresh it is. */
+import { type LinkedSignal, linkedSignal, onAbort } from '../../kernel/on-abort.ts';
+import { pauseBefore } from '../backoff.ts';
+import { startDeadline } from '../deadline.ts';
+import { pause } from '../environment.ts';
+import { ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
+import type { Exchange } from '../exchange.ts';
+import type { CallOptions } from '../types.ts';
+import { type LiveItem, watchLive } from '../watch.ts';
+import type { Candidate } from './candidate.ts';
+import { type Demand, Freshness } from './freshness.ts';
+import type { SnapshotSource } from './source.ts';
+import type { EntryChange, NamespaceState } from './state.ts';
+
+export interface FeedParts {
+  readonly exchange: Exchange;
+  readonly source: SnapshotSource;
+  readonly state: NamespaceState;
+  readonly candidate: Candidate;
+  readonly prefix: string | undefined;
+  /** Undefined for a view that takes no part in rollouts. */
+  readonly instanceHeaders: Readonly<Record<string, string>> | undefined;
+  readonly closed: AbortSignal;
+  readonly onChange: (changes: readonly EntryChange[]) => void;
+  /** Called when `error` or `stale` may have changed. */
+  readonly onStatus: () => void;
+}
+
+/** Time in which the stream normally delivers a version, before the cluster is asked for it. */
+const streamGraceMs = 25;
+/** Pauses after a refusal. They are long, because somebody has to restore access first. */
+const refusedRetry = { attemptsMax: Infinity, pauseMsBase: 1000, pauseMsMax: 30_000 };
+
+export class Feed {
+  readonly #parts: FeedParts;
+  readonly #freshness = new Freshness();
+  /** Writes of this client that have resolved and that the view lacks. */
+  readonly #missedWrites = new Set<Demand>();
+  #error: ConfmanError | null;
+  /** The stream, once it has caught up. Only then is it reopened for a version, so that waiting callers cannot starve it. */
+  #idleStream: LinkedSignal | null = null;
+  /** Version that the node of the next stream must have. */
+  #streamVersion: string | undefined;
+
+  /** @param error why the first state may be out of date */
+  constructor(parts: FeedParts, error: ConfmanError | null) {
+    this.#parts = parts;
+    this.#error = error;
+    if (!parts.state.head.fromCache) this.advance();
+  }
+
+  get error(): ConfmanError | null {
+    return this.#error;
+  }
+
+  get stale(): boolean {
+    return this.#error !== null || this.#missedWrites.size > 0 || this.#parts.closed.aborted;
+  }
+
+  /** Releases those who wait for the version that the state has reached. */
+  advance(): void {
+    this.#freshness.advance(this.#parts.state.head.token);
+  }
+
+  /** Opens the stream again, unless it is still catching up. */
+  reopen(): void {
+    this.#idleStream?.abort();
+  }
+
+  async atLeast(token: string, { signal, timeoutMs }: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
+    let reached = false;
+    const demand = this.#freshness.demand(token, () => {
+      reached = true;
+      waiting.abort();
+    });
+    if (demand === null) return;
+    const { environment, timeouts } = this.#parts.exchange;
+    const waiting = linkedSignal(this.#parts.closed, ...(signal === undefined ? [] : [signal]));
+    const deadline = startDeadline(environment, timeoutMs ?? timeouts.totalMs, waiting.signal);
+    let failure: unknown = null;
+    try {
+      await pause(environment, streamGraceMs, deadline.signal);
+      this.#freshness.resolve(demand, await this.#parts.source.resolve(token, deadline.signal));
+      this.#reopenIfRequested();
+      await new Promise<void>((resolve) => void onAbort(deadline.signal, resolve));
+    } catch (error) {
+      failure = error;
+    }
+    this.#freshness.demands.delete(demand);
+    deadline.close();
+    waiting.release();
+    if (!(reached as boolean)) throw deadline.signal.aborted ? deadline.error(failure) : failure;
+  }
+
+  /** Waits until a write of this client is visible. If it cannot become so in time, the view is stale until it is. */
+  async afterWrite(token: string): Promise<void> {
+    // The write may have come from a client with a session of its own. The next list has to include it.
+    this.#parts.exchange.session.observe(token);
+    try {
+      if (!this.stale) return await this.atLeast(token, { timeoutMs: this.#parts.exchange.timeouts.beforeCacheMs });
+    } catch {
+      // The write has succeeded, so its caller gets no error.
+    }
+    const missed: Demand | null = this.#freshness.demand(token, () => void (missed !== null && this.#missedWrites.delete(missed)));
+    if (missed !== null) this.#missedWrites.add(missed);
+    this.#parts.onStatus();
+  }
+
+  /** A new stream reports its position as soon as it has caught up, whereas an idle one does so only every 5 s. */
+  #reopenIfRequested(): void {
+    const version = this.#idleStream === null ? null : this.#freshness.takeRequest();
+    if (version === null) return;
+    this.#streamVersion = version;
+    this.#idleStream?.abort();
+    this.#idleStream = null;
+  }
+
+  async run(): Promise<void> {
+    const { exchange, state, source, prefix, instanceHeaders, closed: signal } = this.#parts;
+    const { environment, retry } = exchange;
+    let mustList = state.head.fromCache;
+    for (let failures = 0; !signal.aborted;) {
+      const stream = linkedSignal(signal);
+      try {
+        if (mustList) await this.#relist();
+        mustList = false;
+        const { namespace, token } = state.head;
+        const options = { namespace, prefix, restricted: source.restricted, since: token ?? undefined, minVersion: this.#streamVersion };
+        for await (const item of watchLive(exchange, { ...options, instanceHeaders, signal: stream.signal })) {
+          if (stream.signal.aborted) break;
+          failures = 0;
+          this.#receive(item, stream);
+          // A missed write that the stream has not delivered by now changed nothing, or the node lags. A list settles both.
+          mustList = item.type === 'compacted' || (item.type === 'heartbeat' && this.#missedWrites.size > 0);
+          if (mustList) break;
+        }
+      } catch (cause) {
+        if (stream.signal.aborted) continue;
+        this.#error = isConfmanError(cause) ? cause : new ConfmanError('invalid-answer', String(cause), { cause });
+        this.#parts.onStatus();
+        const delayMs = pauseBefore(failures++, this.#error.retryable ? retry : refusedRetry, null, () => environment.random());
+        await pause(environment, delayMs, signal).catch(() => undefined);
+      } finally {
+        stream.release();
+        this.#idleStream = null;
+      }
+    }
+  }
+
+  async #relist(): Promise<void> {
+    // The list demands the session's token, which includes these.
+    const included = [...this.#missedWrites];
+    const { snapshot, error } = await this.#parts.source.relist(this.#parts.closed);
+    const changes = this.#parts.candidate.rebase(this.#parts.state.replace(snapshot));
+    [this.#error, this.#streamVersion] = [error, undefined];
+    for (const demand of included) this.#freshness.release(demand);
+    this.#parts.onChange(changes);
+    this.#parts.onStatus();
+  }
+
+  #receive(item: LiveItem, stream: LinkedSignal): void {
+    const nowMs = this.#parts.exchange.environment.now();
+    switch (item.type) {
+      case 'change':
+        this.#parts.onChange(this.#parts.candidate.rebase(this.#parts.state.apply(item.change, item.token, nowMs)));
+        break;
+      case 'rollout':
+        this.#parts.state.confirm(item.token, null);
+        this.#parts.candidate.receive(item.rollout);
+        break;
+      case 'heartbeat':
+        this.#parts.state.confirm(item.token, item.stale ? null : nowMs);
+        this.#freshness.advance(item.token);
+        [this.#error, this.#idleStream] = [item.stale ? staleReplicaError() : null, stream];
+        this.#parts.source.refresh();
+        this.#reopenIfRequested();
+        break;
+      case 'disconnected':
+        [this.#error, this.#idleStream] = [item.error, null];
+        break;
+      case 'compacted':
+        this.#error = new ConfmanError('unreachable', `the stream cannot resume: ${item.message}`, { retryable: true });
+        break;
+      case 'bookmark':
+    }
+    this.#parts.onStatus();
+  }
+}

@@ -1,0 +1,40 @@
+/** What a view tells the cluster about itself as an instance of rollouts. */
+import { SERVICE_HEADER, TRAITS_HEADER, type Trait } from '../../contract/instances.ts';
+import { INSTANCE_HEADER } from '../../contract/rollouts.ts';
+import type { Exchange } from '../exchange.ts';
+
+export interface IdentityOptions {
+  /** Stages and limits count per service. By default, the API key or workload names it. */
+  readonly service?: string | undefined;
+  /** Whether this instance volunteers for the first stage. */
+  readonly canary?: boolean | undefined;
+  /** Whether the program checks its health itself, in place of `healthy`, and passes the results to `view.setFailing`. */
+  readonly checked?: boolean | undefined;
+}
+
+/** The latest id of each client, and the namespaces for which it has been used. */
+const latest = new WeakMap<Exchange['subscriptions'], { readonly id: string; readonly namespaces: Set<string> }>();
+
+/**
+ * Returns an id that the views of one client share, so that rollouts of different namespaces select the same processes first. No id is used
+ * twice for a namespace: those views would report for each other.
+ */
+export function instanceId({ subscriptions, environment }: Exchange, namespace: string): string {
+  const shared = latest.get(subscriptions);
+  const own = shared?.namespaces.has(namespace) === false ? shared : { id: environment.uniqueId(), namespaces: new Set<string>() };
+  own.namespaces.add(namespace);
+  latest.set(subscriptions, own);
+  return own.id;
+}
+
+/** The header of the traits is never left out, because it tells this client from those of earlier releases. */
+export function instanceHeaders(id: string, { service, canary, checked }: IdentityOptions): Readonly<Record<string, string>> {
+  const traits: Trait[] = [];
+  if (canary === true) traits.push('canary');
+  if (checked === true) traits.push('health-check');
+  return {
+    [INSTANCE_HEADER]: id,
+    [TRAITS_HEADER]: traits.join(',') || 'none',
+    ...(service === undefined ? {} : { [SERVICE_HEADER]: service }),
+  };
+}
