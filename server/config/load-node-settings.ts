@@ -236,6 +236,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     defaultConsistency: values['default-consistency'],
     strictNamespaces: values['strict-namespaces'],
     valueBytesMax: values['max-value-bytes'],
+    readCacheBytes: values['read-cache-size'],
     waitersMax: values['max-waiters'],
     blockingQueriesMax: values['max-blocking-queries'],
     votersMax: values['max-voters'],

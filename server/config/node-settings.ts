@@ -60,6 +60,7 @@ export interface NodeSettings {
   readonly defaultConsistency: ConsistencyMode;
   readonly strictNamespaces: boolean;
   readonly valueBytesMax: number;
+  readonly readCacheBytes: number;
   readonly waitersMax: number;
   /** Most blocking queries of the Consul protocol at a time. */
   readonly blockingQueriesMax: number;

@@ -268,6 +268,12 @@ export const nodeTable = {
   }),
   'strict-namespaces': switched({ fallback: false, doc: 'Refuse a write into a namespace that does not exist, instead of creating it.' }),
   'max-value-bytes': size(MiB, 1, 8 * MiB, 'Largest value of an entry.'),
+  'read-cache-size': size(
+    192 * MiB,
+    0,
+    2 * GiB,
+    'Most memory for cached entries and lists; 0 turns the cache off. An entry takes about 750 bytes more than its value.',
+  ),
   'max-waiters': value({
     placeholder: 'N',
     parse: whole(0, 1_000_000),

@@ -174,6 +174,7 @@ function runtimeOf(
     waiters: () => access.waits.count,
     blockingQueries: () => pathWaits.count,
     rollouts: () => activeStates(services),
+    readCache: () => access.replicas.cacheUsage(),
     belowFloor: () => access.replicas.acceptedBelowFloor,
     certificateExpiries: options.certificateExpiries ?? (() => new Map()),
   });

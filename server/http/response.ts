@@ -40,14 +40,9 @@ export function jsonBody(value: unknown): Body {
   return { kind: 'text', text: JSON.stringify(value), contentType: JSON_TYPE };
 }
 
-/** JSON that is rendered once while the result of `read` stays cached. `render` must not depend on the caller, the request or other state. */
+/** The JSON that the read cache holds for `read`, otherwise that of `render`. Both must be equal. */
 export function cachedJsonBody({ rendered }: ReadResult<unknown>, render: () => unknown): Body {
-  if (rendered === undefined) return jsonBody(render());
-  if (rendered.json === null) {
-    const text = JSON.stringify(render());
-    rendered.json = { text, bytes: Buffer.byteLength(text) };
-  }
-  return { kind: 'text', text: rendered.json.text, contentType: JSON_TYPE, bytes: rendered.json.bytes };
+  return rendered === undefined ? jsonBody(render()) : { kind: 'text', text: rendered.text, contentType: JSON_TYPE, bytes: rendered.bytes };
 }
 
 /** Answer to a read: its data as JSON. */

@@ -8,13 +8,17 @@ import { certificateExpiries } from './certificate-expiries.ts';
 
 const SESSION_MS = 12 * 3600 * 1000;
 const STREAMS_MAX = 10_000;
+/** The thread that does not serve the public API reads little, and gets this share of `read-cache-size`. */
+const SIDE_CACHE_SHARE = 1 / 16;
 
-function apiSettings(settings: NodeSettings): ApiSettings {
+function apiSettings(settings: NodeSettings, isMainThread: boolean): ApiSettings {
+  const isPublic = isMainThread !== (settings.web && settings.apiDoor === 'next');
   return {
     defaultConsistency: settings.defaultConsistency,
     valueBytesMax: settings.valueBytesMax,
     strictNamespaces: settings.strictNamespaces,
     waitersMax: settings.waitersMax,
+    readCacheBytes: Math.floor(settings.readCacheBytes * (isPublic ? 1 : SIDE_CACHE_SHARE)),
     blockingQueriesMax: settings.blockingQueriesMax,
     readyLagEntriesMax: settings.readyLagEntriesMax,
     writeDeadlineMs: settings.writeDeadlineMs,
@@ -45,7 +49,7 @@ export function nodeApi(
 ): FastifyInstance {
   return createApi({
     engine,
-    settings: apiSettings(settings),
+    settings: apiSettings(settings, runsJobs),
     sessionSecret: secret,
     acceptedSecrets: settings.acceptedSecrets,
     logger,

@@ -8,6 +8,7 @@ test('the first answer has the delays of the event loop already, though nothing 
     rollouts: () => [],
     waiters: none,
     blockingQueries: none,
+    readCache: () => ({ hits: 0, misses: 0, items: 0, bytes: 0, bytesMax: 0 }),
     belowFloor: none,
     certificateExpiries: () => new Map(),
   }).text([]);

@@ -8,11 +8,30 @@ import { type Durations, RequestDurations } from './request-durations.ts';
 /** Interval at which the delays of the event loop are measured: that of the library unless told otherwise. */
 const LOOP_MS = 10;
 
+export type ReadCacheUsage = Readonly<Record<'hits' | 'misses' | 'items' | 'bytes' | 'bytesMax', number>>;
+
+function readCacheFamilies({ hits, misses, items, bytes, bytesMax }: ReadCacheUsage): readonly MetricFamily[] {
+  const family = (name: string, type: MetricFamily['type'], help: string, value: number): MetricFamily => ({
+    name,
+    type,
+    help,
+    values: [{ value }],
+  });
+  return [
+    family('confman_read_cache_hits_total', 'counter', 'Reads that the read cache has served', hits),
+    family('confman_read_cache_misses_total', 'counter', 'Cacheable reads that went to the database', misses),
+    family('confman_read_cache_items', 'gauge', 'Entries and lists in the read cache', items),
+    family('confman_read_cache_bytes', 'gauge', 'Memory that the items of the read cache take', bytes),
+    family('confman_read_cache_max_bytes', 'gauge', 'Size limit of the read cache', bytesMax),
+  ];
+}
+
 export interface MetricSources {
   readonly waiters: () => number;
   readonly blockingQueries: () => number;
   /** The state of each active rollout. */
   readonly rollouts: () => readonly string[];
+  readonly readCache: () => ReadCacheUsage;
   readonly belowFloor: () => number;
   /** When certificates run out, in seconds since 1970, by the setting that names their file. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
@@ -81,6 +100,7 @@ export class ApiMetrics {
         help: 'Reads that are waiting for a version or a quorum',
         values: [{ value: sources.waiters() }],
       },
+      ...readCacheFamilies(sources.readCache()),
       {
         name: 'confman_blocking_queries',
         type: 'gauge',

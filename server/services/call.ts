@@ -1,5 +1,6 @@
 /** Requests as services see them, and where their answers come from: plain data. */
 import type { LogPosition } from '../../lib/contract/model.ts';
+import type { Restriction } from '../../lib/contract/restricted.ts';
 import type { Principal } from '../auth/principal.ts';
 import type { ClockValue } from '../clock/hlc.ts';
 import type { ConsistencyRequest } from '../consistency/request.ts';
@@ -55,9 +56,18 @@ export interface WriteResult<T> {
   readonly clockIgnored: boolean;
 }
 
-/** Slot for the response body of a cached result. All callers share it, so the body may depend on nothing but that result. */
+/** What has been found out about a cached result, for all its callers. */
+export interface SharedFindings {
+  /** Restrictions that match none of its values; null if none were checked. */
+  unrestrictedBy: readonly Restriction[] | null;
+}
+
+/** The JSON body of the response to a cached result. */
 export interface Rendered {
-  json: { readonly text: string; readonly bytes: number } | null;
+  readonly text: string;
+  /** Length in UTF-8. */
+  readonly bytes: number;
+  readonly findings: SharedFindings;
 }
 
 /** Result of a read, with the state that it was read from. */

@@ -8,6 +8,8 @@ export interface ServiceSettings {
   readonly strictNamespaces: boolean;
   /** Most reads that may wait at the same time. */
   readonly waitersMax: number;
+  /** Size of this thread's read cache; 0 turns it off. */
+  readonly readCacheBytes: number;
   /** Most committed entries that a ready node may still have to apply. */
   readonly readyLagEntriesMax: number;
   readonly writeDeadlineMs: number;

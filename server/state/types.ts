@@ -367,10 +367,10 @@ export interface Queries
     PeopleQueries,
     PathQueries {
   entry: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryRow | null };
-  /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if they exceed `rowsMax`, or may not name every changed entry. */
+  /** Subjects of the audit events in `(afterIndex, toIndex]`. Null if they exceed `rowsMax`, or may not name every change. */
   touched: {
     readonly q: { readonly afterIndex: number; readonly toIndex: number; readonly rowsMax: number };
-    readonly a: { readonly position: LogPosition; readonly rows: readonly Readonly<Record<'namespace' | 'key', string | null>>[] } | null;
+    readonly a: { readonly position: LogPosition; readonly rows: readonly Pick<AuditEvent, 'action' | 'namespace' | 'key'>[] } | null;
   };
   /** Type of a live entry, without its value. */
   entryType: { readonly q: { readonly namespace: string; readonly key: string }; readonly a: EntryType | null };

@@ -45,3 +45,16 @@ test('a lagging node reports its lag, and never answers a newer version from mem
   apis.cluster.engine('n2').holdApply(false);
   for (const url of URLS) expect((await ask(follower, 'GET', url, undefined, demand)).payload).toContain('"two"');
 });
+
+test.each(URLS)('%s has the same body with and without the cache, and the metrics show its use', async (url) => {
+  const bodies: string[] = [];
+  for (const readCacheBytes of [0, 2 ** 20]) {
+    const { app } = start({ settings: { readCacheBytes } });
+    await ask(app, 'PUT', ENTRY, { value: '{"value":"ü"}', type: 'json', message: ',"value":' });
+    for (let n = 0; n < 3; n += 1) bodies.push((await ask(app, 'GET', url)).payload.replaceAll(/\d{4}-[\d:.T-]+Z/g, 'time'));
+    const { payload } = await ask(app, 'GET', '/metrics');
+    expect(payload).toContain(`confman_read_cache_hits_total ${readCacheBytes === 0 ? 0 : 2}\n`);
+    expect(payload).toContain(`confman_read_cache_max_bytes ${readCacheBytes}\n`);
+  }
+  expect([...new Set(bodies)]).toEqual([expect.stringContaining('ü')]);
+});

@@ -47,19 +47,26 @@ export async function listEntries(services: Services, call: Call, input: ListEnt
   sameLog(services.map, read, namespace, cursor);
   if (past !== null && (read.data.asOfGone || past.group !== group)) throw historyExpired(namespace, String(at), read);
   checkListed(namespace, read, cursor === null, past !== null);
-  const { rows, more } = read.data;
+  const { data } = read;
   const asOf = cursor === null ? read.applied : { term: Number(cursor.asOf[0]?.term ?? 0), index: cursor.asOfIndex };
-  const last = rows.at(-1);
-  const nextCursor = more && last !== undefined ? encodeCursor(services, group, question, asOf, last.key) : null;
-  return { ...read, data: { rows, nextCursor } };
+  const last = data.more ? data.rows.at(-1) : undefined;
+  const nextCursor = last === undefined ? null : encodeCursor(services, group, question, asOf, last.key);
+  // The rows of a cached list are parsed on first use, and its JSON response needs none of them.
+  const page: EntryPage = {
+    get rows() {
+      return data.rows;
+    },
+    nextCursor,
+  };
+  return { ...read, data: page };
 }
 
 /** @throws ServiceError if the state of the cursor is gone or the namespace does not exist */
 function checkListed(namespace: string, read: ReadResult<AnswerOf<'entries'>>, isFirst: boolean, isPast: boolean): void {
-  const { rows, asOfGone, namespaceExists } = read.data;
+  const { asOfGone, namespaceExists } = read.data;
   if (asOfGone)
     throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it', {}, { read });
   // A deleted namespace still has entries at times before its deletion.
-  if (!namespaceExists && isFirst && !(isPast && rows.length > 0))
+  if (!namespaceExists && isFirst && !(isPast && read.data.rows.length > 0))
     throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`, {}, { read });
 }

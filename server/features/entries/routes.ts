@@ -109,8 +109,11 @@ export const entryRoutes = [
     answers: { 200: { description: 'A page of entries', schema: entries.EntryList } },
     handle: async ({ api, call, params, query }) => {
       const read = await listEntries(api.services, call, { namespace: params.namespace, ...query });
-      const { rows, nextCursor } = read.data;
-      const body = cachedJsonBody(read, (): entries.EntryList => ({ items: rows.map((row) => toEntry(read.group, row)), nextCursor }));
+      const { data } = read;
+      const body = cachedJsonBody(read, (): entries.EntryList => ({
+        items: data.rows.map((row) => toEntry(read.group, row)),
+        nextCursor: data.nextCursor,
+      }));
       return { status: 200, body, headers: null, read, wrote: null };
     },
   }),

@@ -57,6 +57,16 @@ test('a new restriction covers cached reads, and cannot be undone further down',
   expect((await api.get(`${below.path}/config`, shop.as('vic'))).text).toContain(VALUE);
 });
 
+test('a cached read that passed the previous restrictions is checked against new ones', async () => {
+  const shop = await make({ restricted: ['OTHER'] });
+  const { api } = shop.bed;
+  const urls = [`${shop.path}/config/PASSWORD`, `${shop.path}/config`];
+  await api.put(`${shop.path}/config/PASSWORD`, { value: VALUE });
+  for (const url of [...urls, ...urls]) expect((await api.get(url, shop.as('vic'))).text).toContain(VALUE);
+  await shop.setPolicy(POLICY);
+  for (const url of [...urls, ...urls]) expectProblem(await api.get(url, shop.as('vic')), 'reveal-required');
+});
+
 test('writing the same value makes a revision by every route', async () => {
   const { shop, api, entry } = await start();
   const [ann, Key] = [shop.as('ann'), `${shop.name}/password`];

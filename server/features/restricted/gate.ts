@@ -80,7 +80,10 @@ class ValueGate implements ReadGate {
   /** @param revealed receives the restricted values that stay in the result for the caller to see */
   #redact<N extends QueryName, R extends GatedResult<N>>(query: Query<N>, result: R, call: Call, revealed: ValueName[]): R {
     const redactor = redactorOf(query);
-    if (redactor === undefined || call.restricted === 'unchecked' || this.#rules.restrictions.length === 0) return result;
+    const { restrictions } = this.#rules;
+    const findings = result.rendered?.findings;
+    if (redactor === undefined || call.restricted === 'unchecked' || restrictions.length === 0) return result;
+    if (findings?.unrestrictedBy === restrictions) return result;
     let found = 0;
     const by: Redaction = {
       mayReveal: (namespace) => canReveal(call, namespace),
@@ -99,8 +102,10 @@ class ValueGate implements ReadGate {
       },
     };
     const data = redactor(result.data, by, query);
-    // All callers share the rendered response of a cached result.
-    return found === 0 ? result : { ...result, data, rendered: undefined, restricted: true };
+    // The rendered response of a cached result has all values.
+    if (found > 0) return { ...result, data, rendered: undefined, restricted: true };
+    if (findings !== undefined) findings.unrestrictedBy = restrictions;
+    return result;
   }
 
   #matches(namespace: string, key: string): boolean {

@@ -24,6 +24,7 @@ export const TEST_SETTINGS: ApiSettings = {
   valueBytesMax: 1024 * 1024,
   strictNamespaces: false,
   waitersMax: 10_000,
+  readCacheBytes: 4 * 2 ** 20,
   blockingQueriesMax: 10_000,
   readyLagEntriesMax: 1_000,
   writeDeadlineMs: 5_000,

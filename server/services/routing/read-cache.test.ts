@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMAND_LEVEL_MAX } from '../../../lib/contract/command-levels.ts';
+import { nodeTable } from '../../config/node-table.ts';
 import { SqliteStateMachine } from '../../state/sqlite-state-machine.ts';
 import { ALL_ENTRIES, EXPIRE_NOTHING, GENESIS, START_MS, TestLog, del, put, write } from '../../state/testing/harness.ts';
 import type { CommandBody, Operation, Query, QueryName, ReadAnswer } from '../../state/types.ts';
@@ -96,19 +97,19 @@ const step = fc.record({
   reads: fc.oneof(fc.constant([]), fc.subarray([...QUERIES])),
 });
 
-const essence = ({ applied, data, moved, ownershipIndex }: ReadAnswer<QueryName>): string =>
-  JSON.stringify([applied, data, moved, ownershipIndex]);
+const essence = ({ applied, data, moved, ownershipIndex }: ReadAnswer<QueryName>): unknown =>
+  JSON.parse(JSON.stringify([applied, data, moved, ownershipIndex]));
 
 test('a cached read equals the uncached read at the position that it reports, which is at least the published one', async () => {
   let hits = 0;
   const property = fc.asyncProperty(
     fc.array(step, { minLength: 80, maxLength: 80 }),
-    fc.constantFrom(1e6, 12_000),
+    fc.constantFrom(1e6, 9_000),
     async (steps, bytesMax) => {
       const replica = new Replica();
       const cache = new ReadCache(replica, bytesMax);
       let newest = replica.reader;
-      const model = new Map<number, readonly string[]>();
+      const model = new Map<number, readonly unknown[]>();
       const record = (): unknown =>
         model.set(
           replica.log.index,
@@ -144,7 +145,7 @@ test('a cached read equals the uncached read at the position that it reports, wh
 
 test('a write is not missed when an unpublished expiry has removed its audit event', () => {
   const replica = new Replica();
-  const cache = new ReadCache(replica);
+  const cache = new ReadCache(replica, 1e6);
   expect(cache.read(replica.view, entry('a', 'x')).data).toBeNull();
   replica.run(write('a', [put('x', 'new')]));
   replica.machine.apply([replica.log.command({ ...EXPIRE_NOTHING, auditBeforeMs: 2 * START_MS })]);
@@ -153,7 +154,7 @@ test('a write is not missed when an unpublished expiry has removed its audit eve
 
 test('a write invalidates only the entries that it changed', () => {
   const replica = new Replica();
-  const cache = new ReadCache(replica);
+  const cache = new ReadCache(replica, 1e6);
   const values = (): unknown => KEYS.map((name) => cache.read(replica.view, entry('a', name)).data?.value);
   replica.run(write('a', [put('x', '1'), put('y', '1')]));
   values();
@@ -172,7 +173,7 @@ test.each<CommandBody>([
   },
 ])('an unchanged entry stays cached across $type, with the current position and read guard', (command) => {
   const replica = new Replica();
-  const cache = new ReadCache(replica);
+  const cache = new ReadCache(replica, 1e6);
   for (const value of ['1', '2']) replica.run(write('a', [put('x', value), put('y', value)]));
   cache.read(replica.view, entry('a', 'x'));
   replica.run(command);
@@ -184,7 +185,7 @@ test('a full cache admits a list on its second miss', async () => {
   const replica = new Replica();
   const cache = new ReadCache(replica, 20_000);
   replica.run(write('a', [put('x', '1')]));
-  for (let n = 0; n < 30; n += 1) cache.read(replica.view, entry('c', `cold-${n}`));
+  for (let n = 0; n < 70; n += 1) cache.read(replica.view, entry('c', `cold-${n}`));
   replica.misses = 0;
   for (let n = 0; n < 5; n += 1) {
     const answer = cache.scan(replica.view, list('a'));
@@ -206,4 +207,53 @@ test('a full cache evicts cold entries, keeps hot ones, and admits new hot ones'
   for (let n = 0; n < 500; n += 1) expect([isHit(`cold-${n}`), isHit('hot')]).toEqual([false, true]);
   expect(isHit('cold-0')).toBe(false);
   expect(Array.from({ length: 20 }, () => isHit('new')).at(-1)).toBe(true);
+});
+
+test('the default size holds 100,000 entries of 1 KB', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, Math.floor(nodeTable['read-cache-size'].fallback / 1_000));
+  const [name, keys] = ['production/eu-west/checkout', Array.from({ length: 100 }, (_, n) => `features.payment.provider-${n}`)];
+  replica.run(
+    write(
+      name,
+      keys.map((one) => put(one, 'v'.repeat(1_024))),
+    ),
+  );
+  for (const one of [...keys, ...keys]) cache.read(replica.view, entry(name, one));
+  expect(cache.usage()).toMatchObject({ items: 100, misses: 100, hits: 100 });
+});
+
+test('the deletion of a namespace invalidates only that namespace, and frees its memory', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, 1e6);
+  for (const name of NAMESPACES) replica.run(write(name, [put('x', name)]));
+  const values = (): unknown => NAMESPACES.map((name) => cache.read(replica.view, entry(name, 'x')).data?.value);
+  values();
+  const { bytes } = cache.usage();
+  replica.run({ type: 'delete-namespace', namespace: 'a' });
+  expect([values(), replica.misses]).toEqual([[undefined, 'a/b', 'c'], NAMESPACES.length + 1]);
+  expect(cache.usage().bytes).toBeLessThan(bytes);
+});
+
+test('a hit keeps its content after its memory has been reused', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, 1e6);
+  replica.run(write('a', [put('x', 'old')]));
+  cache.read(replica.view, entry('a', 'x'));
+  const hit = cache.read(replica.view, entry('a', 'x'));
+  replica.run(write('a', [put('x', 'new')]));
+  cache.read(replica.view, entry('a', 'x'));
+  expect([hit.data?.value, hit.rendered?.text]).toEqual(['old', expect.stringContaining('"old"')]);
+});
+
+test.each([
+  { bytesMax: 0, why: 'the cache is off' },
+  { bytesMax: 10_000, why: 'it would take more than an eighth of the cache' },
+])('an entry is read from the state each time if $why', ({ bytesMax }) => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, bytesMax);
+  const value = 'v'.repeat(2_000);
+  replica.run(write('a', [put('x', value)]));
+  for (let n = 0; n < 2; n += 1) expect(cache.read(replica.view, entry('a', 'x')).data?.value).toBe(value);
+  expect([replica.misses, cache.usage().bytes]).toEqual([2, 0]);
 });

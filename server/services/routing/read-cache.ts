@@ -2,36 +2,56 @@
  * The read cache of one thread: single entries and whole namespaces, for every caller. It lies below authorization and the consistency
  * checks, and returns what the state would return at the position that it reports (docs/internals/adr/0043).
  *
- * Each lookup first catches up with the applied index. It invalidates the entries that the new audit events name. A move, the deletion
- * of a namespace, a snapshot, and any doubt invalidate the whole group.
+ * Each lookup first catches up with the applied index. It invalidates the entries and namespaces that the new audit events name. A move,
+ * a snapshot, and any doubt invalidate the whole group.
  */
 import { LRUCache } from 'lru-cache';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
-import type { EntryRow, Query, QueryName, ReadAnswer } from '../../state/types.ts';
-import type { Rendered } from '../call.ts';
+import type { ReadCacheUsage } from '../../metrics/api-metrics.ts';
+import type { AnswerOf, EntryRow, Query, QueryName, ReadAnswer } from '../../state/types.ts';
+import type { Rendered, SharedFindings } from '../call.ts';
+import { entryJson, listJson, parseEntry, parseList } from './cached-rows.ts';
+import { type Chain, TextStore, storedBytes } from './text-store.ts';
 
-const BYTES_MAX = 32 * 1024 * 1024;
 /** Largest share of the cache that one result may take. */
 const ITEM_SHARE = 1 / 8;
-/** Estimated memory of a row and its JSON, besides its strings. */
-const ROW_BYTES = 800;
-/** Most changes that a lookup invalidates one by one. */
-const TOUCHED_MAX = 4096;
-/** A full cache admits one miss in this many. Hot entries still get in, and a pass over cold ones neither evicts them nor churns the heap. */
+/** Estimated heap memory of an item and its places in the indexes, besides its name. */
+const ITEM_BYTES = 320;
+/** Estimated length of a row's JSON, besides its value. */
+const ROW_BYTES = 300;
+/** A lookup invalidates this many changes one by one, or one for every `ITEMS_PER_TOUCHED` items. Beyond that, clearing costs less. */
+const TOUCHED_MIN = 4096;
+const ITEMS_PER_TOUCHED = 4;
+/** A full cache admits one miss in this many. Hot entries still get in, and a pass over cold ones does not evict them. */
 const ADMIT_EVERY = 16;
 
 export type CachedAnswer<N extends QueryName> = ReadAnswer<N> & { readonly rendered?: Rendered | undefined };
 type Source = Pick<Engine, 'identity' | 'read' | 'scan'>;
 type View = Pick<GroupView, 'group' | 'appliedIndex' | 'condition'>;
 
-interface Item extends Rendered {
+/** The cached results of one namespace in one group. */
+interface Shelf {
   readonly group: string;
+  readonly namespace: string;
+  /** By key. The empty key is that of the list. */
+  readonly items: Map<string, Item>;
+}
+
+interface Item extends SharedFindings, Pick<ReadAnswer<QueryName>, 'ownershipIndex' | 'guard'> {
+  readonly shelf: Shelf;
+  readonly key: string;
   /** The query of a list, of which one per namespace is cached; empty for an entry. */
   readonly variant: string;
-  /** Null while the reader thread works on it. */
-  readonly answer: ReadAnswer<QueryName> | null;
+  /** Null for the placeholder of a list that the reader thread works on. */
+  readonly applied: LogPosition | null;
+  /** Whether the entry, or the namespace of the list, exists. */
+  readonly exists: boolean;
+  /** The body of the response; null for a placeholder and for an absent entry. */
+  json: Chain | null;
 }
+
+type Place = Pick<Shelf, 'group' | 'namespace'> & Pick<Item, 'key' | 'variant'>;
 
 /** The state up to which a group's changes have been invalidated. */
 interface Checked {
@@ -43,89 +63,142 @@ interface Checked {
   readonly guard: number | undefined;
 }
 
-/** @param key empty for the list of the namespace. No name contains NUL */
-function nameOf(group: string, namespace: string, key: string): string {
-  return `${group}\0${namespace}\0${key}`;
-}
-
-/** Estimated memory of a row. Each string is held twice: as it is, and in the rendered response. */
-function bytesOf({ namespace, key, message, updatedBy, description = '', value = '' }: EntryRow): number {
-  const width = Buffer.byteLength(value) === value.length ? 1 : 2;
-  return ROW_BYTES + 2 * width * (namespace.length + key.length + message.length + updatedBy.length + description.length + value.length);
-}
-
-function answerOf<N extends QueryName>(item: Item, answer: ReadAnswer<QueryName>, checked: Checked | null): CachedAnswer<N> {
-  const { applied, data, ownershipIndex, guard } = answer as ReadAnswer<N>;
-  if (checked === null || checked.position === null || applied.index >= checked.index)
-    return { applied, data, ownershipIndex, guard, rendered: item };
-  return { applied: checked.position, data, ownershipIndex, guard: data === null ? guard : checked.guard, rendered: item };
+/** Copies a string. A slice would keep the whole URL of its request alive. */
+function detached(text: string): string {
+  return JSON.parse(JSON.stringify(text)) as string;
 }
 
 export class ReadCache {
   readonly #engine: Source;
-  readonly #items: LRUCache<string, Item>;
+  readonly #bytesMax: number;
+  readonly #shelves = new Map<string, Map<string, Shelf>>();
+  /** All items by their last use. Deleting one here also removes it from its shelf and frees its text. */
+  readonly #recent: LRUCache<Item, true>;
   readonly #checked = new Map<string, Checked>();
+  #texts: TextStore | null = null;
   #refused = 0;
+  #hits = 0;
+  #misses = 0;
 
-  constructor(engine: Source, bytesMax: number = BYTES_MAX) {
+  /** @param bytesMax 0 turns the cache off */
+  constructor(engine: Source, bytesMax: number) {
     this.#engine = engine;
-    this.#items = new LRUCache({ maxSize: bytesMax, maxEntrySize: Math.floor(bytesMax * ITEM_SHARE) });
+    this.#bytesMax = bytesMax;
+    this.#recent = new LRUCache({ maxSize: Math.max(1, bytesMax), dispose: (_, item) => this.#release(item) });
+  }
+
+  usage(): ReadCacheUsage {
+    const { size: items, calculatedSize: bytes } = this.#recent;
+    return { hits: this.#hits, misses: this.#misses, items, bytes, bytesMax: this.#bytesMax };
   }
 
   /** As `Engine.read`. @param view the group's view, taken in this turn */
   read<N extends QueryName>(view: View, query: Query<N>): CachedAnswer<N> {
     const { group } = view;
-    if (query.type !== 'entry' || view.condition !== 'ok') return this.#engine.read(group, query);
+    if (query.type !== 'entry' || !this.#serves(view)) return this.#engine.read(group, query);
     const { namespace, key } = query as Query<'entry'>;
     const checked = this.#catchUp(view);
-    const name = nameOf(group, namespace, key);
-    const found = this.#items.get(name);
-    if (found?.variant === '' && found.answer !== null) return answerOf(found, found.answer, checked);
+    const found = this.#find(group, namespace, key);
+    if (found?.variant === '' && found.applied !== null) return this.#hit(found, found.applied, checked);
+    this.#misses += 1;
     const answer = this.#engine.read(group, query);
     const row = answer.data as EntryRow | null;
-    return this.#store(view, name, '', answer, row === null ? ROW_BYTES : bytesOf(row));
+    if (!this.#admits(view, answer, row === null ? [] : [row], false)) return answer;
+    return this.#store({ group, namespace, key, variant: '' }, answer, row !== null, row === null ? null : entryJson(group, row));
   }
 
   /** As `Engine.scan`. Only lists of current values that fit on one page are cached. */
   async scan<N extends QueryName>(view: View, query: Query<N>): Promise<CachedAnswer<N>> {
     const { group } = view;
     if (query.type === 'entry') return this.read(view, query);
-    if (query.type !== 'entries' || view.condition !== 'ok') return this.#engine.scan(group, query);
+    if (query.type !== 'entries' || !this.#serves(view)) return this.#engine.scan(group, query);
     const { namespace, values, after, asOf } = query as Query<'entries'>;
     if (!values || after !== null || asOf !== null) return this.#engine.scan(group, query);
     const checked = this.#catchUp(view);
-    const [name, variant] = [nameOf(group, namespace, ''), JSON.stringify(query)];
-    const found = this.#items.get(name);
-    if (found?.variant === variant && found.answer !== null) return answerOf(found, found.answer, checked);
+    const place = { group, namespace, key: '', variant: JSON.stringify(query) };
+    const found = this.#find(group, namespace, '');
+    if (found?.variant === place.variant && found.applied !== null) return this.#hit(found, found.applied, checked);
+    this.#misses += 1;
     // Changes that are invalidated during the scan remove this placeholder, and the result is then not stored.
-    const pending = found?.answer === null ? found : { group, variant, answer: null, json: null };
-    this.#items.set(name, pending, { size: ROW_BYTES + 2 * variant.length });
+    const pending = found?.applied === null ? found : this.#add(place, null, false, 0);
     const answer = await this.#engine.scan(group, query);
-    const { rows, more } = (answer as ReadAnswer<'entries'>).data;
-    if (more || this.#items.peek(name) !== pending) return answer;
-    const bytes = rows.reduce((sum, row) => sum + bytesOf(row), ROW_BYTES);
+    const { data } = answer as ReadAnswer<'entries'>;
     // The placeholder of an earlier miss shows that the list is in demand.
-    return this.#store(view, name, variant, answer, bytes, pending === found);
+    if (data.more || pending === null || !this.#recent.has(pending) || !this.#admits(view, answer, data.rows, pending === found))
+      return answer;
+    return this.#store(place, answer, data.namespaceExists, listJson(group, data.rows));
   }
 
-  #store<N extends QueryName>(
-    view: View,
-    name: string,
-    variant: string,
-    answer: ReadAnswer<N>,
-    bytes: number,
-    isHot = false,
-  ): CachedAnswer<N> {
+  #serves(view: View): boolean {
+    return view.condition === 'ok' && this.#bytesMax > 0;
+  }
+
+  #find(group: string, namespace: string, key: string): Item | undefined {
+    return this.#shelves.get(group)?.get(namespace)?.items.get(key);
+  }
+
+  /** The text is copied at once, because the item may be gone by the time the response is sent. */
+  #hit<N extends QueryName>(item: Item, readAt: LogPosition, checked: Checked): CachedAnswer<N> {
+    this.#hits += 1;
+    this.#recent.get(item);
+    const { json, ownershipIndex } = item;
+    const position = readAt.index < checked.index ? checked.position : null;
+    const applied = position ?? readAt;
+    if (json === null || this.#texts === null) return { applied, data: null as AnswerOf<N>, ownershipIndex, guard: item.guard };
+    const text = this.#texts.read(json);
+    const { group } = item.shelf;
+    const data = (item.variant === '' ? parseEntry(group, text) : parseList(group, text, item.exists)) as AnswerOf<N>;
+    const guard = position === null ? item.guard : checked.guard;
+    return { applied, data, ownershipIndex, guard, rendered: { text, bytes: json.bytes, findings: item } };
+  }
+
+  #admits(view: View, answer: ReadAnswer<QueryName>, rows: readonly EntryRow[], isHot: boolean): boolean {
     // Just after a snapshot, this thread may still read the previous state file.
-    if (answer.moved === true || answer.applied.index < view.appliedIndex) return answer;
-    const size = bytes + 2 * (name.length + variant.length);
-    if (!isHot && this.#items.calculatedSize + size > this.#items.maxSize) {
-      this.#refused = (this.#refused + 1) % ADMIT_EVERY;
-      if (this.#refused !== 0) return answer;
-    }
-    const item: Item = { group: view.group, variant, answer, json: null };
-    this.#items.set(name, item, { size });
-    return answerOf(item, answer, null);
+    if (answer.moved === true || answer.applied.index < view.appliedIndex) return false;
+    // An estimate, because a result that is refused need not be rendered.
+    const size = rows.reduce((sum, { value = '' }) => sum + ROW_BYTES + value.length, ITEM_BYTES + ROW_BYTES);
+    if (isHot || this.#recent.calculatedSize + size <= this.#bytesMax) return true;
+    this.#refused = (this.#refused + 1) % ADMIT_EVERY;
+    return this.#refused === 0;
+  }
+
+  #store<N extends QueryName>(place: Place, answer: ReadAnswer<N>, exists: boolean, text: string | null): CachedAnswer<N> {
+    const bytes = text === null ? 0 : Buffer.byteLength(text);
+    const item = this.#add(place, answer, exists, bytes);
+    if (text === null) return answer;
+    if (item !== null) item.json = (this.#texts ??= new TextStore(this.#bytesMax)).add(text, bytes);
+    const { applied, data, ownershipIndex, guard } = answer;
+    return { applied, data, ownershipIndex, guard, rendered: { text, bytes, findings: item ?? { unrestrictedBy: null } } };
+  }
+
+  /** Adds an item, and evicts others to make room for its text. @returns null if it is too large */
+  #add({ group, namespace, key, variant }: Place, answer: ReadAnswer<QueryName> | null, exists: boolean, bytes: number): Item | null {
+    const size = ITEM_BYTES + 2 * (namespace.length + key.length + variant.length) + storedBytes(bytes);
+    if (size > this.#bytesMax * ITEM_SHARE) return null;
+    this.#drop(group, namespace, key);
+    const shelves = this.#shelves.get(group) ?? new Map<string, Shelf>();
+    const shelf = shelves.get(namespace) ?? { group, namespace: detached(namespace), items: new Map() };
+    const { applied = null, ownershipIndex, guard } = answer ?? {};
+    const item: Item = { shelf, key: detached(key), variant, applied, ownershipIndex, guard, exists, json: null, unrestrictedBy: null };
+    shelf.items.set(item.key, item);
+    this.#shelves.set(group, shelves.set(shelf.namespace, shelf));
+    this.#recent.set(item, true, { size });
+    return item;
+  }
+
+  #release({ shelf, key, json }: Item): void {
+    if (json !== null) this.#texts?.remove(json);
+    shelf.items.delete(key);
+    if (shelf.items.size === 0) this.#shelves.get(shelf.group)?.delete(shelf.namespace);
+  }
+
+  #drop(group: string, namespace: string, key: string): void {
+    const item = this.#find(group, namespace, key);
+    if (item !== undefined) this.#recent.delete(item);
+  }
+
+  #dropShelf(shelf: Shelf | undefined): void {
+    for (const item of shelf?.items.values() ?? []) this.#recent.delete(item);
   }
 
   #catchUp({ group, appliedIndex: index }: View): Checked {
@@ -133,25 +206,22 @@ export class ReadCache {
     const identity = this.#engine.identity(group);
     const isSameState = before !== undefined && before.identity === identity;
     if (isSameState && before.index === index) return before;
+    const rowsMax = Math.max(TOUCHED_MIN, Math.ceil(this.#recent.size / ITEMS_PER_TOUCHED));
     const touched =
       isSameState && before.index < index
-        ? this.#engine.read(group, { type: 'touched', afterIndex: before.index, toIndex: index, rowsMax: TOUCHED_MAX })
+        ? this.#engine.read(group, { type: 'touched', afterIndex: before.index, toIndex: index, rowsMax })
         : null;
     const position = touched?.data?.position ?? null;
-    if (position === null) this.#clear(group);
-    for (const { namespace, key } of touched?.data?.rows ?? []) {
+    const shelves = this.#shelves.get(group);
+    if (position === null) for (const shelf of shelves?.values() ?? []) this.#dropShelf(shelf);
+    for (const { action, namespace, key } of touched?.data?.rows ?? []) {
       if (namespace === null) continue;
-      this.#items.delete(nameOf(group, namespace, ''));
-      if (key !== null) this.#items.delete(nameOf(group, namespace, key));
+      if (action === 'namespace.deleted') this.#dropShelf(shelves?.get(namespace));
+      this.#drop(group, namespace, '');
+      if (key !== null) this.#drop(group, namespace, key);
     }
     const checked = { identity, index, position, guard: touched?.guard };
     this.#checked.set(group, checked);
     return checked;
-  }
-
-  #clear(group: string): void {
-    const names: string[] = [];
-    for (const [name, item] of this.#items) if (item.group === group) names.push(name);
-    for (const name of names) this.#items.delete(name);
   }
 }

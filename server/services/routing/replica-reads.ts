@@ -11,6 +11,7 @@ import { selectMode } from '../../consistency/mode.ts';
 import { checkWait } from '../../consistency/request.ts';
 import { afterEvent } from '../../consistency/waiter.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
+import type { ReadCacheUsage } from '../../metrics/api-metrics.ts';
 import type { AnswerOf, Query, QueryName } from '../../state/types.ts';
 import type { Call, ReadResult } from '../call.ts';
 import { ClientGone, GroupMoved, type ServiceError } from '../errors.ts';
@@ -41,12 +42,16 @@ export class ReplicaReads {
   readonly #cache: ReadCache;
   #belowFloor = 0;
 
-  constructor(engine: Engine, waits: Waits, defaultMode: ConsistencyMode) {
+  constructor(engine: Engine, waits: Waits, defaultMode: ConsistencyMode, cacheBytes: number) {
     this.#engine = engine;
     this.#waits = waits;
     this.#defaultMode = defaultMode;
     this.#proofs = new TermCache(engine);
-    this.#cache = new ReadCache(engine);
+    this.#cache = new ReadCache(engine, cacheBytes);
+  }
+
+  cacheUsage(): ReadCacheUsage {
+    return this.#cache.usage();
   }
 
   /** Number of elements that were accepted although the terms table no longer reaches back to them. */

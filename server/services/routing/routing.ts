@@ -38,7 +38,7 @@ export interface Routing {
  */
 export function createRouting(
   engine: Engine,
-  { waitersMax, defaultConsistency }: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency'>,
+  { waitersMax, defaultConsistency, readCacheBytes }: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency' | 'readCacheBytes'>,
   tickMs: () => number,
   createGate: GateFactory,
 ): Routing {
@@ -46,7 +46,7 @@ export function createRouting(
   const map = new ShardMap(engine, tickMs);
   const remote = new RemoteGroups(engine, map, tickMs);
   const places = new PlacementResolver(engine, map, waits, remote);
-  const replicas = new ReplicaReads(engine, waits, defaultConsistency);
+  const replicas = new ReplicaReads(engine, waits, defaultConsistency, readCacheBytes);
   const rules = new Rules(engine, tickMs);
   const gate = createGate(rules, waits);
   const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });

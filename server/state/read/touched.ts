@@ -1,6 +1,6 @@
 /**
- * Lists what a range of the log has changed, by its audit events. The read cache invalidates by it. Moves, redactions and deletions of namespaces
- * change entries without naming them, so a range with one of these has no list.
+ * Lists what a range of the log has changed, by its audit events. The read cache invalidates by it. Moves and redactions change entries
+ * without naming their namespaces, so a range with one of these has no list.
  */
 import { and, gte, lt, sql } from 'drizzle-orm';
 import type { Connection } from '../database.ts';
@@ -23,7 +23,7 @@ export function prepareTouched(
     const term = terms.termAt(toIndex);
     if (toIndex > applied.index || afterIndex < Math.max(auditFloorIndex, ownershipIndex) || term === 'below-floor') return null;
     const rows = select.all({ from: (afterIndex + 1) * AUDIT_ORDINALS, below: (toIndex + 1) * AUDIT_ORDINALS, rows: rowsMax + 1 });
-    if (rows.length > rowsMax || rows.some(({ action }) => action === 'namespace.deleted' || action === 'message.redacted')) return null;
+    if (rows.length > rowsMax || rows.some(({ action }) => action === 'message.redacted')) return null;
     return { position: { term, index: toIndex }, rows: rows.filter(({ action }) => !action.startsWith('secret.')) };
   };
 }

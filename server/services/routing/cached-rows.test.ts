@@ -1,0 +1,32 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { EntryRow } from '../../state/types.ts';
+import { entryJson, listJson, parseEntry, parseList } from './cached-rows.ts';
+
+const text = fc
+  .array(fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom(',"value":', '\\', '"', '}', '\ud800')))
+  .map((parts) => parts.join(''));
+const timeMs = fc.integer({ min: 0, max: 2 ** 42 });
+const GROUPS = ['default', 'eu-1'];
+
+test('rows are parsed from their JSON as they were', () => {
+  const row: fc.Arbitrary<EntryRow> = fc.record({
+    namespace: text,
+    key: text,
+    type: fc.constantFrom('text', 'json'),
+    revision: fc.nat(),
+    position: fc.record({ term: fc.nat(), index: fc.maxSafeNat() }),
+    createdAtMs: timeMs,
+    updatedAtMs: timeMs,
+    updatedBy: text,
+    message: text,
+    description: fc.option(text, { nil: undefined }),
+    value: text,
+  });
+  const property = fc.property(row, fc.constantFrom(...GROUPS), fc.constantFrom(...GROUPS), (fields, group, origin) => {
+    const one = { ...fields, group: origin === group ? undefined : origin };
+    expect({ ...parseEntry(group, entryJson(group, one)) }).toEqual(one);
+    expect(parseList(group, listJson(group, [one, one]), true).rows).toEqual([one, one]);
+  });
+  fc.assert(property, { numRuns: 100, seed: 1 });
+});

@@ -1,0 +1,96 @@
+/**
+ * Stores texts as UTF-8 outside V8's heap, where they cost no garbage collection and no heap limit applies. A text is a chain of equal
+ * blocks, so freed space is reused at once. The operating system provides a page only when a block in it is first used.
+ */
+import { assert } from '../../../lib/kernel/assert.ts';
+
+const BLOCK_BYTES = 128;
+const NONE = -1;
+
+/** Place of a stored text. */
+export interface Chain {
+  readonly first: number;
+  /** Length of the text in UTF-8. */
+  readonly bytes: number;
+}
+
+const blocksOf = (bytes: number): number => Math.ceil(bytes / BLOCK_BYTES);
+
+/** Memory that a text of this length takes, with the links between its blocks. */
+export function storedBytes(bytes: number): number {
+  return blocksOf(bytes) * (BLOCK_BYTES + Int32Array.BYTES_PER_ELEMENT);
+}
+
+export class TextStore {
+  readonly #data: Buffer;
+  /** Successor of each block, in its chain or in the list of free blocks. */
+  readonly #next: Int32Array;
+  #free = NONE;
+  /** Number of blocks that have ever been used. */
+  #touched = 0;
+
+  constructor(bytesMax: number) {
+    this.#next = new Int32Array(blocksOf(bytesMax));
+    this.#data = Buffer.allocUnsafeSlow(this.#next.length * BLOCK_BYTES);
+  }
+
+  /** The caller keeps the sum of `storedBytes` within the size of the store. @param bytes length of `text` in UTF-8 */
+  add(text: string, bytes: number): Chain {
+    let first = NONE;
+    for (let left = blocksOf(bytes), last = NONE; left > 0; left -= 1) {
+      const block = this.#take();
+      if (last === NONE) first = block;
+      else this.#next[last] = block;
+      last = block;
+    }
+    const chain = { first, bytes };
+    let source: Buffer | undefined;
+    this.#eachRun(chain, (start, end, at) => {
+      if (end - start === bytes) this.#data.write(text, start, bytes);
+      else (source ??= Buffer.from(text)).copy(this.#data, start, at, at + end - start);
+    });
+    return chain;
+  }
+
+  read(chain: Chain): string {
+    const runs: Buffer[] = [];
+    this.#eachRun(chain, (start, end) => runs.push(this.#data.subarray(start, end)));
+    const [only] = runs;
+    return (only?.length === chain.bytes ? only : Buffer.concat(runs, chain.bytes)).toString();
+  }
+
+  /** Erases the text. Its chain must not be used again. */
+  remove(chain: Chain): void {
+    if (chain.first === NONE) return;
+    let last = chain.first;
+    this.#eachRun(chain, (start, end) => {
+      this.#data.fill(0, start, end);
+      last = blocksOf(end) - 1;
+    });
+    // The blocks keep their order, so that the next text of this size is contiguous too.
+    this.#next[last] = this.#free;
+    this.#free = chain.first;
+  }
+
+  #take(): number {
+    const block = this.#free;
+    if (block !== NONE) {
+      this.#free = this.#next[block] ?? NONE;
+      return block;
+    }
+    assert(this.#touched < this.#next.length, 'the text store has a free block');
+    this.#touched += 1;
+    return this.#touched - 1;
+  }
+
+  /** Visits each run of adjacent blocks with its range in the store, and its offset in the text. */
+  #eachRun({ first, bytes }: Chain, visit: (start: number, end: number, at: number) => void): void {
+    for (let at = 0, block = first; at < bytes; block = this.#next[block] ?? NONE) {
+      const start = block * BLOCK_BYTES;
+      let length = BLOCK_BYTES;
+      for (; at + length < bytes && this.#next[block] === block + 1; block += 1) length += BLOCK_BYTES;
+      visit(start, start + Math.min(length, bytes - at), at);
+      at += length;
+    }
+  }
+}
