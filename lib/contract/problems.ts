@@ -100,6 +100,7 @@ export const PROBLEMS = {
   'rollout-required': kind(403, 'The namespace changes only through a staged rollout'),
   'rollout-in-progress': kind(409, 'The namespace already has a rollout in progress'),
   'rollout-ended': kind(409, 'The rollout has ended'),
+  'health-check-required': kind(409, 'An instance lacks the health check that the rollout plan requires'),
   'no-instances': kind(409, 'No connected instance takes part in rollouts'),
   'not-selected': kind(409, 'The instance is not selected by a rollout in progress'),
   unhealthy: kind(409, 'The health URL of the rollout fails'),

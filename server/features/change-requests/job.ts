@@ -27,6 +27,7 @@ const PERMANENT: ReadonlySet<ProblemCode> = new Set([
   'rollout-required',
   'rollout-in-progress',
   'no-instances',
+  'health-check-required',
   'unhealthy',
   'request-limit',
   'decryption-failed',

@@ -1,5 +1,5 @@
 /** Policies of paths. A policy holds for a namespace and everything below it, in whatever group that is. */
-import { PATHS_LEVEL, PEOPLE_LEVEL, REQUIRED_LEVEL, REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { PATHS_LEVEL, PEOPLE_LEVEL, REQUIRED_LEVEL, REVIEW_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { type PolicyContent, type PolicyInForce, policyPaths } from '../../../lib/contract/policy.ts';
 import type {
   PolicyAnswer,
@@ -20,6 +20,7 @@ import { requireCluster, requireNamespace, requireRight } from '../../services/g
 import { lintSchemas } from '../schemas/policy-schemas.ts';
 import { changeDocument, readDocument, requireDocuments } from '../../services/rules/documents.ts';
 import { effectOf } from './effect.ts';
+import { needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
@@ -113,6 +114,8 @@ async function validateContent(services: Services, call: Call, { path, body }: P
   if (review?.except !== undefined) await requireDocuments(services, call, PATHS_LEVEL);
   for (const group of (body?.required ?? []).length === 0 ? [] : services.engine.groups())
     await requireDocuments(services, call, REQUIRED_LEVEL, group);
+  for (const group of needsServices(body?.rollout) ? services.engine.groups() : [])
+    await requireDocuments(services, call, SERVICES_LEVEL, group);
   if (restricts(body)) {
     for (const group of services.engine.groups()) await requireDocuments(services, call, REVIEW_LEVEL, group);
   }

@@ -48,6 +48,9 @@ function rulesOf(policy: PolicyContent): readonly string[] {
     schemas: (policy.schemas ?? []).length > 0,
     'required keys': (policy.required ?? []).length > 0,
     'the required rollout': policy.rollout?.required === true,
+    'the health checks of rollouts': policy.rollout?.requireHealthCheck === true,
+    'the minimum of instances': (policy.rollout?.minInstances ?? 1) > 1,
+    'the pacing of direct writes': policy.rollout?.paceWrites === true,
     'the ban on emergency publications': policy.emergency === false,
     'the confirmation of deletions': policy.protected === true,
   };

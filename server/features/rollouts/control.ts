@@ -1,4 +1,6 @@
 /** Starts and controls rollouts, and takes the reports of instances. */
+import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import type { Failure } from '../../../lib/contract/instances.ts';
 import {
   type FinalStatus,
   type LiveStatus,
@@ -10,7 +12,7 @@ import {
 import type { RequestPublication } from '../../../lib/contract/schemas/change-requests.ts';
 import type { RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
-import type { StepBody } from '../../state/types.ts';
+import type { InstanceRow, RequestHead, StepBody } from '../../state/types.ts';
 import { linearizable } from '../../services/routing/linearizable.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { ReadResult, WriteCall } from '../../services/call.ts';
@@ -19,18 +21,33 @@ import { findRequest } from '../change-requests/read.ts';
 import { type Submitted, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
+import { requireLevelAt } from '../../services/rules/documents.ts';
+import { reachesLevel } from '../../services/levels.ts';
+import { OVERDUE_MS, type Verdict, judgeDeparture } from './departure.ts';
+import { needsServices } from './policy.ts';
+import { hasServices } from './tally.ts';
 import { checkHealth } from './health.ts';
 import { isSelected } from './selections.ts';
-import { previewRollout, toPlan } from './status.ts';
+import { previewRollout, requireInstances, withServices } from './preview.ts';
+import { toPlan } from './status.ts';
 import type { RolloutServices } from './runtime.ts';
 import type { StagedPublisher } from '../change-requests/staged-publisher.ts';
 
 export function stagedPublisher(services: RolloutServices): StagedPublisher {
   return {
-    startBody: async (...args) => startBody(services, ...args),
+    // The level may have risen while the request waited for its approvals.
+    startBody: async (call, name, iteration, plan) =>
+      startBody(services, call, name, iteration, await enforceable(services, call, name.namespace, plan)),
     start: async (...args) => startRollout(services, ...args),
     dryRun: async (...args) => dryRunRollout(services, ...args),
   };
+}
+
+/** Returns the plan as the cluster can enforce it. @throws ServiceError `level-too-low` if it asks for more */
+async function enforceable(services: RolloutServices, call: WriteCall, namespace: string, plan: Plan): Promise<Plan> {
+  if (!needsServices(plan) && !(await reachesLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL))) return plan;
+  await requireLevelAt(services, call, namespace, SERVICES_LEVEL);
+  return withServices(plan);
 }
 
 /** Returns the command that starts a rollout now. @throws ServiceError if it could not be published, or nothing could vouch for it */
@@ -44,11 +61,7 @@ async function startBody(services: RolloutServices, call: WriteCall, name: Reque
   });
   await services.checkWrite(services, call, { namespace, body, attempt: 1, right: 'open' });
   const { connected } = await services.instances.census(call, { namespace, id: null });
-  if (connected.length === 0)
-    throw new ServiceError(
-      'no-instances',
-      `no instance of ${namespace} is connected: a rollout needs a program under run or render, or a client that subscribes with apply`,
-    );
+  requireInstances(namespace, plan, connected);
   const fault = plan.healthUrl === undefined ? null : await checkHealth(services, plan.healthUrl, call.gone());
   if (fault !== null) throw new ServiceError('unhealthy', `the health URL fails before the rollout has started: ${fault}`);
   return body;
@@ -62,7 +75,12 @@ async function prepare(
 ): Promise<readonly [StepBody, Plan]> {
   requireNamespace(call.principal, 'write', name.namespace);
   const { data, approvals } = await findRequest(services, linearizable(call), name, 'head');
-  const plan = completePlan(rollout, services.rules.rollout(name.namespace, data.keys).plan);
+  const plan = await enforceable(
+    services,
+    call,
+    name.namespace,
+    completePlan(rollout, services.rules.rollout(name.namespace, data.keys).plan),
+  );
   const waits = whenApproved === true && approvals.mustWait(data);
   return [
     waits ? stepBody(name, iteration, { kind: 'auto-publish', text: '', plan }) : await startBody(services, call, name, iteration, plan),
@@ -92,28 +110,47 @@ async function dryRunRollout(
   return { ...read, data: { ...read.data, plan: toPlan(plan) } };
 }
 
+/** Says what to do instead of controlling a rollout that has ended. */
+function advice({ namespace, number, state, rollout }: Pick<RequestHead, 'namespace' | 'number' | 'state' | 'rollout'>): string {
+  if (state === 'published')
+    return `it is published, and "confman requests revert ${namespace} ${number}" or Revert in the console undoes it`;
+  if (isActive(rollout?.state)) return `another has started, which "confman rollout status ${namespace}" shows`;
+  const again = state === 'open' ? `, and "confman rollout start ${namespace} ${number}" tries again` : '';
+  return `it was rolled back${again}`;
+}
+
 export async function controlRollout(
   services: RolloutServices,
   call: WriteCall,
   name: RequestName,
-  { id, action, emergency }: RolloutControl,
+  { id, action, emergency, immediate = false }: RolloutControl,
 ): Submitted {
   const right = emergency === undefined ? 'write' : 'admin';
   requireNamespace(call.principal, right, name.namespace);
-  const { iteration, rollout } = (await findRequest(services, linearizable(call), name, 'head')).data;
+  const read = async () => (await findRequest(services, linearizable(call), name, 'head')).data;
+  const { iteration, rollout } = await read();
+  // No other rollback is paced, so it needs no flag.
+  const isForced = immediate && rollout !== undefined && hasServices(rollout.plan);
   const step = {
     kind: 'rollout-control',
     id,
     sequence: null,
     action,
     cause: 'manual',
-    text: `requested by ${call.principal.name}`,
+    text: `requested by ${call.principal.name}${immediate ? ', for all instances at once' : ''}`,
     blamed: [],
+    ...(isForced ? { immediate } : {}),
   } as const;
-  if (action !== 'advance') return submit(services, call, stepBody(name, iteration, step), right);
   // The validation of an advance holds only for one state of the rollout.
   const advance = { ...step, sequence: rollout?.sequence ?? 0, text: emergency === undefined ? '' : `emergency: ${emergency}` };
-  return submit(services, call, stepBody(name, iteration, advance), right);
+  try {
+    return await submit(services, call, stepBody(name, iteration, action === 'advance' ? advance : step), right);
+  } catch (error) {
+    // The state machine's own text is stored, so it cannot change.
+    if (error instanceof ServiceError && error.code === 'rollout-ended' && rollout !== undefined)
+      error.message += `: ${advice(await read())}`;
+    throw error;
+  }
 }
 
 export interface InstanceReport {
@@ -122,11 +159,25 @@ export interface InstanceReport {
   readonly instance: string;
   readonly status: LiveStatus | FinalStatus;
   readonly reason: RejectionReason | null;
+  readonly failure?: Failure | undefined;
 }
 
-export async function reportRollout(services: RolloutServices, call: WriteCall, { namespace, ...report }: InstanceReport): Promise<void> {
+async function verdictOnLeaving(
+  { instances, sources }: RolloutServices,
+  call: WriteCall,
+  { namespace, id, instance }: InstanceReport,
+  row: InstanceRow,
+): Promise<Verdict> {
+  const own = instances.reportOf(namespace, id, instance);
+  const nowMs = sources.tickMs();
+  if (own !== undefined && nowMs - own.atMs <= OVERDUE_MS) return judgeDeparture(row, own, nowMs, true);
+  const { reports, missing } = await instances.census(call, { namespace, id, instance });
+  return judgeDeparture(row, reports.get(instance), nowMs, missing.length === 0);
+}
+
+export async function reportRollout(services: RolloutServices, call: WriteCall, report: InstanceReport): Promise<void> {
   const { engine, map, remote, selections, instances } = services;
-  const { id, instance, status } = report;
+  const { namespace, id, instance, status, reason, failure } = report;
   const isCutOff = [CLUSTER_GROUP, map.place(namespace)].some((group) => remote.isHere(group) && engine.view(group).stale);
   let selection = isCutOff ? null : await selections.current(namespace);
   // This node may be behind the one that has sent the candidate.
@@ -137,14 +188,15 @@ export async function reportRollout(services: RolloutServices, call: WriteCall, 
       retryAfterMs: 500,
     });
   const { rollout } = selection;
-  if (!isSelected(rollout, instance) || rollout.head.id !== id)
+  const row = rollout?.instances.get(instance);
+  if (row === undefined || !isSelected(rollout, instance) || rollout.head.id !== id)
     throw new ServiceError('not-selected', 'this instance is not selected by a rollout in progress');
-  if (status === 'applying' || status === 'accepted') instances.report(namespace, id, instance, status);
-  else
-    await submit(
-      services,
-      call,
-      stepBody({ namespace, number: rollout.number }, rollout.iteration, { kind: 'rollout-report', ...report, status }),
-      'read',
-    );
+  if (status === 'applying' || status === 'accepted') {
+    instances.report(namespace, id, instance, status, failure);
+    return;
+  }
+  const verdict = status === 'left' ? await verdictOnLeaving(services, call, report, row) : { status, reason, failure };
+  const storable = hasServices(rollout.head.plan) ? verdict : { status: verdict.status, reason: verdict.reason };
+  const step = { kind: 'rollout-report', id, instance, ...storable } as const;
+  await submit(services, call, stepBody({ namespace, number: rollout.number }, rollout.iteration, step), 'read');
 }

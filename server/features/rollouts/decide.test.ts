@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { type LiveStatus, type Plan, completePlan } from '../../../lib/contract/rollouts.ts';
 import type { InstanceRow, RolloutHead } from '../../state/types.ts';
-import { type Connected, type Observation, type Report, type Timers, decide } from './decide.ts';
+import { decide } from './decide.ts';
+import type { Connected, Observation, Report, Timers } from './observation.ts';
 
-const connect = (name: string, caller = 'key'): Connected => ({ instance: name, name, caller, callerId: caller });
+const connect = (name: string, caller = 'key'): Connected => ({ instance: name, name, caller, callerId: caller, service: caller });
 
 /** A fleet in virtual time. Selected instances report `accepted` every second, unless `behaviour` says otherwise. */
 class Fleet {
@@ -58,7 +59,7 @@ class Fleet {
       if (decision === null) continue;
       if (decision.kind !== 'rollout-stage') return decision.kind === 'publish' ? 'publish' : `${decision.action} ${decision.cause}`;
       const { stage, quota } = decision;
-      for (const one of decision.instances) instances.set(one.instance, { ...one, stage, status: null, reason: null });
+      for (const one of decision.instances) instances.set(one.instance, { ...one, stage, sequence: stage, status: null, reason: null });
       this.head = { ...head, stage, quota, stageSequence: stage, selected: instances.size, advanced: false };
       this.sizes[stage] = instances.size;
     }

@@ -1,38 +1,92 @@
 /** The instances that are connected to this node and their reports, in memory, and the census that gathers them from all nodes. */
 import { hash } from 'node:crypto';
+import { type Failure, SERVICE_NAME, type Trait } from '../../../lib/contract/instances.ts';
 import { type LiveStatus, SILENT_MS } from '../../../lib/contract/rollouts.ts';
 import { type Principal, encodePrincipal } from '../../auth/principal.ts';
 import type { Engine, RelayAnswer } from '../../engine/types.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { Readers } from '../../services/streams/readers.ts';
-import type { Connected, Observation, Report, Timers } from './decide.ts';
+import type { Connected, Observation, Report, Timers } from './observation.ts';
 
 /** Method of the relayed request for a census. It is no HTTP method, so only nodes can send it. */
 export const CENSUS_METHOD = 'INSTANCES';
 const CENSUS_MS = 2_000;
+/** How long, and up to which number, a node remembers the instances whose streams have ended. */
+const DISCONNECTED_MS = 300_000;
+const DISCONNECTED_MAX = 20_000;
 
 interface Question {
   readonly namespace: string;
   /** The rollout whose reports are wanted. Without one, the other readers are counted. */
   readonly id: string | null;
+  /** Asks for nothing but the report of this instance. */
+  readonly instance?: string;
 }
+
+/** A name under which readers take no part in rollouts, with how many use Consul's protocol. */
+type OtherReader = readonly [name: string, consul: number];
 
 interface NodeCensus {
   readonly connected: readonly Connected[];
-  readonly reports: readonly (readonly [instance: string, status: LiveStatus, ageMs: number])[];
+  readonly reports: readonly (readonly [instance: string, status: LiveStatus, ageMs: number, failure?: Failure])[];
+  /** The length of `others`, which nodes of earlier releases do not send. */
   readonly otherReaders: number;
+  readonly others?: readonly OtherReader[];
+  readonly disconnected?: readonly Connected[];
   /** Only the driver knows this. */
   readonly progress: { readonly stageSequence: number; readonly bakeRemainingMs: number | null; readonly silent: readonly string[] } | null;
 }
 
-export interface Census extends Pick<Observation, 'connected' | 'reports' | 'missing'>, Pick<NodeCensus, 'otherReaders' | 'progress'> {}
+export interface Census extends Pick<Observation, 'connected' | 'reports' | 'missing'>, Pick<NodeCensus, 'otherReaders' | 'progress'> {
+  readonly consulReaders: number;
+  /** Instances whose streams have ended lately, unless one of their name is connected. */
+  readonly disconnected: readonly Connected[];
+}
+
+/** The values of the headers `X-Confman-Service` and `X-Confman-Traits`. */
+interface Declared {
+  readonly service?: string | undefined;
+  readonly traits?: string | undefined;
+}
 
 /** Binds the id that an instance has chosen to its caller, so that nobody else can report for it. */
-export function instanceOf({ keyId, name: caller }: Principal, id: string | undefined, name: string): Connected {
+export function instanceOf(
+  { keyId, name: caller }: Principal,
+  id: string | undefined,
+  name: string,
+  { service, traits }: Declared = {},
+): Connected {
   if (id === undefined || !/^[\w-]{8,64}$/.test(id))
     throw new ServiceError('invalid-parameter', 'X-Confman-Instance must be a random id of 8 to 64 letters, digits, "-" and "_"');
-  return { instance: hash('sha256', `${keyId}\n${id}`, 'base64url').slice(0, 22), name, caller, callerId: keyId };
+  if (service !== undefined && !SERVICE_NAME.test(service))
+    throw new ServiceError('invalid-parameter', 'X-Confman-Service must be 1 to 128 letters, digits and characters of "_.:@/+-"');
+  const has = (trait: Trait): boolean => (traits ?? '').split(',').some((one) => one.trim() === trait);
+  return {
+    instance: hash('sha256', `${keyId}\n${id}`, 'base64url').slice(0, 22),
+    name,
+    caller,
+    callerId: keyId,
+    service: service ?? caller,
+    ...((service ?? traits) === undefined ? {} : { checked: has('health-check') }),
+    ...(has('canary') ? { canary: true } : {}),
+  };
+}
+
+/** Counts the readers that a rollout does not cover. A reader may be known to several nodes, as after a reconnect. */
+function uncovered(
+  parts: readonly NodeCensus[],
+  connected: readonly Connected[],
+): Pick<Census, 'otherReaders' | 'consulReaders' | 'disconnected'> {
+  const gone = new Map(parts.flatMap(({ disconnected = [] }) => disconnected).map((one) => [`${one.service} ${one.name}`, one]));
+  const others = parts.flatMap((part) => part.others ?? []);
+  if (gone.size > 0) for (const { service, name } of connected) gone.delete(`${service} ${name}`);
+  const disconnected = [...gone.values()];
+  const names = new Set(others.flatMap(([name, consul]) => (consul === 0 ? [name] : [])));
+  if (names.size > 0) for (const { name } of [...connected, ...disconnected]) names.delete(name);
+  const consulReaders = others.reduce((sum, [, consul]) => sum + consul, 0);
+  const unnamed = parts.reduce((sum, part) => sum + (part.others === undefined ? part.otherReaders : 0), 0);
+  return { otherReaders: names.size + consulReaders + unnamed, consulReaders, disconnected };
 }
 
 export class Instances {
@@ -42,6 +96,8 @@ export class Instances {
   readonly #readers: Readers;
   readonly #tickMs: () => number;
   readonly #streams = new Map<string, Set<Connected>>();
+  /** The oldest first. */
+  readonly #disconnected = new Set<{ readonly namespace: string; readonly instance: Connected; readonly atMs: number }>();
   /** By namespace, the one with the oldest last report first. */
   readonly #reports = new Map<string, { readonly id: string; readonly atMs: number; readonly byInstance: Map<string, Report> }>();
 
@@ -56,16 +112,33 @@ export class Instances {
     const streams = this.#streams.get(namespace) ?? new Set();
     this.#streams.set(namespace, streams.add(instance));
     return () => {
-      if (streams.delete(instance) && streams.size === 0) this.#streams.delete(namespace);
+      if (!streams.delete(instance)) return;
+      if (streams.size === 0) this.#streams.delete(namespace);
+      this.#disconnected.add({ namespace, instance, atMs: this.#tickMs() });
+      this.#forget();
     };
   }
 
-  report(namespace: string, id: string, instance: string, status: LiveStatus): void {
+  #forget(): void {
+    const oldestMs = this.#tickMs() - DISCONNECTED_MS;
+    for (const one of this.#disconnected) {
+      if (one.atMs > oldestMs && this.#disconnected.size <= DISCONNECTED_MAX) break;
+      this.#disconnected.delete(one);
+    }
+  }
+
+  /** The last report that this node has taken from an instance. */
+  reportOf(namespace: string, id: string, instance: string): Report | undefined {
+    const known = this.#reports.get(namespace);
+    return known?.id === id ? known.byInstance.get(instance) : undefined;
+  }
+
+  report(namespace: string, id: string, instance: string, status: LiveStatus, failure?: Failure): void {
     const atMs = this.#tickMs();
     const before = this.#reports.get(namespace);
     const byInstance = before?.id === id ? before.byInstance : new Map<string, Report>();
     this.#reports.delete(namespace);
-    this.#reports.set(namespace, { id, atMs, byInstance: byInstance.set(instance, { status, atMs }) });
+    this.#reports.set(namespace, { id, atMs, byInstance: byInstance.set(instance, { status, atMs, failure }) });
     for (const [other, reports] of this.#reports) {
       if (atMs - reports.atMs <= SILENT_MS) break;
       this.#reports.delete(other);
@@ -96,12 +169,13 @@ export class Instances {
         .map(ask),
     );
     const oldestFirst = parts.flatMap(({ reports }) => reports).toSorted((a, b) => b[2] - a[2]);
+    const connected = [...new Map(parts.flatMap((part) => part.connected).map((one) => [one.instance, one])).values()];
     return {
-      connected: [...new Map(parts.flatMap(({ connected }) => connected).map((one) => [one.instance, one])).values()],
+      connected,
       // Ages count from the question, so a report never seems newer than it is.
-      reports: new Map(oldestFirst.map(([instance, status, ageMs]) => [instance, { status, atMs: askedMs - ageMs }])),
+      reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: askedMs - ageMs, failure }])),
       missing,
-      otherReaders: parts.reduce((sum, { otherReaders }) => sum + otherReaders, 0),
+      ...uncovered(parts, connected),
       progress: parts.find(({ progress }) => progress !== null)?.progress ?? null,
     };
   }
@@ -112,18 +186,27 @@ export class Instances {
     return { status: 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(this.#local(question))) };
   }
 
-  #local({ namespace, id }: Question): NodeCensus {
+  #local({ namespace, id, instance }: Question): NodeCensus {
     const nowMs = this.#tickMs();
+    const told = (one: string, { status, atMs, failure }: Report): NodeCensus['reports'][number] =>
+      failure === undefined ? [one, status, Math.ceil(nowMs - atMs)] : [one, status, Math.ceil(nowMs - atMs), failure];
+    if (id !== null && instance !== undefined) {
+      const report = this.reportOf(namespace, id, instance);
+      return { connected: [], reports: report === undefined ? [] : [told(instance, report)], otherReaders: 0, progress: null };
+    }
     const connected = [...(this.#streams.get(namespace) ?? [])];
     if (id === null) {
       const names = new Set(connected.map(({ name }) => name));
-      const others = this.#readers.of(namespace).filter((reader) => reader.connected && !names.has(reader.name));
-      return { connected, reports: [], otherReaders: others.length, progress: null };
+      const others = this.#readers
+        .of(namespace)
+        .map(({ name }) => [name, 0] as const)
+        .filter(([name, consul]) => consul > 0 || !names.has(name));
+      this.#forget();
+      const disconnected = [...this.#disconnected].filter((one) => one.namespace === namespace).map((one) => one.instance);
+      return { connected, reports: [], otherReaders: others.length, others, disconnected, progress: null };
     }
     const [known, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
-    const reports = [...(known?.id === id ? known.byInstance : [])].map(
-      ([one, { status, atMs }]) => [one, status, Math.ceil(nowMs - atMs)] as const,
-    );
+    const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => told(one, report));
     if (timers?.id !== id) return { connected, reports, otherReaders: 0, progress: null };
     const endMs = timers.bakeEndMs ?? Infinity;
     const bakeRemainingMs = endMs === Infinity ? null : Math.max(0, Math.ceil(endMs - nowMs));

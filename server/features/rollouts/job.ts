@@ -9,7 +9,8 @@ import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { driverCall, publishBody, stepBody, submit } from '../change-requests/submit.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
-import { type Decision, decide, stop } from './decide.ts';
+import { decide } from './decide.ts';
+import { type Decision, stop } from './observation.ts';
 import { HealthMonitor } from './health.ts';
 import type { KnownRollout } from './selections.ts';
 import type { RolloutServices } from './runtime.ts';
@@ -109,6 +110,7 @@ export class RolloutJob {
       ...census,
       ...rollout,
       healthFailures: driven.health.poll(),
+      elsewhere: () => new Set([...instances.timers].flatMap(([other, { active }]) => (other === namespace ? [] : [...active.keys()]))),
       history: historyOf(engine, CLUSTER_GROUP),
       nowMs: sources.tickMs(),
       wallMs: sources.nowMs(),

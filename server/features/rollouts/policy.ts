@@ -1,6 +1,7 @@
 /** Enforces the policy field `rollout`. */
-import type { PolicyContent } from '../../../lib/contract/policy.ts';
-import { type Plan, completePlan, isSamePlan, isActive } from '../../../lib/contract/rollouts.ts';
+import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable, unavailableLimit } from '../../../lib/contract/instances.ts';
+import type { PolicyContent, RolloutRule } from '../../../lib/contract/policy.ts';
+import { type Plan, SERVICE_FIELDS, completePlan, isSamePlan, isActive } from '../../../lib/contract/rollouts.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import type { CommandBody, PublishBody, RequestHead, StepBody } from '../../state/types.ts';
@@ -72,8 +73,32 @@ export async function checkAdvance({ reads, rules }: Services, call: Call, { nam
     );
 }
 
-export function weakenedRollout(where: string, { rollout: before }: PolicyContent, { rollout: after }: PolicyContent): readonly string[] {
-  if (before?.required !== true) return [];
-  if (after?.required !== true) return [`changes in ${where} no longer need a rollout`];
-  return isSamePlan(completePlan(before), completePlan(after)) ? [] : [`the required rollout plan of ${where} changes`];
+/** Whether a plan or a policy's rule has a field that nodes below command level 7 would ignore. */
+export function needsServices(rule: Pick<RolloutRule, 'paceWrites' | (typeof SERVICE_FIELDS)[number]> = {}): boolean {
+  return rule.paceWrites !== undefined || SERVICE_FIELDS.some((field) => rule[field] !== undefined);
+}
+
+/** A number and a percentage cannot be compared, so a change from one to the other counts. */
+function allowsMore(before: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT, after: MaxUnavailable = MAX_UNAVAILABLE_DEFAULT): boolean {
+  return after !== 1 && (typeof before !== typeof after || unavailableLimit(after, 100) > unavailableLimit(before, 100));
+}
+
+export function weakenedRollout(
+  where: string,
+  { rollout: before = {} }: PolicyContent,
+  { rollout: after = {} }: PolicyContent,
+): readonly string[] {
+  const isLost = (field: 'required' | 'requireHealthCheck' | 'paceWrites'): boolean => before[field] === true && after[field] !== true;
+  const isKept = (field: 'required' | 'paceWrites'): boolean => before[field] === true && after[field] === true;
+  const { minInstances = 1 } = before;
+  const findings = {
+    [`changes in ${where} no longer need a rollout`]: isLost('required'),
+    [`the required rollout plan of ${where} changes`]: isKept('required') && !isSamePlan(completePlan(before), completePlan(after)),
+    [`rollouts in ${where} no longer need health checks`]: isLost('requireHealthCheck'),
+    [`rollouts in ${where} no longer need ${minInstances} instances`]: (after.minInstances ?? 1) < minInstances,
+    [`direct writes in ${where} are no longer paced`]: isLost('paceWrites'),
+    [`more instances may restart at once after a direct write in ${where}`]:
+      isKept('paceWrites') && allowsMore(before.maxUnavailable, after.maxUnavailable),
+  };
+  return Object.keys(findings).filter((text) => findings[text]);
 }

@@ -3,7 +3,8 @@ import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { readAnswer } from '../../http/response.ts';
 import { Rollout, RolloutControl, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
 import { controlRollout } from './control.ts';
-import { getRollout, previewRollout } from './status.ts';
+import { previewRollout } from './preview.ts';
+import { getRollout } from './status.ts';
 import { type RolloutRuntime, rolloutRoute } from './runtime.ts';
 import { REQUESTS_PATH, requestAction, requestNameOf } from '../change-requests/routes.ts';
 
@@ -35,7 +36,8 @@ export const rolloutRoutes = [
     id: 'controlRollout',
     right: 'write',
     summary: 'Pause, resume, advance or roll back a rollout',
-    description: 'Needs no approval. `resume` repeats the current stage, and `advance` ends its bake time.',
+    description:
+      'Needs no approval. `resume` repeats the current stage, and `advance` ends its bake time. An `immediate` rollback is not paced.',
     body: RolloutControl,
     run: controlRollout,
   }),

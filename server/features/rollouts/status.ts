@@ -1,17 +1,19 @@
 /** Describes rollouts to users: the replicated state, completed by the reports that the nodes hold in memory. */
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { failureText } from '../../../lib/contract/instances.ts';
 import { type Plan, isActive } from '../../../lib/contract/rollouts.ts';
-import type { Rollout, RolloutInstance, RolloutPreview } from '../../../lib/contract/schemas/rollouts.ts';
+import { type Rollout, type RolloutInstance, type RolloutService, SERVICES_LISTED_MAX } from '../../../lib/contract/schemas/rollouts.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import type { InstanceRow, RolloutHead } from '../../state/types.ts';
-import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { RequestName } from '../change-requests/errors.ts';
-import { approvalsFor, findRequest } from '../change-requests/read.ts';
+import { findRequest } from '../change-requests/read.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
 import type { Census } from './instances.ts';
+import { firstOf, instancesText } from './observation.ts';
+import { deserted } from './progress.ts';
+import { type Service, byService, hasServices, ofService, tally } from './tally.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { RolloutServices } from './runtime.ts';
 
@@ -19,58 +21,90 @@ import type { RolloutServices } from './runtime.ts';
 const NO_COUNTS: Rollout['counts'] = { rejected: 0, silent: 0, applying: 0, selected: 0, accepted: 0, left: 0, unaffected: 0 };
 const ORDER = Object.keys(NO_COUNTS);
 
-const instancesText = (count: number): string => `${count} ${count === 1 ? 'instance' : 'instances'}`;
-
 export function toPlan(plan: Plan): Rollout['plan'] {
   return { ...plan, stages: [...plan.stages] };
-}
-
-export async function previewRollout(services: RolloutServices, call: Call, namespace: string): Promise<ReadResult<RolloutPreview>> {
-  await approvalsFor(services, call, namespace);
-  const { plan, requiredBy } = services.rules.rollout(namespace);
-  const none = { plan: toPlan(plan), required: requiredBy !== null, instances: 0, otherReaders: 0, latest: null };
-  if (services.engine.view(CLUSTER_GROUP).level < REVIEW_LEVEL)
-    return { ...(await services.reads.ofCluster({ type: 'guard' }, call)), data: none };
-  const read = await services.reads.scan(
-    namespace,
-    { type: 'rollout', namespace, number: null, known: null },
-    withRestricted(call, 'unchecked'),
-  );
-  const { connected, otherReaders } = await services.instances.census(call, { namespace, id: null });
-  const row = read.data?.rollout ?? null;
-  const latest =
-    row === null ? null : { id: row.head.id, number: row.number, state: row.head.state, keys: row.changes.map(({ key }) => key) };
-  return { ...read, data: { ...none, instances: connected.length, otherReaders, latest } };
 }
 
 function describeInstances({ cause, silent }: RolloutHead, rows: readonly InstanceRow[], census: Census | null): RolloutInstance[] {
   const failing = new Set(census?.progress?.silent ?? silent ?? cause?.blamed);
   const otherwise = silent === undefined ? 'selected' : 'accepted';
-  const failure = cause?.code === 'timeout' ? 'applying' : 'silent';
+  const blamedAs = cause?.code === 'timeout' ? 'applying' : 'silent';
   return rows
-    .map(({ instance: id, status, ...row }): RolloutInstance => ({
+    .map(({ instance: id, name, caller, service, stage, status, reason, failure }): RolloutInstance => ({
       id,
-      ...row,
-      status: status ?? (failing.has(id) ? failure : (census?.reports.get(id)?.status ?? otherwise)),
+      name,
+      caller,
+      service,
+      stage,
+      reason,
+      status: status ?? (failing.has(id) ? blamedAs : (census?.reports.get(id)?.status ?? otherwise)),
+      failure: failure ?? (id === cause?.blamed[0] ? cause.failure : census?.reports.get(id)?.failure),
     }))
-    .toSorted((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status) || a.stage - b.stage || (a.name + a.id < b.name + b.id ? -1 : 1));
+    .toSorted(
+      (a, b) =>
+        Number(a.failure === undefined) - Number(b.failure === undefined) ||
+        ORDER.indexOf(a.status) - ORDER.indexOf(b.status) ||
+        a.stage - b.stage ||
+        (a.name + a.id < b.name + b.id ? -1 : 1),
+    );
 }
 
-function statusOf(head: RolloutHead, counts: Rollout['counts'], bakeRemainingMs: number | null): string {
-  const { state, cause, plan } = head;
+function describeServices(services: readonly Service[], instances: readonly RolloutInstance[]): RolloutService[] {
+  const groups = byService(instances);
+  return services
+    .map(({ name, stage, spare }): RolloutService => {
+      const own = groups.get(name) ?? [];
+      const count = (status: RolloutInstance['status']): number => own.filter((one) => one.status === status).length;
+      const [accepted, left, unaffected] = [count('accepted'), count('left'), count('unaffected')];
+      return {
+        name,
+        stage: own.length === 0 ? 0 : stage,
+        selected: own.length - left - unaffected,
+        accepted,
+        left,
+        unaffected,
+        waiting: spare.length,
+      };
+    })
+    .toSorted((a, b) => Number(a.accepted > 0) - Number(b.accepted > 0) || (a.name < b.name ? -1 : 1))
+    .slice(0, SERVICES_LISTED_MAX);
+}
+
+interface Standing extends Pick<Rollout, 'counts' | 'bakeRemainingMs' | 'instances'> {
+  readonly rows: readonly InstanceRow[];
+  readonly services: readonly Service[];
+}
+
+function awaited(head: RolloutHead, { counts, bakeRemainingMs, instances, services }: Standing): string {
+  const { plan } = head;
+  const pending = counts.selected + counts.applying;
+  const [gone] = deserted(services);
+  if (pending === 0 && gone !== undefined) return `waiting for an instance${ofService(gone)} to connect`;
+  if (head.quota === null || pending + counts.accepted === 0) return 'selecting instances';
+  if (pending > 0) {
+    const failing = instances.filter(({ failure }) => failure !== undefined);
+    const [{ name, failure } = {}] = failing;
+    const why = failure === undefined ? '' : ` (${firstOf(name, failing.length)}: ${failureText(failure)})`;
+    return `waiting for ${instancesText(pending)} to accept${why}`;
+  }
+  if (bakeRemainingMs === 0 || head.advanced)
+    return `waiting for the instances${plan.healthUrl === undefined ? '' : ' and the health URL'} to confirm`;
+  return plan.bake === 'manual' ? 'baking until somebody advances the rollout' : `baking for ${plan.bake}`;
+}
+
+function statusOf(head: RolloutHead, standing: Standing): string {
+  const { state, cause } = head;
+  const { counts, rows } = standing;
   if (state === 'published') return 'published';
   if (state === 'paused') return `paused: ${cause?.text}`;
   if (state === 'rolled-back') {
     const spared = head.total - (head.selected - counts.unaffected - counts.left + head.leftInStage);
-    const recovery = cause?.code === 'rejected' ? ' and returns to the published one' : '';
+    const recovery = rows.some(({ status, healthy }) => status === 'rejected' && healthy === undefined)
+      ? ' and returns to the published one'
+      : '';
     return `rolled back: ${cause?.text}${recovery}${spared > 0 ? `; ${instancesText(spared)} never saw it` : ''}`;
   }
-  const pending = counts.selected + counts.applying;
-  if (head.quota === null || pending + counts.accepted === 0) return 'selecting instances';
-  if (pending > 0) return `waiting for ${instancesText(pending)} to accept`;
-  if (bakeRemainingMs === 0 || head.advanced)
-    return `waiting for the instances${plan.healthUrl === undefined ? '' : ' and the health URL'} to confirm`;
-  return plan.bake === 'manual' ? 'baking until somebody advances the rollout' : `baking for ${plan.bake}`;
+  return `${awaited(head, standing)}${counts.left === 0 ? '' : `; ${instancesText(counts.left)} shut down`}`;
 }
 
 export async function getRollout(
@@ -96,6 +130,7 @@ export async function getRollout(
     return { percent, selected: added.length, accepted: added.filter(({ status }) => status === 'accepted').length };
   });
   const bakeRemainingMs = census?.progress?.stageSequence === head.stageSequence ? census.progress.bakeRemainingMs : null;
+  const tallied = tally({ head, instances: new Map(row.instances.map((one) => [one.instance, one])), connected: census?.connected ?? [] });
   const end = Number(cursor) + limit;
   const data: Rollout = {
     id,
@@ -106,10 +141,11 @@ export async function getRollout(
     stage,
     stages,
     cause: head.cause?.code ?? null,
-    status: statusOf(head, counts, bakeRemainingMs),
+    status: statusOf(head, { counts, bakeRemainingMs, instances, rows: row.instances, services: tallied }),
     bakeRemainingMs,
     total,
     counts,
+    ...(hasServices(plan) ? { services: describeServices(tallied, instances), immediate: head.immediate === true } : {}),
     startedBy: head.by.name,
     startedAt: timeOf(head.startedMs),
     publishedVersion: publishedAt === null ? null : formatVersion(publishedAt.group, publishedAt),

@@ -59,10 +59,10 @@ export const readerRoutes = [
     handle: async ({ api, call, write, body, request }) => {
       requireNamespace(call.principal, 'read', body.namespace);
       const name = readerName(request, call);
-      const { namespace, rollout: id, status, reason = null } = body;
+      const { namespace, rollout: id, status, reason = null, failure } = body;
       if (id !== undefined && status !== undefined) {
         const { instance } = instanceOf(call.principal, header(request.raw, INSTANCE_HEADER), name);
-        await reportRollout(api.services, write(), { namespace, id, instance, status, reason });
+        await reportRollout(api.services, write(), { namespace, id, instance, status, reason, failure });
         return plainAnswer({ name });
       }
       try {

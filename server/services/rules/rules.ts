@@ -19,7 +19,8 @@ import { ROOT_NAMESPACE, namespacesAbove } from '../../../lib/contract/paths.ts'
 import type { Engine } from '../../engine/types.ts';
 import { ClientGone, ServiceError } from '../errors.ts';
 import { stoppingError } from '../routing/read-errors.ts';
-import { type RolloutInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
+import type { MaxUnavailable } from '../../../lib/contract/instances.ts';
+import { type RolloutInForce, pacingInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
 import type { Restriction } from '../../../lib/contract/restricted.ts';
 
 const GROUP = 'default';
@@ -135,6 +136,11 @@ export class Rules {
   /** The rollout plan in force for a namespace, or for a change of some of its keys, as this node has applied it. */
   rollout(namespace: string, keys?: readonly string[]): RolloutInForce {
     return rolloutInForce(namespace, this.policyOf, this.folders(namespace).length === 0 ? [] : keys);
+  }
+
+  /** The limit on restarts after a direct write, like `rollout`; null if no policy paces them. */
+  pacing(namespace: string, keys?: readonly string[]): MaxUnavailable | null {
+    return pacingInForce(namespace, this.policyOf, this.folders(namespace).length === 0 ? [] : keys);
   }
 
   /** Whether the rules changed so recently that a request now under way may have been admitted by the old ones. */

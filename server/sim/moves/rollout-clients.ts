@@ -7,7 +7,8 @@ import { completePlan, isActive } from '../../../lib/contract/rollouts.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { type Timers, decide } from '../../features/rollouts/decide.ts';
+import { decide } from '../../features/rollouts/decide.ts';
+import type { Timers } from '../../features/rollouts/observation.ts';
 import type { CommandBody, RolloutRow, StateReader, Step } from '../../state/types.ts';
 import type { Gateway } from './gateway.ts';
 import type { MoverContext } from './mover-client.ts';
@@ -19,7 +20,7 @@ const THINK_MS = 60;
 /** Time that passes for the drivers with each observation. */
 const TICK_MS = 2000;
 const plan = completePlan({ stages: [1, 100], bake: '1s' });
-const connected = ['a', 'b', 'c'].map((name) => ({ instance: name, name, caller: 'app', callerId: 'app' }));
+const connected = ['a', 'b', 'c'].map((name) => ({ instance: name, name, caller: 'app', callerId: 'app', service: 'app' }));
 const LIST = { type: 'changeRequests', namespace, scope: null, among: 'all', before: null, rowsMax: 10_000 } as const;
 const WRITE: CommandBody = {
   type: 'write',

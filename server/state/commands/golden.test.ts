@@ -16,6 +16,7 @@ import type { CommandBody } from '../types.ts';
 import { COMMANDS } from './table.ts';
 import { LEVEL_5_SAMPLES } from '../testing/level-5.ts';
 import { LEVEL_6_SAMPLES } from '../testing/level-6.ts';
+import { LEVEL_7_SAMPLES } from '../testing/level-7.ts';
 
 const TESTING = join(import.meta.dirname, '..', 'testing');
 const FORMAT_3_STATE = gunzipSync(readFileSync(join(TESTING, 'format-3.db.gz')));
@@ -27,9 +28,9 @@ function encode(body: CommandBody, level: number): Buffer {
 }
 
 test('every command has a sample, which decodes to itself', () => {
-  const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES, ...LEVEL_5_SAMPLES, ...LEVEL_6_SAMPLES];
+  const all = [...LEVEL_3_SAMPLES, ...LEVEL_4_SAMPLES, ...LEVEL_5_SAMPLES, ...LEVEL_6_SAMPLES, ...LEVEL_7_SAMPLES];
   expect(new Set(all.map(({ type }) => type))).toEqual(new Set(Object.keys(COMMANDS)));
-  for (const body of all) expect(decodeCommand(encode(body, 6)).command.body).toEqual(body);
+  for (const body of all) expect(decodeCommand(encode(body, 7)).command.body).toEqual(body);
   for (const body of LEVEL_3_SAMPLES) expect(decodeCommand(encode(body, 3)).command.body).toEqual(body);
 });
 
@@ -62,6 +63,7 @@ const ADDED = [
   { level: 4, samples: LEVEL_4_SAMPLES },
   { level: 5, samples: LEVEL_5_SAMPLES },
   { level: 6, samples: LEVEL_6_SAMPLES },
+  { level: 7, samples: LEVEL_7_SAMPLES },
 ];
 
 test.each(ADDED)('what level $level adds is refused in a command of the level before', ({ level, samples }) => {

@@ -1,4 +1,6 @@
 /** Applies the steps of a rollout, and rolls one back when another command invalidates its candidate. */
+import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { failureText } from '../../../lib/contract/instances.ts';
 import { type RejectionReason, SELECTED_MAX, isActive } from '../../../lib/contract/rollouts.ts';
 import type { ApplyContext } from '../apply/context.ts';
 import { checkPublishable, outdatedKeys } from '../change-requests/publish.ts';
@@ -22,6 +24,8 @@ const REJECTIONS: Readonly<Record<RejectionReason, string>> = {
 const NEW_STAGE = { quota: null, leftInStage: 0, advanced: false, cause: null } as const;
 
 type StepOf<Kind extends RolloutStep['kind']> = Extract<RolloutStep, { kind: Kind }>;
+
+const cellOf = (flag: boolean | undefined): number | null => (flag === undefined ? null : Number(flag));
 
 function start(context: ApplyContext, head: RequestHead, { plan, history, approvals }: StepOf<'rollout-start'>): RequestResult {
   const { timeMs, statements } = context;
@@ -52,26 +56,42 @@ function start(context: ApplyContext, head: RequestHead, { plan, history, approv
   return recordRollout(context, changed(context, { ...head, whenApproved: null, rollout }, { state: 'running' }), 'rollout-start');
 }
 
-function select(context: ApplyContext, head: Rolling, { stage, quota, total, instances }: StepOf<'rollout-stage'>): RequestResult {
+function select(context: ApplyContext, head: Rolling, { stage, quota, total, instances, repeats }: StepOf<'rollout-stage'>): RequestResult {
   const { namespace, number, rollout } = head;
   const selected = rollout.selected + instances.length;
   if (rollout.state !== 'running') return refuse('request-state', 'the rollout is paused');
   if (selected > SELECTED_MAX) return refuse('request-limit', `a rollout selects at most ${SELECTED_MAX} instances`);
   const sequence = rollout.sequence + 1;
-  for (const one of instances) context.store(rolloutInstances, { namespace, number, ...one, sequence, stage, status: null, reason: null });
-  if (rollout.quota !== null && stage === rollout.stage) return storeHead(context, changed(context, head, { selected, total }));
+  const row = { namespace, number, sequence, status: null, reason: null, failure: null, healthy: null };
+  for (const one of instances)
+    context.store(rolloutInstances, {
+      ...row,
+      ...one,
+      stage: one.stage ?? stage,
+      service: one.service ?? null,
+      checked: cellOf(one.checked),
+    });
+  const isCurrent = stage === rollout.stage && repeats !== true;
+  if (rollout.quota !== null && isCurrent) {
+    // An advance of a later stage does not cover the canary of a service that has appeared since.
+    const advanced = rollout.advanced && !instances.some((one) => one.stage === 1);
+    return storeHead(context, changed(context, head, { selected, total, advanced }));
+  }
   // An advance may overtake the start of its stage. It does not cover instances that have appeared during a pause.
-  const advanced = stage === rollout.stage && rollout.advanced && (rollout.selected === 0 || instances.length === 0);
+  const advanced = isCurrent && rollout.advanced && (rollout.selected === 0 || instances.length === 0);
   const next = changed(context, head, { ...NEW_STAGE, advanced, stage, quota, total, selected, stageSequence: sequence });
   return recordRollout(context, next, 'rollout-stage', `stage ${stage} of ${rollout.plan.stages.length}: ${quota} of ${total} instances`);
 }
 
-function control(context: ApplyContext, head: Rolling, { action, cause: code, text, blamed }: StepOf<'rollout-control'>): RequestResult {
+function control(context: ApplyContext, head: Rolling, step: StepOf<'rollout-control'>): RequestResult {
+  const { action, cause: code, text, blamed, failure, immediate } = step;
+  // The reason for `not-allowed` may describe a value, which those who read the audit log need not see.
+  const isTold = context.progress.level >= SERVICES_LEVEL && code !== 'not-allowed';
   const { state, cause, sequence } = head.rollout;
   const resumed = { ...NEW_STAGE, state: 'running', stageSequence: sequence + 1 } as const;
   switch (action) {
     case 'rollback':
-      return rollBack(context, head, code, text, blamed);
+      return rollBack(context, { ...head, rollout: { ...head.rollout, immediate } }, code, text, { blamed, failure });
     case 'pause':
       if (state === 'paused') return resultOf(head);
       return recordRollout(
@@ -79,7 +99,7 @@ function control(context: ApplyContext, head: Rolling, { action, cause: code, te
         changed(context, head, { state: 'paused', cause: { code, text, blamed } }),
         'rollout-pause',
         text,
-        code,
+        isTold ? `${code}: ${text}` : code,
       );
     case 'resume':
       return state === 'running' ? resultOf(head) : recordRollout(context, changed(context, head, resumed), 'rollout-resume');
@@ -94,7 +114,16 @@ function control(context: ApplyContext, head: Rolling, { action, cause: code, te
   }
 }
 
-function report(context: ApplyContext, head: RequestHead, { id, instance, status, reason }: StepOf<'rollout-report'>): RequestResult {
+function rejectionText({ reason, failure, healthy }: StepOf<'rollout-report'>): string {
+  const why = failure === undefined ? '' : ` (${failureText(failure)})`;
+  if (healthy !== false) return REJECTIONS[reason ?? 'invalid'] + why;
+  return failure === undefined
+    ? 'skipped a report, as after a failed health check, and shut down'
+    : `shut down after a failed health check${why}`;
+}
+
+function report(context: ApplyContext, head: RequestHead, step: StepOf<'rollout-report'>): RequestResult {
+  const { id, instance, status, reason, failure, healthy } = step;
   const { namespace, number, rollout } = head;
   const row =
     rollout?.id === id
@@ -102,14 +131,32 @@ function report(context: ApplyContext, head: RequestHead, { id, instance, status
       : undefined;
   if (row?.status !== null || !isRolling(head)) return refuse('not-selected', 'this instance is not selected by a rollout in progress');
   const { sequence, leftInStage, total } = head.rollout;
-  context.store(rolloutInstances, { namespace, number, ...row, sequence: sequence + 1, status, reason });
-  if (status === 'rejected') return rollBack(context, head, 'rejected', `${row.name} ${REJECTIONS[reason ?? 'invalid']}`);
+  context.store(rolloutInstances, {
+    namespace,
+    number,
+    ...row,
+    sequence: sequence + 1,
+    status,
+    reason,
+    failure: failure === undefined ? null : JSON.stringify(failure),
+    healthy: cellOf(healthy),
+  });
+  if (status === 'rejected') return rollBack(context, head, 'rejected', `${row.name} ${rejectionText(step)}`);
   return storeHead(context, changed(context, head, status === 'left' ? { leftInStage: leftInStage + 1 } : { total: total - 1 }));
+}
+
+/** Lifts the limit of a rollback that is under way. Its cause stays. */
+function hasten(context: ApplyContext, head: Rolling, text: string): RequestResult {
+  if (head.rollout.immediate === true) return resultOf(head);
+  return recordRollout(context, changed(context, head, { immediate: true }), 'rollout-rollback', text);
 }
 
 export function applyRolloutStep(context: ApplyContext, request: RequestHead, step: RolloutStep): RequestResult {
   if (step.kind === 'rollout-start') return start(context, request, step);
   if (step.kind === 'rollout-report') return report(context, request, step);
+  const { rollout } = request;
+  if (step.kind === 'rollout-control' && step.immediate === true && rollout?.id === step.id && rollout.state === 'rolled-back')
+    return hasten(context, { ...request, rollout }, step.text);
   const head = findRollout(request, step);
   if ('kind' in head) return head;
   return step.kind === 'rollout-stage' ? select(context, head, step) : control(context, head, step);

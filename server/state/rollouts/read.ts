@@ -1,14 +1,28 @@
 /** Queries on rollouts. */
 import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import type { Failure } from '../../../lib/contract/instances.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import { prepareRequestStore } from '../change-requests/store.ts';
 import type { ReadPoint } from '../read/read-point.ts';
 import type { AnswerOf, Query } from '../types.ts';
+import type { rolloutInstances } from './schema.ts';
 import { prepareRolloutStore } from './store.ts';
-import type { RolloutQueries } from './types.ts';
+import type { InstanceRow, RolloutQueries } from './types.ts';
 import type { Keyring } from '../../encryption/keyring.ts';
 
 type Readers = { readonly [N in keyof RolloutQueries]: (query: Query<N>, moment: ReadPoint) => AnswerOf<N> };
+
+type StoredInstance = Omit<typeof rolloutInstances.$inferSelect, 'id' | 'namespace' | 'number'>;
+
+function rowOf({ service, checked, failure, healthy, ...row }: StoredInstance): InstanceRow {
+  return {
+    ...row,
+    service: service ?? undefined,
+    checked: checked === null ? undefined : checked === 1,
+    failure: failure === null ? undefined : (JSON.parse(failure) as Failure),
+    healthy: healthy === null ? undefined : healthy === 1,
+  };
+}
 
 export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring): Readers {
   const requests = prepareRequestStore(db);
@@ -29,7 +43,7 @@ export function prepareRolloutReads(db: BetterSQLite3Database, keyring: Keyring)
           : { op, key, revision, type, value: op === 'put' ? keyring.decrypt({ namespace, key }, requests.value(request, change)) : null };
       });
       const after = isKnown ? known.sequence : head.firstSequence;
-      const instances = named !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }) : [];
+      const instances = named !== null || isActive(head.state) ? store.instances.all({ namespace, number, after }).map(rowOf) : [];
       return { rollout: { number: request.number, iteration, head, publishedAt: request.published?.at ?? null, changes, instances } };
     },
     activeRollouts: (_, { ownership }) => store.active.all().filter(({ namespace }) => ownership.keeps(namespace)),

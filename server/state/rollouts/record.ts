@@ -53,7 +53,12 @@ export function rollBack(
   head: Rolling,
   code: RolloutCause,
   text: string,
-  blamed: readonly string[] = [],
+  more: Partial<NonNullable<RolloutHead['cause']>> = {},
 ): RequestResult {
-  return recordRollout(context, changed(context, head, { state: 'rolled-back', cause: { code, text, blamed } }), 'rollout-rollback', text);
+  return recordRollout(
+    context,
+    changed(context, head, { state: 'rolled-back', cause: { code, text, blamed: [], ...more } }),
+    'rollout-rollback',
+    text,
+  );
 }

@@ -23,6 +23,13 @@ export const rolloutInstances = sqliteTable(
     stage: integer('stage').notNull(),
     status: text('status').$type<FinalStatus>(),
     reason: text('reason').$type<RejectionReason>(),
+    service: text('service'),
+    /** 1 with a health check and 0 without; null if the instance has not said. */
+    checked: integer('checked'),
+    /** A `Failure` as JSON. */
+    failure: text('failure'),
+    /** For an instance that has shut down: 1 if it was healthy, 0 if not; null if that is unknown. */
+    healthy: integer('healthy'),
   },
   (t) => [
     uniqueIndex('rollout_instances_by_instance').on(t.namespace, t.number, t.instance),
@@ -34,5 +41,13 @@ const WITH_REQUEST = { since: 4, move: 'with-namespace', retention: 'with their 
 
 export const ROLLOUT_TABLES: readonly TableDeclaration[] = [
   { ...WITH_REQUEST, table: rollouts, key: [rollouts.namespace] },
-  { ...WITH_REQUEST, table: rolloutInstances, key: [rolloutInstances.namespace, rolloutInstances.number, rolloutInstances.instance] },
+  {
+    ...WITH_REQUEST,
+    table: rolloutInstances,
+    added: [rolloutInstances.service, rolloutInstances.checked, rolloutInstances.failure, rolloutInstances.healthy].map((column) => ({
+      since: 7,
+      column,
+    })),
+    key: [rolloutInstances.namespace, rolloutInstances.number, rolloutInstances.instance],
+  },
 ];

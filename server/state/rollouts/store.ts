@@ -6,9 +6,11 @@ import { rolloutInstances, rollouts } from './schema.ts';
 const p = sql.placeholder;
 
 export function prepareRolloutStore(db: BetterSQLite3Database) {
-  const { namespace, number, sequence, instance, name, caller, stage, status, reason } = rolloutInstances;
+  const { namespace, number, sequence, instance, name, caller, stage, status, reason, service, checked, failure, healthy } =
+    rolloutInstances;
   const since = and(eq(namespace, p('namespace')), eq(number, p('number')), gt(sequence, p('after')));
-  const instances = () => db.select({ instance, name, caller, stage, status, reason }).from(rolloutInstances);
+  const instances = () =>
+    db.select({ instance, name, caller, stage, sequence, status, reason, service, checked, failure, healthy }).from(rolloutInstances);
   return {
     latest: db
       .select()

@@ -10,8 +10,22 @@ import {
   type RolloutCause,
   type RolloutState,
 } from '../../../lib/contract/rollouts.ts';
+import { FAILURE_SOURCES, type Failure } from '../../../lib/contract/instances.ts';
 import type { CandidateChange } from '../../../lib/contract/schemas/rollouts.ts';
-import { type Field, type Infer, added, count, flag, list, nullable, object, oneOf, orElse, text } from '../commands/fields.ts';
+import {
+  type Field,
+  type Infer,
+  type InferShape,
+  added,
+  count,
+  flag,
+  list,
+  nullable,
+  object,
+  oneOf,
+  orElse,
+  text,
+} from '../commands/fields.ts';
 import type { Origin } from '../../shards/import.ts';
 
 const countOrText: Field<number | string> = {
@@ -34,23 +48,43 @@ export const PLAN = object<Plan>({
 export const BASIS = object({ id: text, sequence: count });
 export type RolloutBasis = Infer<typeof BASIS>;
 
-const instance = object({ instance: text, name: text, caller: text });
-export type InstanceName = Infer<typeof instance>;
+export const FAILURE = object<Failure>({
+  source: oneOf(FAILURE_SOURCES),
+  exitCode: added(7, count),
+  signal: added(7, text),
+  status: added(7, count),
+  timedOut: added(7, flag),
+});
+
+/** `stage` is that of its service, where it differs from the stage of the command. */
+const INSTANCE_FIELDS = {
+  instance: text,
+  name: text,
+  caller: text,
+  service: added(7, text),
+  checked: added(7, flag),
+  stage: added(7, count),
+};
+export type SelectedInstance = InferShape<typeof INSTANCE_FIELDS>;
+
+/** Like `object`, with a type in which added fields are optional. */
+const fields = <S>(shape: S): Field<InferShape<S>> => object<InferShape<S>>(shape as never);
 
 export const ROLLOUT_STEPS = {
   'rollout-start': object({ kind: oneOf(['rollout-start']), plan: PLAN, history: text, approvals: list(text) }),
-  /** Begins a stage, or adds instances to the current one. */
-  'rollout-stage': object({
+  /** Begins a stage, or adds instances to the current one. With `repeats`, the current stage begins again. */
+  'rollout-stage': fields({
     kind: oneOf(['rollout-stage']),
     id: text,
     sequence: count,
     stage: count,
     quota: count,
     total: count,
-    instances: list(instance),
+    instances: list(fields(INSTANCE_FIELDS)),
+    repeats: added(7, flag),
   }),
-  /** `blamed` are the instances that were silent or too slow. */
-  'rollout-control': object({
+  /** `blamed` are the instances that were silent or too slow, and `failure` is the failing check of the first. */
+  'rollout-control': fields({
     kind: oneOf(['rollout-control']),
     id: text,
     sequence: nullable(count),
@@ -58,13 +92,18 @@ export const ROLLOUT_STEPS = {
     cause: oneOf(ROLLOUT_CAUSES),
     text,
     blamed: list(text),
+    failure: added(7, FAILURE),
+    immediate: added(7, flag),
   }),
-  'rollout-report': object({
+  /** `healthy` is set for an instance that has shut down, if its health is known. */
+  'rollout-report': fields({
     kind: oneOf(['rollout-report']),
     id: text,
     instance: text,
     status: oneOf(FINAL_STATUSES),
     reason: nullable(oneOf(REJECTION_REASONS)),
+    failure: added(7, FAILURE),
+    healthy: added(7, flag),
   }),
 };
 export type RolloutStep = Infer<(typeof ROLLOUT_STEPS)[keyof typeof ROLLOUT_STEPS]>;
@@ -96,11 +135,20 @@ export interface RolloutHead {
   readonly immediate?: boolean | undefined;
   /** Set once the last stage has passed. All other instances without a final report had accepted. */
   readonly silent?: readonly string[] | undefined;
-  readonly cause: { readonly code: RolloutCause; readonly text: string; readonly blamed: readonly string[] } | null;
+  readonly cause: {
+    readonly code: RolloutCause;
+    readonly text: string;
+    readonly blamed: readonly string[];
+    readonly failure?: Failure | undefined;
+  } | null;
 }
 
-export interface InstanceRow extends InstanceName {
+export interface InstanceRow extends SelectedInstance {
   readonly stage: number;
+  /** Sequence of the rollout at its selection or final report. */
+  readonly sequence: number;
+  readonly failure?: Failure | undefined;
+  readonly healthy?: boolean | undefined;
   readonly status: FinalStatus | null;
   readonly reason: RejectionReason | null;
 }

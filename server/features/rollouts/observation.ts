@@ -1,0 +1,92 @@
+/** What the driver of a rollout sees, remembers and decides. */
+import type { Failure } from '../../../lib/contract/instances.ts';
+import type { LiveStatus, RolloutCause } from '../../../lib/contract/rollouts.ts';
+import type { InstanceRow, RolloutHead, RolloutStep } from '../../state/types.ts';
+
+const BLAMED_MAX = 100;
+
+export interface Connected extends Pick<InstanceRow, 'instance' | 'name' | 'caller'> {
+  readonly callerId: string;
+  readonly service: string;
+  /** Whether it has a health check; undefined for a client that declares nothing about itself. */
+  readonly checked?: boolean | undefined;
+  readonly canary?: boolean | undefined;
+}
+
+export interface Report {
+  readonly status: LiveStatus;
+  /** The report arrived no earlier than this. */
+  readonly atMs: number;
+  /** The check that is failing. */
+  readonly failure?: Failure | undefined;
+}
+
+export interface Observation {
+  readonly head: RolloutHead;
+  readonly instances: ReadonlyMap<string, InstanceRow>;
+  readonly connected: readonly Connected[];
+  readonly reports: ReadonlyMap<string, Report>;
+  /** Nodes that did not respond. */
+  readonly missing: readonly string[];
+  /** Consecutive failures of `healthUrl`; null before the first result. */
+  readonly healthFailures: number | null;
+  /** Returns the instances that have the candidates of other namespaces. */
+  readonly elsewhere?: (() => ReadonlySet<string>) | undefined;
+  readonly history: string;
+  /** Monotonic time, as all times here except `wallMs`. */
+  readonly nowMs: number;
+  readonly wallMs: number;
+}
+
+export interface Tracked {
+  readonly instance: string;
+  /** When it was first seen selected, or last seen accepted. */
+  readonly sinceMs: number;
+  readonly report: Report | undefined;
+  /** Whether it has accepted since it last switched. A failed check does not undo that. */
+  readonly hasAccepted: boolean;
+}
+
+/** What a driver remembers. Losing it only delays the rollout. */
+export interface Timers {
+  readonly id: string;
+  readonly stageSequence: number;
+  readonly observedMs: number;
+  /** The selected instances without a final report. */
+  readonly active: ReadonlyMap<string, Tracked>;
+  readonly silent: ReadonlySet<string>;
+  /** When the bake ends unless another instance accepts. */
+  readonly dueMs: number;
+  /** The same, but null while an instance has yet to accept. */
+  readonly bakeEndMs: number | null;
+  readonly missing: readonly string[];
+  /** Until then, instances may be between two nodes, and their number says nothing. */
+  readonly countableMs: number;
+  /** Each service's share of this stage. Newcomers do not raise it, or a fleet that keeps growing would never finish a stage. */
+  readonly quotas: ReadonlyMap<string, number>;
+  /** Since when the stage waits for an instance of a service whose canaries have all left. */
+  readonly desertedMs: number | null;
+}
+
+export type Control = Extract<RolloutStep, { kind: 'rollout-control' }>;
+export type Decision =
+  | Control
+  | Extract<RolloutStep, { kind: 'rollout-stage' }>
+  | { readonly kind: 'publish'; readonly silent: readonly string[] };
+
+export function stop(
+  { id, sequence }: RolloutHead,
+  action: 'pause' | 'rollback',
+  cause: RolloutCause,
+  text: string,
+  blamed: readonly string[] = [],
+): Control {
+  return { kind: 'rollout-control', id, sequence, action, cause, text, blamed: blamed.slice(0, BLAMED_MAX) };
+}
+
+/** Such as "web-1 and 2 more". */
+export function firstOf(name: string | undefined, count: number): string {
+  return `${name}${count > 1 ? ` and ${count - 1} more` : ''}`;
+}
+
+export const instancesText = (count: number): string => `${count} ${count === 1 ? 'instance' : 'instances'}`;

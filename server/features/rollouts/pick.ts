@@ -1,0 +1,67 @@
+/** Chooses the instances that get a candidate next. */
+import { unavailableLimit } from '../../../lib/contract/instances.ts';
+import { SELECTED_MAX } from '../../../lib/contract/rollouts.ts';
+import type { SelectedInstance } from '../../state/types.ts';
+import type { Connected, Observation, Timers } from './observation.ts';
+import { type Service, hasServices, sum, totalOf } from './tally.ts';
+
+/** Most instances in one command, which every log store has to accept. */
+const STEP_INSTANCES_MAX = 1000;
+
+/** How many instances of a service should have the candidate, and the stage that asks for them. */
+export interface Target {
+  readonly service: Service;
+  readonly stage: number;
+  readonly quota: number;
+}
+
+const sizeOf = (service: Service): number => totalOf(service) + service.unaffected;
+const compare = (a: string, b: string): number => Number(a > b) - Number(a < b);
+
+export function limitOf(service: Service, { head }: Observation): number {
+  const { maxUnavailable } = head.plan;
+  return maxUnavailable === undefined ? Infinity : unavailableLimit(maxUnavailable, sizeOf(service));
+}
+
+/**
+ * Volunteers come first, then instances that have another rollout's candidate, so that conflicting values meet in a first stage. Each API
+ * key or workload takes its turn. The rest of the order is the same for every namespace.
+ */
+function inOrder({ spare, taken }: Service, elsewhere: ReadonlySet<string> | undefined): readonly Connected[] {
+  const turns = new Map<string, number>();
+  const turnOf = ({ callerId }: Connected): number => turns.set(callerId, (turns.get(callerId) ?? 0) + 1).get(callerId) ?? 0;
+  for (const one of taken) turnOf(one);
+  return spare
+    .map((one) => ({ one, rank: (one.canary === true ? 0 : 2) + (elsewhere?.has(one.instance) === true ? 0 : 1) }))
+    .toSorted((a, b) => a.rank - b.rank || compare(a.one.name, b.one.name) || compare(a.one.instance, b.one.instance))
+    .map(({ one, rank }) => ({ one, rank, turn: turnOf(one) }))
+    .toSorted((a, b) => a.rank - b.rank || a.turn - b.turn)
+    .map(({ one }) => one);
+}
+
+/** Returns as many of the missing instances as `maxUnavailable` allows. @param stage that of the command */
+export function pick(targets: readonly Target[], stage: number, { active, silent }: Timers, seen: Observation): SelectedInstance[] {
+  const { plan, selected } = seen.head;
+  const switchingIn = ({ service }: Target): number =>
+    service.active.filter(({ instance }) => !silent.has(instance) && active.get(instance)?.report?.status !== 'accepted').length;
+  // A fleet with an API key for each host looks like many services of one instance, so those share one limit.
+  const singles = targets.filter(({ service }) => sizeOf(service) === 1);
+  let singlesRoom = unavailableLimit(plan.maxUnavailable ?? 1, singles.length) - sum(singles, switchingIn);
+  let elsewhere: ReadonlySet<string> | undefined;
+  const picked: { readonly place: number; readonly one: SelectedInstance }[] = [];
+  for (const target of targets.toSorted((a, b) => compare(a.service.name, b.service.name))) {
+    const { service, quota } = target;
+    const count = Math.min(quota - service.active.length, limitOf(service, seen) - switchingIn(target));
+    if (count <= 0 || (sizeOf(service) === 1 && singlesRoom-- <= 0)) continue;
+    elsewhere ??= seen.elsewhere?.();
+    for (const [place, { instance, name, caller, checked }] of inOrder(service, elsewhere).slice(0, count).entries()) {
+      const more = hasServices(plan) ? { service: service.name, checked, stage: target.stage === stage ? undefined : target.stage } : {};
+      picked.push({ place, one: { instance, name, caller, ...more } });
+    }
+  }
+  // Where the command has no room for all, every service gets its part.
+  return picked
+    .toSorted((a, b) => a.place - b.place)
+    .slice(0, Math.min(STEP_INSTANCES_MAX, SELECTED_MAX - selected))
+    .map(({ one }) => one);
+}

@@ -1,0 +1,95 @@
+/** What a rollout would cover if it started now, and whether that is enough for its plan. */
+import { REVIEW_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { MAX_UNAVAILABLE_DEFAULT } from '../../../lib/contract/instances.ts';
+import type { Plan } from '../../../lib/contract/rollouts.ts';
+import { type RolloutCoverage, type RolloutPreview, SERVICES_LISTED_MAX } from '../../../lib/contract/schemas/rollouts.ts';
+import type { Call, ReadResult } from '../../services/call.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
+import { approvalsFor } from '../change-requests/read.ts';
+import type { Census } from './instances.ts';
+import { type Connected, firstOf, instancesText } from './observation.ts';
+import type { RolloutServices } from './runtime.ts';
+import { toPlan } from './status.ts';
+import { byService } from './tally.ts';
+
+const isUnchecked = ({ checked }: Connected): boolean => checked !== true;
+
+/** The plan as it is stored from command level 7 on. */
+export function withServices(plan: Plan): Plan {
+  return { ...plan, maxUnavailable: plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT };
+}
+
+/** @throws ServiceError `no-instances` or `health-check-required` */
+export function requireInstances(namespace: string, { minInstances = 1, requireHealthCheck }: Plan, connected: readonly Connected[]): void {
+  const instead = 'publish without a rollout (omit --rollout, or use --emergency REASON where a policy requires one)';
+  if (connected.length === 0)
+    throw new ServiceError(
+      'no-instances',
+      `no instance of ${namespace} is connected: a rollout needs a program under run or render, or a client that subscribes with apply. If the published values keep them from starting, start them with --fallback, or ${instead}`,
+    );
+  if (connected.length < minInstances)
+    throw new ServiceError(
+      'no-instances',
+      `the plan requires ${instancesText(minInstances)} of ${namespace}, and only ${connected.length} connected: start more, or ${instead}`,
+    );
+  const unchecked = requireHealthCheck === true ? connected.filter(isUnchecked) : [];
+  if (unchecked.length > 0)
+    throw new ServiceError(
+      'health-check-required',
+      `the plan requires health checks, and ${firstOf(unchecked[0]?.name, unchecked.length)} connected without one: give run or render a probe or --health-command, and subscribe the option healthy. Clients up to 0.2.0 declare no check, and need an upgrade`,
+    );
+}
+
+function coverageOf({ connected, disconnected, consulReaders, missing }: Census): RolloutCoverage {
+  const [here, gone] = [byService(connected), byService(disconnected)];
+  const names = [...new Set([...here.keys(), ...gone.keys()])].toSorted();
+  return {
+    services: names.slice(0, SERVICES_LISTED_MAX).map((name) => ({
+      name,
+      instances: here.get(name)?.length ?? 0,
+      withoutHealthCheck: here.get(name)?.filter(isUnchecked).length ?? 0,
+      disconnected: gone.get(name)?.length ?? 0,
+    })),
+    serviceCount: names.length,
+    withoutHealthCheck: connected.filter(isUnchecked).length,
+    disconnected: disconnected.length,
+    consulReaders,
+    missing: [...missing],
+  };
+}
+
+export async function previewRollout(services: RolloutServices, call: Call, namespace: string): Promise<ReadResult<RolloutPreview>> {
+  await approvalsFor(services, call, namespace);
+  const { plan, requiredBy } = services.rules.rollout(namespace);
+  const { level } = services.engine.view(CLUSTER_GROUP);
+  const isSplit = level >= SERVICES_LEVEL;
+  const none = {
+    plan: toPlan(isSplit ? withServices(plan) : plan),
+    required: requiredBy !== null,
+    instances: 0,
+    otherReaders: 0,
+    latest: null,
+  };
+  if (level < REVIEW_LEVEL) return { ...(await services.reads.ofCluster({ type: 'guard' }, call)), data: none };
+  const read = await services.reads.scan(
+    namespace,
+    { type: 'rollout', namespace, number: null, known: null },
+    withRestricted(call, 'unchecked'),
+  );
+  const census = await services.instances.census(call, { namespace, id: null });
+  const row = read.data?.rollout ?? null;
+  const latest =
+    row === null ? null : { id: row.head.id, number: row.number, state: row.head.state, keys: row.changes.map(({ key }) => key) };
+  return {
+    ...read,
+    data: {
+      ...none,
+      instances: census.connected.length,
+      otherReaders: census.otherReaders,
+      ...(isSplit ? { coverage: coverageOf(census) } : {}),
+      latest,
+    },
+  };
+}

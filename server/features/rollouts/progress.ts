@@ -1,0 +1,139 @@
+/** Takes a running rollout through its stages. Each service has its own stage, so one that appears late still begins with a canary. */
+import { SELECTED_MAX, planMs } from '../../../lib/contract/rollouts.ts';
+import { type Decision, type Observation, type Timers, firstOf, instancesText, stop } from './observation.ts';
+import { type Target, limitOf, pick } from './pick.ts';
+import { type Service, hasServices, ofService, sum, totalOf } from './tally.ts';
+
+/**
+ * How often a stage replaces each canary that shut down while it was healthy. Without a health check, a liveness probe may have killed it
+ * for a fault that nothing has reported.
+ */
+const REPLACEMENTS = { checked: 3, unchecked: 1 };
+
+/** Services that the stage cannot test, because all their selected instances have left and no other is connected. */
+export function deserted(services: readonly Service[]): readonly Service[] {
+  return services.filter((service) => service.left.length > 0 && totalOf(service) === 0);
+}
+
+/** The instances of a service that a stage asks for. */
+export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation): number {
+  const total = totalOf(service);
+  // Unaffected instances count until one accepts. Otherwise ever smaller steps would search a service that does not use the keys.
+  const isSearched = hasServices(head.plan) && !service.active.some(({ instance }) => active.get(instance)?.hasAccepted === true);
+  const share = Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (total + (isSearched ? service.unaffected : 0))) / 100);
+  return Math.min(share, total, service.active.length + SELECTED_MAX - head.selected);
+}
+
+interface Standing extends Target {
+  /** Departures that are not replaced. */
+  readonly lost: number;
+}
+
+function standingOf(service: Service, timers: Timers, seen: Observation): Standing {
+  const { head } = seen;
+  const { stage } = service;
+  const isSplit = hasServices(head.plan);
+  const fixed = (isSplit ? timers.quotas.get(service.name) : head.quota) ?? Infinity;
+  const left = isSplit ? service.left.length : head.leftInStage;
+  const canaries = Math.min(shareOf(service, 1, timers, seen), Math.max(1, fixed));
+  const replaced = (checked: boolean, times: number): number =>
+    Math.min(service.left.filter((row) => row.healthy === true && row.checked === checked).length, times * Math.max(1, canaries));
+  const lost = left - replaced(true, REPLACEMENTS.checked) - replaced(false, REPLACEMENTS.unchecked);
+  const share = Math.min(shareOf(service, stage, timers, seen), fixed - left);
+  return { service, stage, lost, quota: Math.max(service.active.length, share, canaries - lost) };
+}
+
+function select(
+  targets: readonly Target[],
+  stage: number,
+  timers: Timers,
+  seen: Observation,
+): Extract<Decision, { kind: 'rollout-stage' }> {
+  const { id, sequence, selected } = seen.head;
+  return {
+    kind: 'rollout-stage',
+    id,
+    sequence,
+    stage,
+    quota: Math.min(
+      sum(targets, ({ quota }) => quota),
+      timers.active.size + SELECTED_MAX - selected,
+    ),
+    total: sum(targets, ({ service }) => totalOf(service)),
+    instances: pick(targets, stage, timers, seen),
+  };
+}
+
+/** What a user has to look at before more instances are selected. */
+function obstacle(standings: readonly Standing[], { head }: Observation): Decision | null {
+  const thinned = standings.find(({ service, lost }) => lost > service.active.length)?.service;
+  if (thinned !== undefined) {
+    const who = hasServices(head.plan) ? `: ${firstOf(thinned.left[0]?.name, thinned.left.length)}` : '';
+    return stop(head, 'pause', 'left', `more than half of the selected instances${ofService(thinned)} shut down during this stage${who}`);
+  }
+  if (head.plan.requireHealthCheck !== true) return null;
+  const unchecked = standings.flatMap(({ service }) => service.spare.filter(({ checked }) => checked !== true));
+  if (unchecked.length === 0) return null;
+  return stop(
+    head,
+    'pause',
+    'not-allowed',
+    `the plan requires health checks, and ${firstOf(unchecked[0]?.name, unchecked.length)} connected without one`,
+  );
+}
+
+function isBaked({ active, silent, bakeEndMs }: Timers, { head, healthFailures }: Observation): boolean {
+  if (bakeEndMs === null || (head.plan.healthUrl !== undefined && healthFailures !== 0)) return false;
+  return [...active.values()].every(({ instance, report }) => silent.has(instance) || (report !== undefined && report.atMs > bakeEndMs));
+}
+
+function withoutInstances({ head, instances, connected }: Observation): Decision {
+  const isUnaffected = connected.length > 0 && connected.every(({ instance }) => instances.get(instance)?.status === 'unaffected');
+  if (!isUnaffected) return stop(head, 'pause', 'no-instances', 'no affected instance is connected');
+  return head.advanced
+    ? { kind: 'publish', silent: [] }
+    : stop(head, 'pause', 'unaffected', 'no instance uses the changed keys; advance publishes them');
+}
+
+/** Begins the earliest stage that adds an instance, or publishes. Services that are further on wait for the others. */
+function afterBake(standings: readonly Standing[], timers: Timers, seen: Observation): Decision {
+  const { head } = seen;
+  const { stages, minInstances = 0 } = head.plan;
+  const tested = timers.active.size - timers.silent.size + sum(standings, ({ service }) => service.unaffected);
+  const nextOf = ({ service }: Standing): number => {
+    // Publication would restart the newcomers of the last stage all at once.
+    const repeats = service.stage === stages.length && (service.spare.length > limitOf(service, seen) || tested < minInstances);
+    const adds = (at: number): boolean =>
+      (at >= service.stage || (repeats && at === stages.length - 1)) && shareOf(service, at + 1, timers, seen) > service.active.length;
+    return stages.findIndex((_, at) => adds(at)) + 1 || Infinity;
+  };
+  const nexts = standings.map(nextOf);
+  const stage = nexts.reduce((a, b) => Math.min(a, b), Infinity);
+  if (stage === Infinity) {
+    return tested < minInstances
+      ? stop(head, 'pause', 'no-instances', `the plan requires ${instancesText(minInstances)}, and only ${tested} took part`)
+      : { kind: 'publish', silent: [...timers.silent] };
+  }
+  const targets = standings.map((one, at) =>
+    nexts[at] === stage ? { ...one, stage, quota: shareOf(one.service, stage, timers, seen) } : one,
+  );
+  return { ...select(targets, stage, timers, seen), ...(stage === head.stage ? { repeats: true } : {}) };
+}
+
+export function progress(services: readonly Service[], timers: Timers, seen: Observation): Decision | null {
+  const { head, nowMs } = seen;
+  const standings = services.map((service) => standingOf(service, timers, seen));
+  const paused = obstacle(standings, seen);
+  if (paused !== null) return paused;
+  const selection = select(standings, head.stage, timers, seen);
+  if (head.quota === null ? selection.quota > 0 : selection.instances.length > 0) return selection;
+  if (nowMs < timers.countableMs) return null;
+  const [gone] = deserted(services);
+  if (gone !== undefined) {
+    if (nowMs - (timers.desertedMs ?? nowMs) < planMs(head.plan.timeout)) return null;
+    const text = `all instances${ofService(gone)} shut down, and none connected within ${head.plan.timeout}; resume continues without it`;
+    return stop(head, 'pause', 'no-instances', text);
+  }
+  if (timers.active.size === 0) return withoutInstances(seen);
+  return isBaked(timers, seen) ? afterBake(standings, timers, seen) : null;
+}

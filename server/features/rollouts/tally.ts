@@ -1,0 +1,76 @@
+/** Groups the instances of a rollout by service. */
+import type { Plan } from '../../../lib/contract/rollouts.ts';
+import type { InstanceRow } from '../../state/types.ts';
+import type { Connected, Observation } from './observation.ts';
+
+export interface Service {
+  readonly name: string;
+  /** The latest stage that has selected one of its instances; 1 if none has. */
+  stage: number;
+  /** Selected, and without a final report. */
+  readonly active: InstanceRow[];
+  /** Those that have shut down since the stage began or was resumed. */
+  readonly left: InstanceRow[];
+  /** Connected, and not selected. */
+  readonly spare: Connected[];
+  /** Connected, and selected at some time. */
+  readonly taken: Connected[];
+  /** Connected, and known to be unaffected. */
+  unaffected: number;
+}
+
+/** A rollout that started below command level 7 stores no services, and treats all instances as one. */
+export function hasServices({ maxUnavailable }: Plan): boolean {
+  return maxUnavailable !== undefined;
+}
+
+export function tally({ head, instances, connected }: Pick<Observation, 'head' | 'instances' | 'connected'>): readonly Service[] {
+  const isSplit = hasServices(head.plan);
+  const services = new Map<string, Service>();
+  const serviceOf = (given = ''): Service => {
+    const name = isSplit ? given : '';
+    let service = services.get(name);
+    if (service === undefined) {
+      service = { name, stage: isSplit ? 1 : head.stage, active: [], left: [], spare: [], taken: [], unaffected: 0 };
+      services.set(name, service);
+    }
+    return service;
+  };
+  for (const row of instances.values()) {
+    const service = serviceOf(row.service);
+    service.stage = Math.max(service.stage, row.stage);
+    if (row.status === null) service.active.push(row);
+    else if (row.status === 'left' && row.sequence > head.stageSequence) service.left.push(row);
+  }
+  for (const one of connected) {
+    const row = instances.get(one.instance);
+    const service = serviceOf((row ?? one).service);
+    (row === undefined ? service.spare : service.taken).push(one);
+    if (row?.status === 'unaffected') service.unaffected += 1;
+  }
+  return [...services.values()];
+}
+
+/** Instances that the change may affect. */
+export function totalOf({ active, spare }: Service): number {
+  return active.length + spare.length;
+}
+
+export function sum<T>(all: readonly T[], count: (one: T) => number): number {
+  return all.reduce((before, one) => before + count(one), 0);
+}
+
+/** Such as " of the service web"; empty where all instances count as one service. */
+export function ofService({ name }: Service): string {
+  return name === '' ? '' : ` of the service ${name}`;
+}
+
+export function byService<T extends { readonly service?: string | undefined }>(all: readonly T[]): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const one of all) {
+    const group = groups.get(one.service ?? '');
+    if (group === undefined) groups.set(one.service ?? '', [one]);
+    else group.push(one);
+  }
+  return groups;
+}
