@@ -313,6 +313,7 @@ export class Exchange {
       },
       body: request.kind === 'write' && request.body !== undefined ? JSON.stringify(request.body) : null,
       timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? holdMsDefault),
+      lasting: request.kind === 'write' && request.lasting === true,
       deadline,
       number,
     };

@@ -13,8 +13,7 @@ export interface Switch {
   readonly failing?: boolean | undefined;
 }
 
-const publishedOf = (snapshot: Snapshot): Snapshot & { readonly pacedChanges?: number | undefined } =>
-  snapshot.rollout?.published ?? snapshot;
+const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
 
 function differs(a: Snapshot, b: Snapshot, key: string): boolean {
   const [one, other] = [a.entries.get(key), b.entries.get(key)];

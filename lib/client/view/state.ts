@@ -14,6 +14,8 @@ export interface Snapshot {
   readonly fromCache: boolean;
   /** When the cluster last confirmed these entries, in milliseconds since 1970. It advances until the next change. */
   readonly confirmedAtMs: number;
+  /** Counts the changes so far that may need a restart permit. */
+  readonly pacedChanges?: number | undefined;
   /** Set if `entries` include the candidate of a rollout. `published` is the same state without it. */
   readonly rollout?: { readonly id: string; readonly published: Snapshot } | undefined;
   /** Set if these are last known good entries that stand in for `published`, with which the program has failed. */
@@ -44,7 +46,7 @@ export class NamespaceState {
 
   constructor({ entries, ...head }: Snapshot) {
     this.#entries = new Map(entries);
-    this.#head = head;
+    this.#head = { ...head, pacedChanges: 0 };
     this.#changeToken = head.token;
   }
 
@@ -73,7 +75,7 @@ export class NamespaceState {
   }
 
   /** Applies all changes of one command. */
-  apply({ changes, version, actor, message, hlc }: WatchEvent, token: string, nowMs: number): readonly EntryChange[] {
+  apply({ changes, version, actor, message, hlc, paced }: WatchEvent, token: string, nowMs: number): readonly EntryChange[] {
     // The hybrid clock begins with the time of the write. A replayed change is only as fresh as that.
     const writtenMs = Number.parseInt(hlc, 10) || 0;
     const updatedAt = new Date(writtenMs).toISOString();
@@ -97,7 +99,9 @@ export class NamespaceState {
       }
     }
     const confirmedAtMs = Math.max(this.#head.confirmedAtMs, Math.min(nowMs, writtenMs));
-    this.#head = { ...this.#head, token, confirmedAtMs, fromCache: false, deleted: changes.at(-1)?.op === 'delete-namespace' };
+    const deleted = changes.at(-1)?.op === 'delete-namespace';
+    const pacedChanges = (this.#head.pacedChanges ?? 0) + (paced === true ? 1 : 0);
+    this.#head = { ...this.#head, token, confirmedAtMs, fromCache: false, deleted, pacedChanges };
     this.#snapshot = null;
     this.#changeToken = token;
     return applied;
@@ -106,7 +110,9 @@ export class NamespaceState {
   /** Replaces all entries, and returns the differences. */
   replace({ entries, ...head }: Snapshot): readonly EntryChange[] {
     const changes = differences(this.#entries, entries);
-    [this.#entries, this.#head, this.#snapshot] = [new Map(entries), head, null];
+    // A list does not say whether its changes are paced.
+    const pacedChanges = (this.#head.pacedChanges ?? 0) + (changes.length > 0 ? 1 : 0);
+    [this.#entries, this.#head, this.#snapshot] = [new Map(entries), { ...head, pacedChanges }, null];
     this.#changeToken = head.token;
     return changes;
   }
