@@ -115,7 +115,7 @@ test.concurrent.for([
 
 test.concurrent.for([
   ['false', '5s', 'timeout'],
-  ['mkdir passed-once', '5m', 'rejected'],
+  ['test "$V" = good || mkdir passed-once', '5m', 'rejected'],
 ] as const)('the health command "%s" rolls back', async ([command, timeout, cause], { expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(1, ['--health-command', command]);

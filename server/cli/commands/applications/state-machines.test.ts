@@ -1,13 +1,31 @@
 /** Tests the state machines of `run` and `render` on virtual time. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { emptyQueue, ended, enqueue, next, nextDueMs, pendingCommands } from './render/command-queue.ts';
-import { begin, dueAtMs, step } from './run/supervisor.ts';
+import { type Health, afterCheck, beginHealth } from '../../../../lib/client/view/health.ts';
 import { debounce, settledAtMs } from './subscription/debounce.ts';
-import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './run/supervisor.ts';
+import { isLive } from './supervision/evidence.ts';
+import { begin, dueAtMs, step } from './supervision/supervisor.ts';
+import type { Failure } from '../../../../lib/contract/instances.ts';
+import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './supervision/types.ts';
 
-const options: SupervisorOptions = { settleMs: 250, splayMs: 0, graceMs: 10_000, minUptimeMs: 1_000_000, signals: false };
-const wanted = (number: number): Wanted => ({ environment: String(number), files: '' });
+const options: SupervisorOptions = {
+  settleMs: 250,
+  splayMs: 0,
+  graceMs: 10_000,
+  minUptimeMs: 1_000_000,
+  startupMs: 60_000,
+  starts: true,
+  reloads: false,
+  checked: false,
+  limitsCandidates: false,
+  fallback: false,
+};
+const wanted = (number: number, files = ' '): Wanted => ({ environment: String(number), files });
+const candidate = (values: Wanted, published: Wanted, needsStart = false): Wanted => ({
+  ...values,
+  candidate: { ids: ['r'], published, needsStart },
+});
+const status500: Failure = { source: 'http-probe', status: 500 };
 
 describe('settling', () => {
   test('waits for quiet, but not for ever, and adds the splay once', () => {
@@ -18,33 +36,77 @@ describe('settling', () => {
   });
 });
 
+interface Setup extends Partial<SupervisorOptions> {
+  /** Whether permits are logged, and granted only by the test. */
+  readonly paced?: boolean;
+  readonly good?: Wanted;
+  /** Why the first values failed in an earlier process. */
+  readonly failure?: Failure;
+}
+
 /** Runs a program on virtual time, and records what happens to it. */
 class World {
-  readonly #options: SupervisorOptions;
+  readonly #options: SupervisorOptions & Setup;
+  #health: Health<Failure> = beginHealth(0, 0);
   now = 0;
   state: Supervisor<Wanted>;
   readonly log: string[] = [];
-  running = 1;
+  running = 0;
 
-  constructor(first: Wanted, settings: SupervisorOptions = options) {
-    this.#options = settings;
-    [this.state] = begin(first, 0, settings);
+  constructor(first: Wanted, setup: Setup = {}) {
+    this.#options = { ...options, ...setup };
+    this.state = begin(first, setup.good ?? null, setup.failure ?? null, 0);
+    this.event({ type: 'begin' });
+    this.log.length = 0;
+  }
+
+  get isLive(): boolean {
+    return isLive(this.state.evidence, this.now, this.#options);
   }
 
   event(event: SupervisorEvent<Wanted>): void {
     const [state, effects] = step(this.state, event, this.now, this.#options);
+    const { paced = false, startupMs } = this.#options;
     this.state = state;
     for (const effect of effects) {
       if (effect.type === 'start') this.running++;
-      const what =
-        'wanted' in effect ? ` ${effect.wanted.environment}${effect.wanted.files}` : 'status' in effect ? ` ${effect.status}` : '';
-      this.log.push(`${this.now} ${effect.type}${what}`);
+      if (effect.type === 'check') this.#health = beginHealth(this.now, startupMs);
+      if (['check', 'leave', ...(paced ? [] : ['ask', 'release'])].includes(effect.type)) continue;
+      const values = 'wanted' in effect ? effect.wanted : 'to' in effect ? effect.to : null;
+      const details = [
+        values === null ? null : `${values.environment}${values.files}`.trim(),
+        'status' in effect ? effect.status : null,
+        'failure' in effect ? effect.failure?.source : null,
+        'failing' in effect && effect.failing ? 'at once' : null,
+        'fallback' in effect && effect.fallback !== null ? 'as fallback' : null,
+      ];
+      this.log.push([this.now, effect.type, ...details.filter((detail) => detail !== null)].join(' '));
     }
+    if (effects.some(({ type }) => type === 'start' || type === 'reload')) this.event({ type: 'loaded' });
+    if (!paced && effects.some(({ type }) => type === 'ask')) this.event({ type: 'permitted' });
+  }
+
+  /** Returns the log since the last call, without its times. */
+  take(): readonly string[] {
+    return this.log.splice(0).map((line) => line.replace(/^\d+ /, ''));
   }
 
   gone(): void {
     this.running--;
     this.event({ type: 'gone' });
+  }
+
+  exit(status: number): void {
+    this.event({ type: 'ended', status, failure: { source: 'program', exitCode: status } });
+  }
+
+  /** Runs the health check once per result, 5 s apart. */
+  check(...results: readonly (Failure | null)[]): void {
+    for (const result of results) {
+      this.passTo(this.now + 5000);
+      this.#health = afterCheck(this.#health, result, this.now);
+      this.event({ type: 'checked', health: this.#health });
+    }
   }
 
   passTo(now: number): void {
@@ -58,6 +120,21 @@ class World {
   want(value: Wanted): void {
     this.event({ type: 'wanted', wanted: value, random: 0 });
   }
+
+  /** Lets new values settle, and a program that is being stopped end. */
+  change(value?: Wanted): void {
+    if (value !== undefined) this.want(value);
+    this.passTo(this.now + 250);
+    if (this.state.phase === 'stopping') this.gone();
+  }
+}
+
+/** A program with a health check, whose values 1 have been accepted. */
+function healthy(setup: Setup = {}): World {
+  const world = new World(wanted(1), { checked: true, minUptimeMs: 10_000, ...setup });
+  world.check(null, null);
+  expect(world.take()).toEqual(['accept 1']);
+  return world;
 }
 
 describe('the supervisor', () => {
@@ -90,8 +167,8 @@ describe('the supervisor', () => {
 
   test('ends as the program does, and does not start again what was told to end', () => {
     const own = new World(wanted(1));
-    own.event({ type: 'ended', status: 7 });
-    expect(own.log).toEqual(['0 exit 7']);
+    own.exit(7);
+    expect(own.log).toEqual(['0 failed program', '0 exit 7']);
     const told = new World(wanted(1));
     told.event({ type: 'told-to-end' });
     told.want(wanted(2));
@@ -101,39 +178,39 @@ describe('the supervisor', () => {
     amid.want(wanted(2));
     amid.passTo(250);
     amid.event({ type: 'told-to-end' });
-    amid.event({ type: 'ended', status: 143 });
+    amid.exit(143);
     amid.gone();
     expect(amid.log).toEqual(['250 stop', '250 exit 143']);
   });
 
   test('tells a program of its files, and leaves it alone when only its environment would change', () => {
-    const world = new World({ environment: '1', files: 'a' }, { ...options, signals: true });
+    const world = new World({ environment: '1', files: 'a' }, { reloads: true });
     world.want({ environment: '2', files: 'a' });
     world.passTo(1000);
     world.want({ environment: '2', files: 'b' });
     world.passTo(2000);
-    expect(world.log).toEqual(['1250 tell 2b']);
+    expect(world.log).toEqual(['1250 reload 2b']);
   });
 
   test('accepts values after the minimum uptime or a successful exit, and unused changes at once', () => {
-    const world = new World(wanted(1), { ...options, minUptimeMs: 1000 });
+    const world = new World(wanted(1), { minUptimeMs: 1000 });
     world.passTo(2000);
     world.want(wanted(1));
     world.want(wanted(2));
     world.passTo(2250);
     world.gone();
     world.passTo(3000);
-    world.event({ type: 'ended', status: 1 });
-    expect(world.log).toEqual(['1000 accept 1', '2000 accept 1', '2250 stop', '2250 start 2', '3000 exit 1']);
+    world.exit(1);
+    expect(world.log).toEqual(['1000 accept 1', '2000 accept 1', '2250 stop', '2250 start 2', '3000 failed program', '3000 exit 1']);
     const job = new World(wanted(1));
-    job.event({ type: 'ended', status: 0 });
+    job.exit(0);
     expect(job.log).toEqual(['0 accept 1', '0 exit 0']);
   });
 
   test('waits for the whole process tree at shutdown, up to the grace period', () => {
     const world = new World(wanted(1));
     world.event({ type: 'told-to-end' });
-    world.event({ type: 'ended', status: 143 });
+    world.exit(143);
     world.passTo(11_000);
     world.gone();
     expect(world.log).toEqual(['0 drain', '10000 kill', '11000 exit 143']);
@@ -166,29 +243,189 @@ describe('the supervisor', () => {
   });
 });
 
-describe('commands after a change', () => {
-  test('run one by one, equal ones once, and a failed one again with growing pauses until it succeeds', () => {
-    let queue = enqueue(emptyQueue, ['a', 'b', 'a'], 0);
-    const ran: string[] = [];
-    const turn = (now: number, succeeds: boolean): void => {
-      const found = next(queue, now);
-      if (found === null) return;
-      ran.push(`${now} ${found[1]}`);
-      queue = ended(found[0], succeeds, now);
-    };
-    turn(0, false);
-    turn(0, true);
-    for (let failures = 0; failures < 3; failures++) turn(nextDueMs(queue) ?? -1, false);
-    expect(pendingCommands(queue)).toEqual(['a']);
-    turn(nextDueMs(queue) ?? -1, true);
-    expect(ran).toEqual(['0 a', '0 b', '1000 a', '3000 a', '7000 a', '15000 a']);
-    expect([nextDueMs(queue), pendingCommands(queue)]).toEqual([null, []]);
+describe('evidence', () => {
+  test('values are accepted only by a pass at the end of the minimum uptime', () => {
+    const world = new World(wanted(1), { checked: true, minUptimeMs: 10_000 });
+    world.check(null, status500);
+    world.passTo(100_000);
+    expect(world.take()).toEqual([]);
+    world.check(null);
+    expect(world.take()).toEqual(['accept 1']);
+    const stopped = new World(wanted(1), { checked: true });
+    stopped.check(status500);
+    stopped.event({ type: 'told-to-end' });
+    stopped.exit(0);
+    expect(stopped.take()).toEqual(['drain']);
   });
 
-  test('run again when their file changes while they run', () => {
-    const [running] = next(enqueue(emptyQueue, ['a'], 0), 0) ?? [emptyQueue];
-    const queue = ended(enqueue(running, ['a'], 5), true, 10);
-    expect(next(queue, 10)?.[1]).toBe('a');
-    expect(next(running, 10)).toBeNull();
+  test('a candidate that ends the program is rejected, and the program returns without splay', () => {
+    const world = healthy({ splayMs: 60_000 });
+    world.change(candidate(wanted(2), wanted(1)));
+    world.take();
+    world.exit(0);
+    world.event({ type: 'wanted', wanted: wanted(1), random: 0.9 });
+    world.gone();
+    expect(world.take()).toEqual(['reject 2 program', 'stop', 'start 1']);
+  });
+
+  test('a job that has finished with a candidate does not run again', () => {
+    const world = new World(wanted(1));
+    world.change(candidate(wanted(2), wanted(1)));
+    world.exit(0);
+    expect(world.take()).toEqual(['stop', 'start 2', 'reject 2 program', 'exit 0']);
+  });
+
+  test.for([
+    ['has never passed', [status500], null, ['reject 2 http-probe']],
+    ['has just failed', [null, status500], null, ['reject 2 http-probe']],
+    ['fails now', [null], status500, ['last-check', 'reject 2 http-probe']],
+    ['still passes', [null], null, ['last-check']],
+  ] as const)('shutdown with a candidate whose check %s', ([, results, last, expected]) => {
+    const world = healthy();
+    world.change(candidate(wanted(2), wanted(1)));
+    world.check(...results);
+    world.take();
+    world.event({ type: 'told-to-end' });
+    if (world.log[0]?.endsWith('last-check') === true) world.event({ type: 'last-check', failure: last });
+    expect(world.take()).toEqual(expected);
+  });
+
+  test('a slow start rejects a candidate only if the limit was given', () => {
+    for (const limitsCandidates of [false, true]) {
+      const world = healthy({ startupMs: 12_000, limitsCandidates });
+      world.change(candidate(wanted(2), wanted(1)));
+      world.check(status500, status500, status500);
+      expect(world.take().slice(2)).toEqual(limitsCandidates ? ['reject 2 http-probe', 'stop'] : []);
+    }
+  });
+
+  test("a reloaded program is restarted to try a candidate's variables, and again only if they are withdrawn", () => {
+    for (const [outcome, expected] of [
+      [wanted(1), ['stop', 'start 1']],
+      [wanted(2, 'b'), []],
+    ] as const) {
+      const world = healthy({ reloads: true });
+      world.change(candidate(wanted(2, 'b'), wanted(1), true));
+      expect(world.take()).toEqual(['stop', 'start 2b']);
+      world.change(outcome);
+      expect(world.take()).toEqual(expected);
+      world.change(wanted(3, 'c'));
+      expect(world.take()).toEqual(['reload 3c']);
+    }
+  });
+
+  test('liveness passes during a restart, for a bounded time, and otherwise follows the check', () => {
+    const world = healthy({ startupMs: 12_000 });
+    const after = (result: Failure | null): boolean => {
+      world.check(result);
+      return world.isLive;
+    };
+    expect([after(status500), after(null)]).toEqual([false, true]);
+    world.change(wanted(2));
+    expect([after(status500), after(status500), after(status500), after(null)]).toEqual([true, true, false, true]);
+  });
+});
+
+describe('permits', () => {
+  test('a healthy program waits for its permit, and keeps it until the values are proven', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.check(null, null);
+    expect(world.take()).toEqual(['ask 2']);
+    world.event({ type: 'permitted' });
+    world.gone();
+    world.check(null);
+    expect(world.take()).toEqual(['stop', 'start 2']);
+    world.check(null);
+    expect(world.take()).toEqual(['release', 'accept 2']);
+  });
+
+  test('a request follows newer values, and ends when the change is taken back', () => {
+    const world = healthy({ paced: true });
+    for (const number of [2, 3, 1]) world.change(wanted(number));
+    world.event({ type: 'permitted' });
+    expect(world.take()).toEqual(['ask 2', 'ask 3', 'release', 'accept 1']);
+  });
+
+  test('a rollback returns its permit at the first pass', () => {
+    const world = healthy({ paced: true });
+    for (const values of [candidate(wanted(2), wanted(1)), wanted(1)]) {
+      world.check(null, null);
+      world.take();
+      world.change(values);
+      world.event({ type: 'permitted' });
+      world.gone();
+    }
+    world.check(null);
+    expect(world.take()).toEqual(['ask 1', 'stop', 'start 1', 'release']);
+  });
+
+  test('a program that fails while it waits goes ahead', () => {
+    const world = healthy({ paced: true });
+    world.change(wanted(2));
+    world.check(status500, status500);
+    expect(world.take()).toEqual(['ask 2']);
+    world.check(status500);
+    expect(world.take()).toEqual(['failed http-probe', 'ask 2 at once', 'stop']);
+  });
+});
+
+describe('fallback', () => {
+  const fallenBack = (): World => {
+    const world = healthy({ fallback: true });
+    world.change(wanted(2));
+    world.exit(1);
+    world.gone();
+    expect(world.take()).toEqual(['stop', 'start 2', 'failed program', 'stop', 'start 1 as fallback']);
+    return world;
+  };
+
+  test('lasts through unrelated changes and a failed fix, until a fix works', () => {
+    const world = fallenBack();
+    world.check(null, null);
+    world.change(wanted(2));
+    world.change(candidate(wanted(3), wanted(2)));
+    world.exit(1);
+    world.gone();
+    expect(world.take()).toEqual(['accept 1 as fallback', 'stop', 'start 3', 'reject 3 program', 'stop', 'start 1 as fallback']);
+    world.change(wanted(4));
+    world.check(null, null);
+    expect(world.take()).toEqual(['stop', 'start 4', 'accept 4']);
+  });
+
+  test('ends with the program if the last known good values fail too', () => {
+    const world = fallenBack();
+    world.exit(3);
+    expect(world.take()).toEqual(['exit 3']);
+  });
+
+  test('retries the published values after an outage that the last known good ones did not cure', () => {
+    const world = fallenBack();
+    world.check(null, status500, status500, status500, null);
+    expect(world.take()).toEqual(['accept 1 as fallback', 'stop']);
+    world.gone();
+    expect(world.take()).toEqual(['start 2']);
+  });
+
+  test('does not happen for values that have worked', () => {
+    const world = healthy({ fallback: true });
+    world.exit(1);
+    expect(world.take()).toEqual(['failed program', 'exit 1']);
+  });
+
+  test('begins at once if an earlier process has failed', () => {
+    const world = new World(wanted(2), { fallback: true, good: wanted(1), failure: status500 });
+    expect(world.state.has).toEqual(wanted(1));
+  });
+
+  test('reloads what was reloaded, and restarts what was started', () => {
+    const reloaded = healthy({ fallback: true, reloads: true });
+    reloaded.change(wanted(2, 'b'));
+    reloaded.check(null, status500, status500, status500);
+    expect(reloaded.take()).toEqual(['reload 2b', 'failed http-probe', 'reload 1 as fallback']);
+    const started = new World(wanted(2), { checked: true, fallback: true, reloads: true, good: wanted(1) });
+    started.check(null, status500, status500, status500);
+    started.gone();
+    expect(started.take()).toEqual(['failed http-probe', 'stop', 'start 1 as fallback']);
   });
 });

@@ -1,6 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
-import { type Wanted, begin, step } from '../applications/run/supervisor.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 import { Progress } from './progress.ts';
 
@@ -80,13 +79,4 @@ test('takes the plan from the policy and the flags', async () => {
   expect(await bed.run(['policy', 'set', r.n.name, ...fields], { env })).toMatchObject({ code: 0 });
   await cli(r, 'rollout start NS --max-unavailable 2 --accept-timeout 30s --max-silent 0% --min-instances 1 --detach');
   expect((await r.show()).plan).toMatchObject({ stages: [5, 100], maxUnavailable: 2, timeout: '30s', maxSilent: 0, minInstances: 1 });
-});
-
-test('run restarts a program that ends with a candidate, without splay', () => {
-  const options = { settleMs: 250, splayMs: 60_000, graceMs: 1000, minUptimeMs: 1000, signals: false };
-  const fallback: Wanted = { environment: 'published', files: '' };
-  const [running] = begin<Wanted>({ environment: 'candidate', files: '', fallback }, 0, options);
-  const [stopping, effects] = step(running, { type: 'ended', status: 0 }, 1, options);
-  expect(effects.map(({ type }) => type)).toEqual(['reject', 'stop']);
-  expect(step(stopping, { type: 'gone' }, 2, options)[1]).toEqual([{ type: 'start', wanted: fallback }]);
 });

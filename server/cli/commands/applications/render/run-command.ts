@@ -1,22 +1,26 @@
-/** Runs a command after files have changed. */
+/** Runs the shell commands that reload, validate and probe. */
 import { spawn } from 'node:child_process';
-import { flagOption, textOption } from '../../../arguments.ts';
+import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
+import { flagOption } from '../../../arguments.ts';
+import { explain } from '../../../exit.ts';
 import { durationOption } from '../subscription/open-settings.ts';
 import { ProcessTree } from '../run/process-tree.ts';
 import type { Run } from '../../../declaration.ts';
-import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
+import type { Failure, FailureSource } from '../../../../../lib/contract/instances.ts';
+import type { Action, Call, Fault } from '../probes/network.ts';
 
-/** Runs a command. @returns the reason why it has failed; null if it has succeeded */
-export type RunCommand = (command: string) => Promise<string | null>;
+export interface CommandFault extends Fault {
+  /** How the command has ended, such as "status 1". */
+  readonly ending: string;
+}
 
-interface CommandOptions {
+/** Runs a command. @returns null if it has succeeded */
+export type RunCommand = (command: string, source: FailureSource) => Promise<CommandFault | null>;
+
+interface CommandOptions extends Call {
   readonly cwd: string;
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly timeoutMs: number;
   /** Where the command's standard output goes. */
-  readonly output: 'stdout' | 'stderr';
-  /** Stops the command when aborted. */
-  readonly signal: AbortSignal;
+  readonly output: 'stdout' | 'stderr' | 'ignore';
 }
 
 /** Returns the environment for programs and commands, which has the API key only with `--hand-on-key`. */
@@ -25,61 +29,55 @@ export function childEnvironment(run: Run): Run['io']['env'] {
   return flagOption(run, 'handOnKey') ? run.io.env : others;
 }
 
-export function commandRunner(run: Run, signal: AbortSignal, output: CommandOptions['output']): RunCommand {
-  const timeoutMs = durationOption(run, 'commandTimeout', 30_000);
-  return async (command) => runCommand(command, { cwd: run.io.cwd, env: childEnvironment(run), timeoutMs, signal, output });
+export function commandTimeoutMs(run: Run): number {
+  return durationOption(run, 'commandTimeout', 30_000);
 }
 
-/** The check of `--health-command`, if there is one. */
-export function healthCheck(run: Run, signal: AbortSignal, onNotice: (text: string) => void): (() => Promise<boolean>) | undefined {
-  const command = textOption(run, 'healthCommand');
-  if (command === undefined) return undefined;
-  return async () => {
-    const fault = await runCommand(command, {
-      cwd: run.io.cwd,
-      env: childEnvironment(run),
-      timeoutMs: REPORT_MS,
-      signal,
-      output: 'stderr',
-    });
-    if (fault !== null) onNotice(`the health command failed: ${fault}`);
-    return fault === null;
+/** @param signal returns the signal that stops a command which starts now */
+export function commandRunner(run: Run, signal: () => AbortSignal, output: CommandOptions['output']): RunCommand {
+  const timeoutMs = commandTimeoutMs(run);
+  return async (command, source) =>
+    runCommand(command, source, { cwd: run.io.cwd, variables: childEnvironment(run), timeoutMs, signal: signal(), output });
+}
+
+/** Its standard output is discarded, because it runs for as long as the program does. */
+export function commandProbe(command: string, cwd: string): Action {
+  return async (call) => {
+    const fault = await runCommand(command, 'health-command', { ...call, cwd, output: 'ignore' });
+    return fault === null ? null : { ...fault, text: `the health command failed: ${fault.ending}` };
   };
 }
 
-async function runCommand(command: string, { cwd, env, timeoutMs, signal, output }: CommandOptions): Promise<string | null> {
-  const child = spawn('/bin/sh', ['-c', command], {
-    cwd,
-    env: env as NodeJS.ProcessEnv,
-    stdio: ['ignore', output === 'stdout' ? 1 : 2, 'inherit'],
-    detached: true,
+async function runCommand(command: string, source: FailureSource, options: CommandOptions): Promise<CommandFault | null> {
+  const { cwd, variables, timeoutMs, signal, output } = options;
+  const fault = (ending: string, how: Omit<Failure, 'source'> = {}): CommandFault => ({
+    failure: { source, ...how },
+    ending,
+    text: `${command}: ${ending}`,
   });
-  const tree = child.pid === undefined ? null : new ProcessTree(child.pid, true);
-  let cut: string | null = null;
-  const cutOff = (why: string): void => {
+  let cut: CommandFault | null = null;
+  let tree: ProcessTree | null = null;
+  const cutOff = (why: CommandFault): void => {
     cut ??= why;
     tree?.signal('SIGKILL');
   };
-  const timer = setTimeout(() => {
-    cutOff(`it took longer than ${timeoutMs / 1000} s`);
-  }, timeoutMs);
-  const interrupt = (): void => {
-    cutOff('interrupted');
-  };
-  if (signal.aborted) interrupt();
-  signal.addEventListener('abort', interrupt, { once: true });
-  try {
-    const ending = await new Promise<string | null>((resolve) => {
-      child.once('error', (error) => {
-        resolve(error.message);
-      });
-      child.once('exit', (code, by) => {
-        resolve(code === 0 ? null : by === null ? `status ${code}` : by);
-      });
+  const ended = new Promise<CommandFault | null>((resolve, reject) => {
+    const child = spawn('/bin/sh', ['-c', command], {
+      cwd,
+      env: variables as NodeJS.ProcessEnv,
+      stdio: ['ignore', { stdout: 1, stderr: 2, ignore: 'ignore' as const }[output], 'inherit'],
+      detached: true,
     });
-    return cut ?? ending;
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', interrupt);
-  }
+    tree = child.pid === undefined ? null : new ProcessTree(child.pid, true);
+    child.once('error', reject);
+    child.once('exit', (code, by) => {
+      resolve(code === 0 ? null : by === null ? fault(`status ${code}`, { exitCode: code ?? 1 }) : fault(by, { signal: by }));
+    });
+  });
+  const timer = setTimeout(cutOff, timeoutMs, fault(`it took longer than ${timeoutMs / 1000} s`, { timedOut: true }));
+  const release = onAbort(signal, () => cutOff(fault('interrupted')));
+  const ending = await ended.catch((error: unknown) => fault(explain(error)));
+  clearTimeout(timer);
+  release();
+  return (cut as CommandFault | null) ?? ending;
 }

@@ -1,4 +1,5 @@
 /** Parses and renders targets, which have the form `TEMPLATE:FILE[:COMMAND]`. */
+import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { UsageError } from '../../../exit.ts';
 import { currentText, writeOutputFile } from '../../../output-file.ts';
@@ -40,15 +41,31 @@ export interface Rendered {
   readonly files: readonly RenderedFile[];
   /** Keys that the templates have read; `*` stands for all. */
   readonly keys: readonly string[];
+  /** Identifies the content of all files. Templates print it with `{{ checksum }}`, so that a probe can ask which files are loaded. */
+  readonly checksum: string;
 }
 
 /** Renders all targets. @throws Error for the first template that cannot be rendered */
 export function renderTargets(targets: readonly Target[], settings: Settings): Rendered {
-  if (targets.length === 0) return { files: [], keys: [] };
+  if (targets.length === 0) return { files: [], keys: [], checksum: '' };
   const keys = new Set<string>();
   const data = templateData(settings, keys);
-  const files = targets.map((target) => ({ ...target, text: renderTemplate(target.template, data) }));
-  return { files, keys: [...keys] };
+  const render = (checksum: () => string): readonly RenderedFile[] =>
+    targets.map((target) => ({ ...target, text: renderTemplate(target.template, { ...data, checksum }) }));
+  let isPrinted = false;
+  const blank = render(() => {
+    isPrinted = true;
+    return '';
+  });
+  const checksum = createHash('sha256')
+    .update(JSON.stringify(blank.map(({ text }) => text)))
+    .digest('hex')
+    .slice(0, 16);
+  return { files: (isPrinted as boolean) ? render(() => checksum) : blank, keys: [...keys], checksum };
+}
+
+export function checksumVariable({ checksum }: Rendered): Readonly<Record<string, string>> {
+  return checksum === '' ? {} : { RENDERED_CHECKSUM: checksum };
 }
 
 /** Returns the files whose present content differs. */

@@ -22,6 +22,8 @@ const countedMax = 20_000_000;
 export interface TemplateData {
   readonly config: Readonly<Record<string, unknown>>;
   readonly entries: readonly unknown[];
+  /** Liquid calls it when a template uses it. */
+  readonly checksum?: () => string;
 }
 
 /** @param read receives the keys that templates look up, and `*` if they enumerate them */

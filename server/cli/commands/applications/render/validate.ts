@@ -5,13 +5,14 @@ import { tmpdir } from 'node:os';
 import { dirname, extname, join, resolve } from 'node:path';
 import { flagOption, listOption } from '../../../arguments.ts';
 import { UsageError } from '../../../exit.ts';
+import { blaming, UnusableError } from '../supervision/desired.ts';
 import { STDOUT } from './target.ts';
 import { shellWord } from './templates.ts';
 import type { Run } from '../../../declaration.ts';
 import type { RunCommand } from './run-command.ts';
 import type { RenderedFile, Target } from './target.ts';
 
-/** @throws Error for the first file that is invalid */
+/** @throws UnusableError for the first file that is invalid */
 export type Validate = (files: readonly RenderedFile[]) => Promise<void>;
 
 /** Parses the options, each `[FILE:]COMMAND`. */
@@ -30,9 +31,12 @@ export function validatorOf(run: Run, targets: readonly Target[], runCommand: Ru
         const folder = file === STDOUT || flagOption(run, 'inPlace') ? tmpdir() : dirname(file);
         const candidate = join(folder, `.confman-${randomBytes(6).toString('hex')}${extname(file).slice(0, 32)}`);
         try {
-          writeFileSync(candidate, text, { flag: 'wx', mode: 0o600 });
-          const fault = await runCommand(command.replaceAll(/(["']?)\{\}\1/g, () => shellWord(candidate)));
-          if (fault !== null) throw new Error(`validation of ${file} failed: ${command}: ${fault}`);
+          blaming('validate', () => writeFileSync(candidate, text, { flag: 'wx', mode: 0o600 }));
+          const fault = await runCommand(
+            command.replaceAll(/(["']?)\{\}\1/g, () => shellWord(candidate)),
+            'validate',
+          );
+          if (fault !== null) throw new UnusableError(`validation of ${file} failed: ${command}: ${fault.ending}`, fault.failure);
         } finally {
           rmSync(candidate, { force: true });
         }

@@ -16,9 +16,9 @@ export interface ProgramOptions {
   readonly terminal: boolean;
   /**
    * Called with the program's exit code: 128 plus the number of the signal that ended it, 126 if it cannot be executed, 127 if it does not
-   * exist.
+   * exist. `by` is that signal or error.
    */
-  readonly onEnd: (status: number, error: Error | null) => void;
+  readonly onEnd: (status: number, by: NodeJS.Signals | Error | null) => void;
 }
 
 /**
@@ -53,8 +53,8 @@ export class Program {
       told = resolve;
     });
     let ended = false;
-    const end = (status: number, error: Error | null): void => {
-      if (!ended) onEnd(status, error);
+    const end: ProgramOptions['onEnd'] = (status, by) => {
+      if (!ended) onEnd(status, by);
       ended = true;
       told();
     };
@@ -70,7 +70,7 @@ export class Program {
       end(error.code === 'ENOENT' ? 127 : 126, error);
     });
     child.once('exit', (code, signal) => {
-      end(code ?? 128 + (signal === null ? 0 : constants.signals[signal]), null);
+      end(code ?? 128 + (signal === null ? 0 : constants.signals[signal]), signal);
     });
     this.#tree = child.pid === undefined ? null : new ProcessTree(child.pid, !terminal);
   }

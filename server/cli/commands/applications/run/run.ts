@@ -1,211 +1,125 @@
 import { constants } from 'node:os';
+import { type HostPort, parseHostPort } from '../../../../config/units.ts';
 import { flagOption, listOption, textOption } from '../../../arguments.ts';
 import { CommandError, explain, NOT_STARTED, UsageError } from '../../../exit.ts';
-import { durationOption, openSettings } from '../subscription/open-settings.ts';
 import { modeOption } from '../../../output-file.ts';
-import { childEnvironment, commandRunner, healthCheck } from '../render/run-command.ts';
-import { changedFiles, parseTargets, renderTargets, STDOUT } from '../render/target.ts';
-import { validatorOf } from '../render/validate.ts';
-import { Driver } from './driver.ts';
-import { variablesOf } from './environment.ts';
-import { checkSize } from './program.ts';
+import { serveLiveness } from '../probes/liveness.ts';
+import { childEnvironment, commandTimeoutMs } from '../render/run-command.ts';
+import { changedFiles, parseTargets, STDOUT, writeOutputFiles } from '../render/target.ts';
+import { openSettings } from '../subscription/open-settings.ts';
+import { serviceOfProgram } from '../subscription/service-name.ts';
+import { Driver } from '../supervision/driver.ts';
+import { Follower } from '../supervision/follower.ts';
+import { parsed, supervisionOf, UNVERIFIED_RELOAD } from '../supervision/options.ts';
+import { firstDesired, lastKnownGood } from '../supervision/start.ts';
+import { planOf } from './plan.ts';
 import { handleSignals } from './signals.ts';
-import type { OpenSettings } from '../subscription/open-settings.ts';
-import type { Target } from '../render/target.ts';
-import type { Desired } from './driver.ts';
-import type { EnvironmentOptions } from './environment.ts';
+import { programWorkload } from './workload.ts';
 import type { Run } from '../../../declaration.ts';
-import { hasCandidate, published, unusedCandidate } from '../subscription/candidates.ts';
+import type { LivenessEndpoint } from '../probes/liveness.ts';
+import type { Target } from '../render/target.ts';
+import type { OpenSettings } from '../subscription/open-settings.ts';
+import type { Desired } from '../supervision/desired.ts';
+import type { FollowerOptions } from '../supervision/follower.ts';
+import type { Supervision } from '../supervision/options.ts';
 
 /** Runs a program with entries as its environment, and restarts it when they change. The exit code is that of the program. */
 export async function runProgram(run: Run, command: readonly string[]): Promise<number> {
   const { io } = run;
-  const notice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
+  const onNotice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
   let source: OpenSettings | null = null;
+  let liveness: LivenessEndpoint | null = null;
+  let driver: Driver | null = null;
   const ended = new AbortController();
   try {
-    const plan = planOf(run, command, ended.signal, notice);
-    const supervision = supervisionOf(run, plan.targets);
+    const targets = parseTargets(listOption(run, 'template'), io.cwd);
+    const supervision = supervisionOf(run, true);
+    const { reloads, checked, fallback, reloadUrl } = supervision;
+    const plan = planOf(run, { command, targets, reloads, ended: ended.signal, onNotice });
+    const terminal = io.stdin.isTerminal;
+    const place = { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') };
+    const program = { command, env: childEnvironment(run), cwd: io.cwd, terminal };
+    const signal = reloadSignal(run, targets);
+    const workload = programWorkload({ program, place, signal, reloadUrl, reloadMs: commandTimeoutMs(run), onNotice });
+    liveness = await openLiveness(run, supervision, () => driver, onNotice);
+    const once = flagOption(run, 'once');
     // The program and its script identify it. Further arguments often differ from run to run.
     const consumer = command.filter((word) => !word.startsWith('-')).slice(0, 2);
-    source = await openSettings(run, {
-      consumer,
-      once: flagOption(run, 'once'),
-      live: false,
-      healthy: healthCheck(run, ended.signal, notice),
-      onNotice: notice,
-    });
-    const desired = await plan.desire(source.first);
+    source = await openSettings(run, { consumer, service: serviceOfProgram(command, io.cwd), once, live: false, checked, onNotice });
+    const good = fallback || !once ? await lastKnownGood(source, plan, fallback) : null;
+    const first = await firstDesired(source, plan, fallback ? good : null, onNotice);
     if (process.pid === 1)
-      notice('this is process 1, and it does not reap zombie processes: start the container with --init, or with tini');
-    return await supervise(run, command, { source, desired, plan, supervision, notice });
+      onNotice('this is process 1, and it does not reap zombie processes: start the container with --init, or with tini');
+    if (reloads && !checked && !once) onNotice(UNVERIFIED_RELOAD);
+    driver = new Driver(first, good, { ...supervision, source, workload, checksLast: !terminal, onNotice });
+    writeOutputFiles(changedFiles(driver.resolve().rendered.files), place);
+    const onUnusable = (text: string): void => onNotice(`the program keeps its current values: ${text}`);
+    return await supervise(run, driver, first, { source, plan, fallback, onUnusable, onNotice });
   } catch (error) {
     const reason: unknown = io.interrupted.reason;
     if (io.interrupted.aborted && typeof reason === 'string') return 128 + constants.signals[reason as NodeJS.Signals];
     throw new CommandError(explain(error), NOT_STARTED, { cause: error });
   } finally {
     ended.abort();
+    liveness?.close();
     await source?.close();
   }
 }
 
-interface Plan {
-  readonly targets: readonly Target[];
-  readonly base: Readonly<Record<string, string | undefined>>;
-  /** Returns what the program should have. @throws Error if these settings cannot be given to a program */
-  readonly desire: (settings: Desired['settings']) => Promise<Desired>;
-  /** Returns the variables and the texts of the files, without validating them. */
-  readonly output: (settings: Desired['settings']) => { readonly environment: unknown; readonly files: readonly string[] };
-}
-
-function planOf(run: Run, command: readonly string[], ended: AbortSignal, notice: (text: string) => void): Plan {
-  const base = childEnvironment(run);
-  const options = environmentOptions(run);
-  const targets = parseTargets(listOption(run, 'template'), run.io.cwd);
-  const validate = validatorOf(run, targets, commandRunner(run, ended, 'stderr'));
-  let warned: readonly string[] = [];
-  const desire: Plan['desire'] = async (settings) => {
-    const { variables, sources, leftOut, unmatched, faults } = variablesOf(settings, options, base);
-    if (faults.length > 0) throw new Error(faults.join('\n'));
-    checkSize({ command, env: { ...base, ...variables } });
-    const warnings = unmatched.map((pattern) => `--only '${pattern}' matches no key; it selects keys such as db/url, not variable names`);
-    if (leftOut.length > 0)
-      warnings.push(`left out, because they change how programs are loaded (override with --allow NAME): ${leftOut.join(', ')}`);
-    for (const warning of warnings) if (!warned.includes(warning)) notice(warning);
-    warned = warnings;
-    const rendered = renderTargets(targets, settings);
-    await validate(changedFiles(rendered.files));
-    const files = JSON.stringify(rendered.files.map(({ file, text }) => [file, text]));
-    const keys = options.only.length === 0 ? ['*'] : [...options.only, ...options.map.values(), ...rendered.keys];
-    return { environment: JSON.stringify(variables), files, variables, sources, rendered, settings, keys };
-  };
-  const output: Plan['output'] = (settings) => {
-    const { variables, faults } = variablesOf(settings, options, base);
-    return { environment: [variables, faults], files: renderTargets(targets, settings).files.map(({ text }) => text) };
-  };
-  return { targets, base, desire, output };
-}
-
-function environmentOptions(run: Run): EnvironmentOptions {
-  const prefix = textOption(run, 'prefix') ?? '';
-  if (!/^(?:[A-Za-z_]\w*)?$/.test(prefix))
-    throw new UsageError('--prefix is the start of a variable: letters, digits and "_", no digit in front');
-  const map = listOption(run, 'map').map((text) => {
-    const match = /^([A-Za-z_]\w*)=(.+)$/s.exec(text);
-    if (match === null) throw new UsageError('--map is given as NAME=KEY');
-    return [match[1] ?? '', match[2] ?? ''] as const;
-  });
-  return {
-    prefix,
-    only: listOption(run, 'only'),
-    map: new Map(map),
-    keep: flagOption(run, 'keep'),
-    keepCase: flagOption(run, 'keepCase'),
-    allow: listOption(run, 'allow'),
-  };
-}
-
-interface Supervision {
-  readonly settleMs: number;
-  readonly splayMs: number;
-  readonly graceMs: number;
-  readonly minUptimeMs: number;
-  readonly signals: boolean;
-  readonly signal: NodeJS.Signals;
-  readonly place: { readonly mode: number; readonly inPlace: boolean };
-}
-
-function supervisionOf(run: Run, targets: readonly Target[]): Supervision {
+function reloadSignal(run: Run, targets: readonly Target[]): NodeJS.Signals {
   if (targets.some(({ file, command }) => command !== null || file === STDOUT))
     throw new UsageError('--template is given as TEMPLATE:FILE: the program itself is restarted, or notified by --signal');
   const name = textOption(run, 'signal');
-  const signal = name === undefined ? undefined : (`SIG${name.toUpperCase().replace(/^SIG/, '')}` as NodeJS.Signals);
-  if (signal !== undefined && constants.signals[signal] === undefined)
-    throw new UsageError('--signal is the name of a signal, such as HUP');
-  if (signal !== undefined && targets.length === 0)
-    throw new UsageError('--signal works only with --template: the environment of a running program cannot be changed');
-  return {
-    settleMs: durationOption(run, 'settle', 250),
-    splayMs: durationOption(run, 'splay', 0),
-    graceMs: durationOption(run, 'grace', 10_000),
-    minUptimeMs: durationOption(run, 'minUptime', 10_000),
-    signals: signal !== undefined,
-    signal: signal ?? 'SIGHUP',
-    place: { mode: modeOption(textOption(run, 'mode')), inPlace: flagOption(run, 'inPlace') },
-  };
+  const hasUrl = textOption(run, 'reloadUrl') !== undefined;
+  const signal = `SIG${(name ?? 'HUP').toUpperCase().replace(/^SIG/, '')}` as NodeJS.Signals;
+  if (constants.signals[signal] === undefined) throw new UsageError('--signal is the name of a signal, such as HUP');
+  if (name !== undefined && hasUrl) throw new UsageError('a program is reloaded either by --signal or by --reload-url');
+  if ((name !== undefined || hasUrl) && targets.length === 0)
+    throw new UsageError(
+      `${hasUrl ? '--reload-url' : '--signal'} works only with --template: the environment of a running program cannot be changed`,
+    );
+  return signal;
 }
 
-interface Parts {
-  readonly source: OpenSettings;
-  readonly desired: Desired;
-  readonly plan: Plan;
-  readonly supervision: Supervision;
-  readonly notice: (text: string) => void;
+/** The endpoint is there from the start, so that waiting for the cluster counts as a slow start. */
+async function openLiveness(
+  run: Run,
+  { startupMs }: Supervision,
+  driver: () => Driver | null,
+  onNotice: (text: string) => void,
+): Promise<LivenessEndpoint | null> {
+  const address = parsed(run, 'liveness', '--liveness', listenAddress);
+  if (address === null) return null;
+  const endMs = performance.now() + startupMs;
+  const endpoint = await serveLiveness(address, () => driver()?.isLive ?? performance.now() < endMs).catch((cause: unknown) => {
+    throw new Error(`--liveness: ${explain(cause)}`, { cause });
+  });
+  onNotice(`liveness endpoint: ${endpoint.url}`);
+  return endpoint;
 }
 
-async function supervise(run: Run, command: readonly string[], parts: Parts): Promise<number> {
-  const { source, desired, plan, supervision, notice } = parts;
-  const { io } = run;
-  const terminal = io.stdin.isTerminal;
-  const driver = new Driver(desired, {
-    ...supervision,
-    program: { command, env: plan.base, cwd: io.cwd, terminal },
-    onNotice: notice,
-    onAccept: source.accept,
-    onReject: source.decline,
-  });
-  const release = handleSignals(terminal, {
-    forward: (signal) => {
-      driver.signal(signal);
-    },
-    toldToEnd: () => {
-      void source.leave();
-      driver.dispatch({ type: 'told-to-end' });
-    },
-  });
+/** Port 0 stands for any free one. */
+function listenAddress(text: string): HostPort {
+  return text.endsWith(':0') ? { ...parseHostPort(`${text}1`), port: 0 } : parseHostPort(text);
+}
+
+async function supervise({ io }: Run, driver: Driver, first: Desired, options: Omit<FollowerOptions, 'onWanted'>): Promise<number> {
+  driver.dispatch({ type: 'begin' });
+  const toldToEnd = (): void => driver.dispatch({ type: 'told-to-end' });
+  const release = handleSignals(io.stdin.isTerminal, { forward: (signal) => driver.signal(signal), toldToEnd });
   // The interruption may have come while the program was being started.
   if (io.interrupted.aborted) {
-    driver.dispatch({ type: 'told-to-end' });
+    toldToEnd();
     driver.signal(io.interrupted.reason as NodeJS.Signals);
   }
-  followSettings(driver, parts);
+  const follower = new Follower(first, {
+    ...options,
+    onWanted: (wanted, urgent) => driver.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent }),
+  });
   try {
     return await driver.exited;
   } finally {
+    follower.stop();
     release();
   }
-}
-
-/** Validation takes time, so states are prepared one after the other, and superseded ones are skipped. */
-function followSettings(driver: Driver, { source, desired, plan, supervision, notice }: Parts): void {
-  let latest = desired.settings;
-  /** The latest published settings that a program can be given. */
-  let fallback = desired;
-  let urgent = false;
-  const prepare = async (settings: Desired['settings'], previous: Promise<void>): Promise<void> => {
-    await previous;
-    if (settings !== latest) return;
-    const unused = unusedCandidate(settings, (some) => (supervision.signals ? plan.output(some).files : plan.output(some)));
-    if (unused !== undefined) return source.decline([unused], 'unaffected');
-    try {
-      fallback = await plan.desire(published(settings));
-    } catch (error) {
-      notice(`the program keeps its current values: ${explain(error)}`);
-    }
-    try {
-      const wanted = hasCandidate(settings) ? { ...(await plan.desire(settings)), fallback } : fallback;
-      // The candidate may have been withdrawn meanwhile.
-      if (wanted !== fallback && settings !== latest) return;
-      driver.dispatch({ type: 'wanted', wanted, random: Math.random(), urgent });
-      urgent &&= settings !== latest;
-    } catch (error) {
-      notice(explain(error));
-      source.decline(settings, 'invalid');
-    }
-  };
-  let preparing = Promise.resolve();
-  source.follow(desired.keys, (settings, isUrgent) => {
-    [latest, urgent] = [settings, urgent || isUrgent];
-    preparing = prepare(settings, preparing);
-  });
 }

@@ -2,16 +2,18 @@
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { acceptsCached } from '../../../../../lib/client/request.ts';
+import { type Failure, SERVICE_NAME, failureText } from '../../../../../lib/contract/instances.ts';
 import { READER_NAME } from '../../../../../lib/contract/schemas/readers.ts';
 import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import { parseDurationMs } from '../../../../config/units.ts';
-import { listOption, namespaceArgument, textOption } from '../../../arguments.ts';
+import { flagOption, listOption, namespaceArgument, textOption } from '../../../arguments.ts';
 import { connect } from '../../../connect.ts';
 import { UsageError } from '../../../exit.ts';
 import { stateDirectory } from '../../../state-file.ts';
 import { SavedState } from './saved-state.ts';
 import { logStatus, subscribe } from './subscribe.ts';
 import { inUse, reportedKeys } from './usage.ts';
+import type { Permits, WaitReason } from '../../../../../lib/client/permits.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import type { View } from '../../../../../lib/client/view/view.ts';
 import type { Run } from '../../../declaration.ts';
@@ -23,11 +25,14 @@ import { skipRestricted } from '../../../restricted.ts';
 export interface OpenOptions {
   /** See `SavedStateOptions`. */
   readonly consumer: readonly string[];
+  /** Name of the service, unless `--service` gives one. */
+  readonly service: string;
   /** Whether changes are not followed. */
   readonly once: boolean;
   /** Whether the first state must come from the cluster. */
   readonly live: boolean;
-  readonly healthy: (() => Promise<boolean>) | undefined;
+  /** Whether there is a health check. */
+  readonly checked: boolean;
   readonly onNotice: (text: string) => void;
 }
 
@@ -36,17 +41,31 @@ type OnSettings = (settings: readonly Snapshot[], urgent: boolean) => void;
 
 export interface OpenSettings {
   readonly first: readonly Snapshot[];
+  /** The saved state of every namespace; null if one has none, or it may not be used. */
+  readonly lastKnownGood: readonly Snapshot[] | null;
   readonly saved: SavedState;
+  /** null if changes are not followed. */
+  readonly permits: Permits | null;
   /** Registers as a reader of `keys`, and calls back with every later state, at once if there is one already. */
   readonly follow: (keys: readonly string[], onSettings: OnSettings) => void;
   /** Saves a state that has worked as last known good, and reports it to the cluster. */
   readonly accept: (usage: Usage) => void;
+  /** Reports a state that stands in for published values which have failed. */
+  readonly reportFallback: (usage: Usage, failure: Failure) => void;
+  /** Reports the result of a health check, if `settings` have a candidate. */
+  readonly setFailing: (settings: readonly Snapshot[], failure: Failure | null) => void;
   /** Declines all candidates among `settings`. The published state follows. */
-  readonly decline: (settings: readonly Snapshot[], why: RejectionReason | 'unaffected') => void;
+  readonly decline: (settings: readonly Snapshot[], why: RejectionReason | 'unaffected', failure?: Failure) => void;
   /** Takes no further part in rollouts. */
   readonly leave: () => Promise<void>;
   readonly close: () => Promise<void>;
 }
+
+const WAITING: Readonly<Record<WaitReason, string>> = {
+  waiting: 'new values wait until other instances of the service have switched',
+  held: 'new values are held back, because another instance of the service has failed with them',
+  unreachable: 'new values wait for a restart permit, and are used without one if the cluster stays unavailable',
+};
 
 export function durationOption(run: Run, name: string, fallback: number): number;
 export function durationOption(run: Run, name: string, fallback: null): number | null;
@@ -62,13 +81,18 @@ export function durationOption(run: Run, name: string, fallback: number | null):
 }
 
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
-export async function openSettings(run: Run, { consumer, once, live, healthy, onNotice }: OpenOptions): Promise<OpenSettings> {
+export async function openSettings(run: Run, options: OpenOptions): Promise<OpenSettings> {
+  const { consumer, once, live, checked, onNotice } = options;
   const { io } = run;
   const namespaces = listOption(run, 'namespace').map(namespaceArgument);
   if (namespaces.length === 0) throw new UsageError('name the namespaces to read: -n shop/prod');
   const waitMs = durationOption(run, 'wait', null);
   const name = textOption(run, 'name') ?? `${hostname()}/${process.pid}`;
   if (run.explicit('name') && !READER_NAME.test(name)) onNotice('--name is ignored: it may have up to 128 letters, digits and _.:@/+-');
+  const service = textOption(run, 'service') ?? options.service;
+  if (!SERVICE_NAME.test(service)) throw new UsageError('--service has 1 to 128 letters, digits and _.:@/+-');
+  const canary = flagOption(run, 'canary');
+  if (canary && run.options['rollout'] === false) throw new UsageError('--canary cannot be used with --no-rollout');
   const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
   const connection = await connect(run.flags, io, { name });
   const { client, read } = connection;
@@ -91,16 +115,20 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
   const current = (): readonly Snapshot[] => namespaces.flatMap((namespace) => latest.get(namespace) ?? []);
   let onSettings: OnSettings | null = null;
   let isRecovering = false;
-  const decline: OpenSettings['decline'] = (settings, why) => {
-    for (const snapshot of settings) views.get(snapshot.namespace)?.decline(snapshot, why);
+  let lastFailure: Failure | undefined;
+  const decline: OpenSettings['decline'] = (settings, why, failure) => {
+    lastFailure = failure;
+    for (const snapshot of settings) views.get(snapshot.namespace)?.decline(snapshot, why, failure);
   };
   const leave = async (): Promise<void> => void (await Promise.all([...views.values()].map(async (view) => view.leave())));
   const onReject = (reason: RejectionReason): void => {
-    if (!isRecovering) onNotice(`rejected the values of a rollout (${reason}): returning to the published values`);
+    const cause = lastFailure === undefined ? reason : failureText(lastFailure);
+    if (!isRecovering) onNotice(`rejected the values of a rollout: ${cause}`);
     isRecovering = true;
-    decline(current(), reason);
+    decline(current(), reason, lastFailure);
   };
-  const rolloutOptions = { rollouts: !once && run.options['rollout'] !== false, healthy, onReject };
+  const rolloutOptions = { rollouts: !once && run.options['rollout'] !== false, service, canary, checked, onReject };
+  const permits = once ? null : await client.permits({ service, onWait: (reason) => onNotice(WAITING[reason]) });
   const apply = (snapshot: Snapshot): void => {
     const { namespace, deleted } = snapshot;
     if (deleted) onNotice(`${namespace} does not exist any more; the current values stay in use until it has entries again`);
@@ -111,7 +139,7 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
     isRecovering &&= hasCandidate(current());
   };
   const open = async (namespace: string): Promise<void> => {
-    const options = {
+    const reading = {
       ...read,
       ...skipRestricted(run),
       signal: closing.signal,
@@ -120,7 +148,7 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
       apply,
       autoAccept: false,
     };
-    const view = await subscribe(client, namespace, { ...options, ...rolloutOptions }, patience);
+    const view = await subscribe(client, namespace, { ...reading, ...rolloutOptions }, patience);
     views.set(namespace, view);
     logStatus(view, closing.signal, onNotice);
     if (once) view.close();
@@ -128,7 +156,7 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
   const close = async (): Promise<void> => {
     closing.abort();
     saved.flush();
-    await leave();
+    await Promise.all([leave(), permits?.close()]);
     await connection.close();
   };
   // Only the start is interrupted. Later, SIGHUP must not end the views.
@@ -142,9 +170,13 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
     release();
   }
   const first = published(current());
+  const kept = namespaces.flatMap((namespace) => views.get(namespace)?.lastKnownGood ?? []);
+  const isUsable = !isStrict && kept.every(({ confirmedAtMs }) => Date.now() - confirmedAtMs <= (maxAgeMs ?? Infinity));
   return {
     first,
+    lastKnownGood: isUsable && kept.length === namespaces.length ? kept : null,
     saved,
+    permits,
     follow: (keys, callback) => {
       for (const view of views.values()) view.report({ version: '0:0', keys: reportedKeys(keys) });
       onSettings = callback;
@@ -153,6 +185,13 @@ export async function openSettings(run: Run, { consumer, once, live, healthy, on
     accept: (usage) => {
       for (const snapshot of usage.settings) views.get(snapshot.namespace)?.accept(...inUse(snapshot, usage));
       saved.flush();
+    },
+    reportFallback: (usage, fallback) => {
+      for (const snapshot of usage.settings) views.get(snapshot.namespace)?.report({ ...inUse(snapshot, usage)[1], fallback });
+    },
+    setFailing: (settings, failure) => {
+      for (const { namespace, rollout } of settings)
+        if (rollout !== undefined && rollout.id === latest.get(namespace)?.rollout?.id) views.get(namespace)?.setFailing(failure);
     },
     decline,
     leave,

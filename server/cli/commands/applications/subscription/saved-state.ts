@@ -6,6 +6,7 @@ import { replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { LastKnownGood } from '../../../../../lib/client/node/last-known-good.ts';
 import { storedSnapshot } from '../../../../../lib/client/view/source.ts';
 import { explain } from '../../../exit.ts';
+import { TrialMarker } from './trial-marker.ts';
 import type { AnswerCache, KeptAnswer } from '../../../../../lib/client/cache.ts';
 import type { Setting } from './settings.ts';
 
@@ -31,6 +32,7 @@ interface Format1 {
 }
 
 export class SavedState implements AnswerCache {
+  readonly trial: TrialMarker;
   readonly #options: SavedStateOptions;
   /** null if there is no place for files. */
   readonly #path: string | null;
@@ -47,6 +49,8 @@ export class SavedState implements AnswerCache {
     const paths = (file === null ? [pathOf(JSON.stringify([scope, consumer])), this.#path] : [file]).filter((path) => path !== null);
     if (enabled && this.#path === null)
       options.onNotice('without a home directory, no values are kept for outages: use --state FILE or --no-state, or set XDG_STATE_HOME');
+    const [own] = enabled ? paths : [];
+    this.trial = new TrialMarker(own === undefined ? null : `${own}.trial`, (path, error) => this.#failed(path, error));
     const common = { scope, bytesMax: Infinity, migrate: (text: string) => this.#migrate(text) };
     this.#files = enabled
       ? paths.map((path) => new LastKnownGood({ ...common, file: path, onError: (error) => this.#failed(path, error) }))

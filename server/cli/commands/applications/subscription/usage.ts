@@ -1,6 +1,6 @@
 /** Describes what a program or a set of files really uses, for the last known good state and the list of readers. */
 import { READER_KEYS_MAX } from '../../../../../lib/contract/schemas/readers.ts';
-import type { UsageReport } from '../../../../../lib/client/view/acceptance.ts';
+import type { UsageReport } from '../../../../../lib/client/view/reporter.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 
 export interface Usage {

@@ -1,0 +1,23 @@
+/** An HTTP endpoint for the liveness probe of a supervisor such as the kubelet. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type HostPort, formatHostPort } from '../../../../config/units.ts';
+import type { AddressInfo } from 'node:net';
+
+export interface LivenessEndpoint {
+  readonly url: string;
+  readonly close: () => void;
+}
+
+/** Responds to every request with 200 or 503. @throws Error if the address cannot be used */
+export async function serveLiveness({ host, port }: HostPort, isLive: () => boolean): Promise<LivenessEndpoint> {
+  const server = createServer((_, response) => {
+    const live = isLive();
+    response.writeHead(live ? 200 : 503, { 'content-type': 'text/plain', 'cache-control': 'no-store' }).end(live ? 'ok\n' : 'failing\n');
+  });
+  await once(server.listen(port, host), 'listening');
+  return {
+    url: `http://${formatHostPort({ host, port: (server.address() as AddressInfo).port })}/`,
+    close: () => server.close().closeAllConnections(),
+  };
+}

@@ -1,0 +1,48 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import * as fc from 'fast-check';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expandUrl, httpProbe, httpReload, tcpProbe } from './network.ts';
+import type { AddressInfo } from 'node:net';
+import type { Action, Fault } from './network.ts';
+
+/** Responds with the status in the path; a reload must be a POST. */
+const server = createServer(({ url = '', method }, response) => {
+  if (url !== '/hang') response.writeHead(url === '/reload' ? (method === 'POST' ? 204 : 405) : Number(url.slice(1))).end();
+});
+beforeAll(async () => void (await once(server.listen(0, '127.0.0.1'), 'listening')));
+afterAll(() => server.close().closeAllConnections());
+
+async function call(action: Action, timeoutMs = 30_000): Promise<Fault | null> {
+  return action({ variables: { PORT: String((server.address() as AddressInfo).port) }, timeoutMs, signal: new AbortController().signal });
+}
+
+test('an HTTP probe passes below 400 and a reload below 300, and failures name their status', async () => {
+  const url = 'http://127.0.0.1:${PORT}';
+  expect([await call(httpProbe(`${url}/302`)), await call(httpReload(`${url}/reload`))]).toEqual([null, null]);
+  expect((await call(httpProbe(`${url}/500`)))?.failure).toEqual({ source: 'http-probe', status: 500 });
+  expect((await call(httpReload(`${url}/302`)))?.failure).toEqual({ source: 'reload', status: 302 });
+  expect((await call(httpProbe(`${url}/hang`), 10))?.failure).toEqual({ source: 'http-probe', timedOut: true });
+});
+
+test('a TCP probe connects, and a missing variable is named', async () => {
+  expect(await call(tcpProbe('127.0.0.1:$PORT'))).toBeNull();
+  expect((await call(tcpProbe('127.0.0.1:$OTHER')))?.text).toBe('the TCP probe failed: there is no variable OTHER');
+});
+
+test('malformed addresses are refused at once', () => {
+  for (const url of ['localhost:80', '$URL', 'ftp://a', 'http://', 'http://a:port/']) expect(() => httpProbe(url), url).toThrow('http://');
+  expect(() => tcpProbe('8080')).toThrow('host:port');
+});
+
+test('a value never changes the host of a URL', () => {
+  const value = fc.string({ unit: fc.constantFrom(...'80a.@/\\:#?%$'.split('')) });
+  fc.assert(
+    fc.property(value, value, (PORT, PATH) => {
+      const url = expandUrl('http://127.0.0.1:$PORT/$PATH', { PORT, PATH });
+      expect(URL.canParse(url) ? new URL(url).hostname : '127.0.0.1').toBe('127.0.0.1');
+    }),
+    { seed: 1, numRuns: 500 },
+  );
+  expect(expandUrl('http://a/$PATH', { PATH: 'b/c d' })).toBe('http://a/b/c%20d');
+});

@@ -1,0 +1,111 @@
+/** HTTP and TCP requests to a supervised program. They need neither a shell nor a command line. */
+import { request as requestHttp } from 'node:http';
+import { request as requestHttps } from 'node:https';
+import { connect } from 'node:net';
+import { type Failure, type FailureSource, failureText } from '../../../../../lib/contract/instances.ts';
+import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
+import { isLoopback, parseHostPort } from '../../../../config/units.ts';
+
+/** A failure for the cluster, and a text for the local log, which may say more. */
+export interface Fault {
+  readonly failure: Failure;
+  readonly text: string;
+}
+
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+export interface Call {
+  readonly variables: Variables;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Resolves with null if it has succeeded, and never rejects. */
+export type Action = (call: Call) => Promise<Fault | null>;
+
+type Outcome = Omit<Failure, 'source'> | null;
+
+const VARIABLE = /\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
+
+export function variablesIn(text: string): readonly string[] {
+  return [...text.matchAll(VARIABLE)].map(([, braced, bare]) => braced ?? bare ?? '');
+}
+
+/** Replaces `$NAME` and `${NAME}` in a URL. A value cannot end the part that it stands in, so a port never becomes another host. */
+export function expandUrl(url: string, variables: Variables): string {
+  const pathAt = url.indexOf('/', url.indexOf('//') + 2);
+  return expand(url, variables, (value, at) =>
+    pathAt >= 0 && at > pathAt ? value.split('/').map(encodeURIComponent).join('/') : encodeURIComponent(value),
+  );
+}
+
+function expand(text: string, variables: Variables, encode: (value: string, at: number) => string = (value) => value): string {
+  return text.replaceAll(VARIABLE, (_, braced: string | undefined, bare: string | undefined, at: number) => {
+    const name = braced ?? bare ?? '';
+    const value = variables[name];
+    if (typeof value !== 'string') throw new Error(`there is no variable ${name}`);
+    return encode(value, at);
+  });
+}
+
+/** Passes with a status from 200 to 399, as in Kubernetes. Redirects are not followed. @throws Error if the URL is malformed */
+export function httpProbe(url: string): Action {
+  return httpAction('http-probe', 'GET', url, 400);
+}
+
+/** Sends an empty POST, which succeeds with a 2xx status. @throws Error if the URL is malformed */
+export function httpReload(url: string): Action {
+  return httpAction('reload', 'POST', url, 300);
+}
+
+/** Passes if the connection is accepted. @throws Error if the address is malformed */
+export function tcpProbe(address: string): Action {
+  parseHostPort(address.replaceAll(VARIABLE, '1'));
+  return action('tcp-probe', (variables, settle) => {
+    const socket = connect(parseHostPort(expand(address, variables)), () => settle(null));
+    return socket.on('error', settle);
+  });
+}
+
+function httpAction(source: FailureSource, method: string, url: string, statusEnd: number): Action {
+  if (!/^https?:\/\//i.test(url) || !URL.canParse(url.replaceAll(VARIABLE, (_, _braced, _bare, at) => (url[at - 1] === ':' ? '1' : 'x'))))
+    throw new Error('a URL starts with http:// or https://, such as http://127.0.0.1:$PORT/health');
+  return action(source, (variables, settle) => {
+    const target = new URL(expandUrl(url, variables));
+    // A program's certificate names its public host, not the loopback address.
+    const options = { method, agent: false, rejectUnauthorized: !isLoopback(target.hostname.replaceAll(/[[\]]/g, '')) };
+    const request = (target.protocol === 'https:' ? requestHttps : requestHttp)(target, options, (response) => {
+      const status = response.statusCode ?? 0;
+      const outcome = status >= 200 && status < statusEnd ? null : status < 100 ? {} : { status };
+      // The body is read, because servers log an error for a response that they could not send.
+      response.on('error', settle).on('end', () => settle(outcome));
+      response.resume();
+    });
+    return request.on('error', settle).end();
+  });
+}
+
+/** Gives a connection its time limit, and closes it. */
+function action(
+  source: FailureSource,
+  open: (variables: Variables, settle: (outcome: Outcome | Error) => void) => { destroy: () => unknown },
+): Action {
+  return async ({ variables, timeoutMs, signal }) => {
+    const cleanups: (() => unknown)[] = [];
+    const outcome = await new Promise<Outcome | Error>((settle) => {
+      const timer = setTimeout(settle, timeoutMs, { timedOut: true });
+      cleanups.push(
+        () => clearTimeout(timer),
+        onAbort(signal, () => settle(new Error('interrupted'))),
+      );
+      const connection = open(variables, settle);
+      cleanups.push(() => connection.destroy());
+    }).catch((error: unknown) => (error instanceof Error ? error : {}));
+    for (const cleanup of cleanups) cleanup();
+    if (outcome === null) return null;
+    if (!(outcome instanceof Error)) return { failure: { source, ...outcome }, text: failureText({ source, ...outcome }) };
+    // The message of a system error repeats the address, which may come from a restricted value.
+    const detail = (outcome as NodeJS.ErrnoException).code ?? outcome.message;
+    return { failure: { source }, text: `${failureText({ source })}: ${detail}` };
+  };
+}

@@ -1,0 +1,100 @@
+/** Writes the files of `render`, and runs the commands that follow a change. One attempt runs at a time, so no file changes under a command. */
+import { explain } from '../../../exit.ts';
+import { changedFiles, STDOUT, writeOutputFiles } from './target.ts';
+import type { OutputFileOptions } from '../../../output-file.ts';
+import type { Fault } from '../probes/network.ts';
+import type { SavedState } from '../subscription/saved-state.ts';
+import type { Desired } from '../supervision/desired.ts';
+import type { Target } from './target.ts';
+
+/** Stands for `--reload-url` among the commands. No command contains a NUL. */
+export const RELOAD_URL = '\0reload-url';
+
+export interface ReloaderOptions {
+  readonly targets: readonly Target[];
+  readonly hasReloadUrl: boolean;
+  readonly place: OutputFileOptions;
+  readonly saved: Pick<SavedState, 'isOwed' | 'setOwed'>;
+  readonly runCommand: (command: string, desired: Desired) => Promise<Fault | null>;
+  readonly print: (text: string) => Promise<void>;
+  readonly onNotice: (text: string) => void;
+}
+
+export class Reloader {
+  readonly #options: ReloaderOptions;
+  /** Commands that have not succeeded since their files changed. */
+  readonly #owed: Set<string>;
+  #busy: Promise<unknown> = Promise.resolve();
+  #holdsCandidate = false;
+  #attempts = 0;
+
+  constructor(options: ReloaderOptions) {
+    this.#options = options;
+    const { targets, saved } = options;
+    this.#owed = new Set(targets.flatMap((target) => this.#commandsOf(target).filter((command) => saved.isOwed(target.file, command))));
+  }
+
+  get isBusy(): boolean {
+    return this.#attempts > 0;
+  }
+
+  /** Resolves, once no attempt is running, with whether a file may contain the candidate of a rollout. */
+  async holdsCandidate(): Promise<boolean> {
+    await this.#busy;
+    return this.#holdsCandidate;
+  }
+
+  /** Writes what has changed, and runs each owed command once. @returns the first fault */
+  async attempt(desired: Desired, superseded?: AbortSignal): Promise<Fault | null> {
+    const attempt = this.#busy.then(async () =>
+      superseded?.aborted === true ? null : ((await this.#write(desired)) ?? this.#run(desired, superseded)),
+    );
+    this.#busy = attempt;
+    this.#attempts++;
+    return attempt.finally(() => this.#attempts--);
+  }
+
+  async #write({ rendered, candidate }: Desired): Promise<Fault | null> {
+    const { place, saved, print, onNotice } = this.#options;
+    this.#holdsCandidate ||= candidate !== undefined;
+    try {
+      for (const target of changedFiles(rendered.files)) {
+        if (target.file === STDOUT) {
+          await print(target.text);
+          continue;
+        }
+        // The debt is recorded first, so that the command runs at the next start if this process dies.
+        for (const command of this.#commandsOf(target)) {
+          saved.setOwed(target.file, command, true);
+          this.#owed.add(command);
+        }
+        writeOutputFiles([target], place);
+        onNotice(`wrote ${target.file}`);
+      }
+    } catch (error) {
+      return { failure: { source: 'template' }, text: explain(error) };
+    }
+    this.#holdsCandidate = candidate !== undefined;
+    return null;
+  }
+
+  async #run(desired: Desired, superseded: AbortSignal | undefined): Promise<Fault | null> {
+    const { targets, saved, runCommand } = this.#options;
+    const faults: Fault[] = [];
+    for (const command of new Set([...targets.flatMap((target) => target.command ?? []), RELOAD_URL])) {
+      if (superseded?.aborted === true) return null;
+      // A command may prepare what the reload loads.
+      if (!this.#owed.has(command) || (command === RELOAD_URL && faults.length > 0)) continue;
+      const fault = await runCommand(command, desired);
+      if (fault === null) {
+        this.#owed.delete(command);
+        for (const target of targets) if (this.#commandsOf(target).includes(command)) saved.setOwed(target.file, command, false);
+      } else faults.push(fault);
+    }
+    return faults[0] === undefined ? null : { ...faults[0], text: faults.map(({ text }) => text).join('; ') };
+  }
+
+  #commandsOf({ command }: Target): readonly string[] {
+    return [...(command === null ? [] : [command]), ...(this.#options.hasReloadUrl ? [RELOAD_URL] : [])];
+  }
+}

@@ -1,0 +1,111 @@
+/** Turns settings into the variables and files of the program. */
+import { flagOption, listOption, textOption } from '../../../arguments.ts';
+import { UsageError } from '../../../exit.ts';
+import { childEnvironment, commandRunner } from '../render/run-command.ts';
+import { changedFiles, renderTargets } from '../render/target.ts';
+import { validatorOf } from '../render/validate.ts';
+import { blaming, filesText, variablesOfDesired } from '../supervision/desired.ts';
+import { variablesOf } from './environment.ts';
+import { checkSize } from './program.ts';
+import type { Run } from '../../../declaration.ts';
+import type { Target } from '../render/target.ts';
+import type { Desired, Plan } from '../supervision/desired.ts';
+import type { EnvironmentOptions } from './environment.ts';
+
+export interface PlanOptions {
+  readonly command: readonly string[];
+  readonly targets: readonly Target[];
+  readonly reloads: boolean;
+  readonly ended: AbortSignal;
+  readonly onNotice: (text: string) => void;
+}
+
+/** Most keys of a candidate whose effect on the files is tested by rendering. Of more, it is enough that a template reads them. */
+const testedKeysMax = 50;
+
+export function planOf(run: Run, { command, targets, reloads, ended, onNotice }: PlanOptions): Plan {
+  const base = childEnvironment(run);
+  const options = environmentOptions(run);
+  const validate = validatorOf(
+    run,
+    targets,
+    commandRunner(run, () => ended, 'stderr'),
+  );
+  let warned: readonly string[] = [];
+  return {
+    desire: async (settings, validates = true) => {
+      const { variables, sources, leftOut, unmatched, faults } = variablesOf(settings, options, base);
+      blaming('variables', () => {
+        if (faults.length > 0) throw new Error(faults.join('\n'));
+        checkSize({ command, env: { ...base, ...variables } });
+      });
+      const warnings = unmatched.map((pattern) => `--only '${pattern}' matches no key; it selects keys such as db/url, not variable names`);
+      if (leftOut.length > 0)
+        warnings.push(`left out, because they change how programs are loaded (override with --allow NAME): ${leftOut.join(', ')}`);
+      if (validates) {
+        for (const warning of warnings) if (!warned.includes(warning)) onNotice(warning);
+        warned = warnings;
+      }
+      const rendered = blaming('template', () => renderTargets(targets, settings));
+      if (validates) await validate(changedFiles(rendered.files));
+      const keys = options.only.length === 0 ? ['*'] : [...options.only, ...options.map.values(), ...rendered.keys];
+      return { environment: JSON.stringify(variables), files: filesText(rendered), sources, rendered, settings, keys };
+    },
+    output: (settings) => {
+      const { variables, faults } = variablesOf(settings, options, base);
+      return [variables, faults, filesText(renderTargets(targets, settings))];
+    },
+    needsStart: (candidate, published) => {
+      if (!reloads) return true;
+      const keys = changedKeys(published, candidate);
+      return keys.some((key) => !isRead(candidate, key) || (keys.length <= testedKeysMax && !changesFiles(targets, candidate, key)));
+    },
+  };
+}
+
+/** Returns the keys whose variables differ. */
+export function changedKeys(before: Desired, after: Desired): readonly string[] {
+  if (before.environment === after.environment) return [];
+  const [old, current] = [variablesOfDesired(before), variablesOfDesired(after)];
+  return [...new Set([...before.sources, ...after.sources].filter(([name]) => old[name] !== current[name]).map(([, key]) => key))];
+}
+
+export function isRead({ rendered }: Desired, key: string): boolean {
+  return rendered.keys.includes('*') || rendered.keys.includes(key);
+}
+
+/** Whether the files would differ without the candidate's value for one key. A template may list all entries, and use only some. */
+function changesFiles(targets: readonly Target[], candidate: Desired, key: string): boolean {
+  const without = candidate.settings.map((snapshot) => {
+    if (snapshot.rollout === undefined) return snapshot;
+    const entries = new Map(snapshot.entries);
+    const entry = snapshot.rollout.published.entries.get(key);
+    if (entry === undefined) entries.delete(key);
+    else entries.set(key, entry);
+    return { ...snapshot, entries };
+  });
+  try {
+    return filesText(renderTargets(targets, without)) !== candidate.files;
+  } catch {
+    return true;
+  }
+}
+
+function environmentOptions(run: Run): EnvironmentOptions {
+  const prefix = textOption(run, 'prefix') ?? '';
+  if (!/^(?:[A-Za-z_]\w*)?$/.test(prefix))
+    throw new UsageError('--prefix is the start of a variable: letters, digits and "_", no digit in front');
+  const map = listOption(run, 'map').map((text) => {
+    const match = /^([A-Za-z_]\w*)=(.+)$/s.exec(text);
+    if (match === null) throw new UsageError('--map is given as NAME=KEY');
+    return [match[1] ?? '', match[2] ?? ''] as const;
+  });
+  return {
+    prefix,
+    only: listOption(run, 'only'),
+    map: new Map(map),
+    keep: flagOption(run, 'keep'),
+    keepCase: flagOption(run, 'keepCase'),
+    allow: listOption(run, 'allow'),
+  };
+}

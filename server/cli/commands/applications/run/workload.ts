@@ -1,0 +1,69 @@
+/** The program of `run`, as its supervisor's driver uses it. */
+import { explain } from '../../../exit.ts';
+import { changedFiles, checksumVariable, writeOutputFiles } from '../render/target.ts';
+import { variablesOfDesired } from '../supervision/desired.ts';
+import { changedKeys, isRead } from './plan.ts';
+import { Program } from './program.ts';
+import type { OutputFileOptions } from '../../../output-file.ts';
+import type { Action, Fault, Variables } from '../probes/network.ts';
+import type { Desired } from '../supervision/desired.ts';
+import type { Workload } from '../supervision/driver.ts';
+import type { ProgramOptions } from './program.ts';
+
+export interface WorkloadOptions {
+  readonly program: Omit<ProgramOptions, 'onEnd'>;
+  readonly place: OutputFileOptions;
+  /** Tells the program that its files have changed, unless it has a `reloadUrl`. */
+  readonly signal: NodeJS.Signals;
+  readonly reloadUrl: Action | null;
+  readonly reloadMs: number;
+  readonly onNotice: (text: string) => void;
+}
+
+export function programWorkload({ program, place, signal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
+  let running: { readonly program: Program; readonly started: Desired } | null = null;
+  /** Keys that have changed since the start, and reach a reloaded program only through its environment. */
+  const outdatedKeys = (desired: Desired): readonly string[] =>
+    changedKeys(running?.started ?? desired, desired).filter((key) => !isRead(desired, key));
+  const variables = (desired: Desired): Variables => {
+    const started = variablesOfDesired(running?.started ?? desired);
+    const reloaded = Object.entries(variablesOfDesired(desired)).filter(([name]) => isRead(desired, desired.sources.get(name) ?? ''));
+    return { ...program.env, ...started, ...Object.fromEntries(reloaded), ...checksumVariable(desired.rendered) };
+  };
+  const write = (desired: Desired): Fault | null => {
+    try {
+      writeOutputFiles(changedFiles(desired.rendered.files), place);
+      return null;
+    } catch (error) {
+      return { failure: { source: 'template' }, text: explain(error) };
+    }
+  };
+  const variableKeys = new WeakMap<Desired, ReadonlySet<string>>();
+  return {
+    write,
+    start: (desired, onEnd) => {
+      const env = { ...program.env, ...variablesOfDesired(desired) };
+      const ended: ProgramOptions['onEnd'] = (status, by) => {
+        if (by instanceof Error) onNotice(`${program.command[0] ?? ''} cannot be started: ${by.message}`);
+        onEnd(status, typeof by === 'string' ? { source: 'program', signal: by } : { source: 'program', exitCode: status });
+      };
+      running = { program: new Program({ ...program, env, onEnd: ended }), started: desired };
+    },
+    reload: async (desired, superseded) => {
+      const fault = write(desired);
+      if (fault !== null) return fault;
+      if (reloadUrl !== null) return reloadUrl({ variables: variables(desired), timeoutMs: reloadMs, signal: superseded });
+      running?.program.notify(signal);
+      return null;
+    },
+    signal: (name) => running?.program.signal(name),
+    gone: async () => running?.program.gone(),
+    variables,
+    usage: (desired) => ({ ...desired, pinned: { settings: (running?.started ?? desired).settings, keys: outdatedKeys(desired) } }),
+    uses: (desired, key) => {
+      const keys = variableKeys.get(desired) ?? new Set([...desired.sources.values(), ...desired.rendered.keys]);
+      variableKeys.set(desired, keys);
+      return keys.has(key) || desired.rendered.keys.includes('*');
+    },
+  };
+}

@@ -1,0 +1,70 @@
+/**
+ * A file that says which published values a process is trying. It outlasts a process that is killed for them, so that the next one falls
+ * back at once.
+ */
+import { createHash } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { readFileIfAny, replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
+import { InstanceFailure } from '../../../../../lib/contract/schemas/rollouts.ts';
+import type { Failure } from '../../../../../lib/contract/instances.ts';
+
+interface Values {
+  readonly environment: string;
+  readonly files: string;
+}
+
+export class TrialMarker {
+  readonly #path: string | null;
+  readonly #onError: (path: string, error: unknown) => void;
+  #isOwn = false;
+
+  /** @param path null if nothing is kept on disk */
+  constructor(path: string | null, onError: (path: string, error: unknown) => void) {
+    this.#path = path;
+    this.#onError = onError;
+  }
+
+  /** @param failure what the next process reports if this one does not call `end` */
+  begin(values: Values, failure: Failure): void {
+    this.#isOwn = true;
+    this.#use((path) => replaceFile(path, JSON.stringify({ pid: process.pid, digest: digestOf(values), failure })));
+  }
+
+  end(): void {
+    if (this.#isOwn) this.#use((path) => rmSync(path, { force: true }));
+    this.#isOwn = false;
+  }
+
+  /** Returns why an earlier process failed with these values. It does so only once, so that a later start retries them. */
+  takeFailure(values: Values): Failure | null {
+    return this.#use((path) => {
+      const { pid, digest, failure } = JSON.parse(readFileIfAny(path) ?? '{}') as Readonly<Record<string, unknown>>;
+      if (digest !== digestOf(values) || typeof pid !== 'number' || isOtherProcess(pid)) return null;
+      rmSync(path, { force: true });
+      return InstanceFailure.safeParse(failure).data ?? null;
+    });
+  }
+
+  #use<T>(work: (path: string) => T): T | null {
+    if (this.#path === null) return null;
+    try {
+      return work(this.#path);
+    } catch (error) {
+      this.#onError(this.#path, error);
+      return null;
+    }
+  }
+}
+
+function digestOf({ environment, files }: Values): string {
+  return createHash('sha256').update(environment).update(files).digest('hex');
+}
+
+/** Instances on one host may share the file. In a container, each new process has the id of the one before it. */
+function isOtherProcess(pid: number): boolean {
+  try {
+    return pid !== process.pid && process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,78 @@
+/** Runs the probes of a program, and logs when their result changes. */
+import { systemEnvironment } from '../../../../../lib/client/environment.ts';
+import { HealthMonitor } from '../../../../../lib/client/view/health-monitor.ts';
+import { REPORT_MS } from '../../../../../lib/contract/rollouts.ts';
+import type { Health } from '../../../../../lib/client/view/health.ts';
+import type { Failure } from '../../../../../lib/contract/instances.ts';
+import type { Action, Fault, Variables } from '../probes/network.ts';
+
+/** Default interval of the health check, and the time limit of each probe. */
+export const HEALTH_CHECK_MS = REPORT_MS;
+/** Interval until the first pass. It is short, because other instances may wait for this one. */
+const startingMs = 500;
+
+/** Returns the fault of the first probe that fails. */
+export async function probe(probes: readonly Action[], variables: Variables, signal: AbortSignal): Promise<Fault | null> {
+  for (const one of probes) {
+    const fault = await one({ variables, timeoutMs: HEALTH_CHECK_MS, signal });
+    if (fault !== null) return fault;
+  }
+  return null;
+}
+
+export interface ChecksOptions {
+  readonly probes: readonly Action[];
+  readonly intervalMs: number;
+  readonly startupMs: number;
+  readonly minUptimeMs: number;
+  readonly variables: () => Variables;
+  readonly onNotice: (text: string) => void;
+  readonly onResult: (health: Health<Failure>) => void;
+}
+
+export class Checks {
+  readonly #options: ChecksOptions;
+  readonly #monitor: HealthMonitor<Fault>;
+  #sinceMs = 0;
+  #logged: string | null = null;
+
+  constructor(options: ChecksOptions) {
+    this.#options = options;
+    this.#monitor = new HealthMonitor({
+      environment: systemEnvironment,
+      check: async (signal) => this.once(signal),
+      intervalMs: ({ verdict }) => {
+        const ms = verdict === 'starting' ? Math.min(startingMs, options.intervalMs) : options.intervalMs;
+        // Only a pass at the end of the minimum uptime proves the values.
+        const untilProofMs = this.#sinceMs + options.minUptimeMs - performance.now();
+        return untilProofMs > 0 ? Math.min(ms, Math.ceil(untilProofMs) + 1) : ms;
+      },
+      onResult: (health) => {
+        this.#log(health);
+        options.onResult({ ...health, cause: health.cause?.failure ?? null });
+      },
+    });
+  }
+
+  start(): void {
+    this.#sinceMs = performance.now();
+    this.#logged = null;
+    this.#monitor.start(this.#options.startupMs);
+  }
+
+  stop(): void {
+    this.#monitor.stop();
+  }
+
+  async once(signal: AbortSignal): Promise<Fault | null> {
+    return probe(this.#options.probes, this.#options.variables(), signal);
+  }
+
+  /** The failures of a normal start are not worth a line. */
+  #log({ verdict, cause }: Health<Fault>): void {
+    if (verdict === 'starting' && performance.now() < this.#sinceMs + HEALTH_CHECK_MS) return;
+    const text = cause?.text ?? null;
+    if (text !== this.#logged) this.#options.onNotice(text ?? 'the health check passes');
+    this.#logged = text;
+  }
+}

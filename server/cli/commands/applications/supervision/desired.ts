@@ -1,0 +1,62 @@
+/** Settings that were prepared for a program, and the ways in which that can fail. */
+import { explain } from '../../../exit.ts';
+import type { Failure, FailureSource } from '../../../../../lib/contract/instances.ts';
+import type { Rendered } from '../render/target.ts';
+import type { Usage } from '../subscription/usage.ts';
+import type { Wanted } from './types.ts';
+
+export interface Desired extends Wanted, Usage {
+  readonly rendered: Rendered;
+  /** Key of each variable. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/** Turns settings into what a program gets. */
+export interface Plan {
+  /** @throws UnusableError if these settings cannot be given to a program */
+  readonly desire: (settings: Usage['settings'], validates?: boolean) => Promise<Desired>;
+  /** Returns the variables and the texts of the files, without validating them. */
+  readonly output: (settings: Usage['settings']) => unknown;
+  /** Whether a reload would leave a value of the candidate untried. */
+  readonly needsStart: (candidate: Desired, published: Desired) => boolean;
+}
+
+/** Stands for a state in which no settings have been usable yet. */
+export const NOTHING: Desired = {
+  environment: '{}',
+  files: '',
+  settings: [],
+  keys: ['*'],
+  rendered: { files: [], keys: [], checksum: '' },
+  sources: new Map(),
+};
+
+export class UnusableError extends Error {
+  readonly failure: Failure;
+
+  constructor(message: string, failure: Failure, options?: ErrorOptions) {
+    super(message, options);
+    this.failure = failure;
+  }
+}
+
+/** Names the source of whatever `work` throws. */
+export function blaming<T>(source: FailureSource, work: () => T): T {
+  try {
+    return work();
+  } catch (cause) {
+    throw new UnusableError(explain(cause), { source }, { cause });
+  }
+}
+
+export function failureOf(error: unknown): Failure {
+  return error instanceof UnusableError ? error.failure : { source: 'template' };
+}
+
+export function variablesOfDesired({ environment }: Pick<Wanted, 'environment'>): Readonly<Record<string, string>> {
+  return JSON.parse(environment) as Record<string, string>;
+}
+
+export function filesText({ files }: Rendered): string {
+  return JSON.stringify(files.map(({ file, text }) => [file, text]));
+}

@@ -1,0 +1,269 @@
+/** Carries out the effects of the supervisor, and reports the results to it. */
+import { pause, systemEnvironment } from '../../../../../lib/client/environment.ts';
+import { type Failure, failureText } from '../../../../../lib/contract/instances.ts';
+import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
+import { Checks } from './checks.ts';
+import { isLive } from './evidence.ts';
+import { begin, dueAtMs, step, wantsOf } from './supervisor.ts';
+import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
+import type { Fault, Variables } from '../probes/network.ts';
+import type { OpenSettings } from '../subscription/open-settings.ts';
+import type { Usage } from '../subscription/usage.ts';
+import type { Desired } from './desired.ts';
+import type { Supervision } from './options.ts';
+import type { Supervisor, SupervisorEffect, SupervisorEvent } from './types.ts';
+
+/** The program, as `run` or `render` reaches it. */
+export interface Workload {
+  /** Writes the files that have changed. */
+  readonly write?: (desired: Desired) => Fault | null;
+  readonly start?: (desired: Desired, onEnd: (status: number, failure: Failure) => void) => void;
+  /** Writes the files, and tells the program. @param superseded aborts when the result no longer matters */
+  readonly reload: (desired: Desired, superseded: AbortSignal) => Promise<Fault | null>;
+  /** Signals all processes of the program. */
+  readonly signal?: (signal: NodeJS.Signals) => void;
+  readonly gone?: () => Promise<void>;
+  /** The variables for probes. */
+  readonly variables: (desired: Desired) => Variables;
+  readonly usage: (desired: Desired) => Usage;
+  readonly uses: (desired: Desired, key: string) => boolean;
+}
+
+export interface DriverOptions extends Supervision {
+  readonly source: OpenSettings;
+  readonly workload: Workload;
+  /** Whether a shutdown may wait for one more health check. It may not if the signal reaches the program by itself. */
+  readonly checksLast: boolean;
+  readonly onNotice: (text: string) => void;
+}
+
+/** Pauses before a failed write or reload is retried. */
+const retryMsMin = 1000;
+const retryMsMax = 60_000;
+/** Time after a change in which a failure is logged together with it. */
+const recentMs = 300_000;
+
+const REASONS: Readonly<Partial<Record<Failure['source'], RejectionReason>>> = {
+  program: 'exited',
+  template: 'invalid',
+  reload: 'command-failed',
+};
+
+function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
+  let resolve = (_: T): void => undefined;
+  const promise = new Promise<T>((settle) => {
+    resolve = settle;
+  });
+  return { promise, resolve };
+}
+
+export class Driver {
+  readonly #options: DriverOptions;
+  readonly #checks: Checks;
+  readonly #exited = deferred<number>();
+  readonly #left = deferred<void>();
+  readonly #queue: SupervisorEvent<Desired>[] = [];
+  #state: Supervisor<Desired>;
+  #timer: NodeJS.Timeout | undefined;
+  /** Ends the work for the latest start or reload. */
+  #round = new AbortController();
+  #asking = new AbortController();
+  /** Signals that wait for the last health check; null if none is running. */
+  #delayed: NodeJS.Signals[] | null = null;
+  #changedAtMs: number | null = null;
+
+  /** @param good the last known good settings */
+  constructor(first: Desired, good: Desired | null, options: DriverOptions) {
+    const { source, workload, fallback, onNotice } = options;
+    this.#options = options;
+    this.#checks = new Checks({
+      ...options,
+      variables: () => workload.variables(this.#state.has),
+      onResult: (health) => {
+        source.setFailing(this.#state.has.settings, health.cause);
+        this.dispatch({ type: 'checked', health });
+      },
+    });
+    const failure = fallback && good !== null ? source.saved.trial.takeFailure(first) : null;
+    if (failure !== null)
+      onNotice(`the published values did not work at the last start (${failureText(failure)}): using the last known good values`);
+    this.#state = begin(first, good, failure, performance.now());
+  }
+
+  /** Resolves with the program's last exit code. */
+  get exited(): Promise<number> {
+    return this.#exited.promise;
+  }
+
+  /** Resolves when a shutdown has been judged. */
+  get left(): Promise<void> {
+    return this.#left.promise;
+  }
+
+  get has(): Desired {
+    return this.#state.has;
+  }
+
+  get isLive(): boolean {
+    const { phase, leaving, evidence } = this.#state;
+    return phase !== 'running' || leaving || isLive(evidence, performance.now(), this.#options);
+  }
+
+  /** Returns what the program would get for published settings; by default for the latest usable ones. */
+  resolve(published: Desired = this.#state.latest.candidate?.published ?? this.#state.latest): Desired {
+    return wantsOf({ ...this.#state, latest: published }, this.#options);
+  }
+
+  /** An event that an effect causes waits for the other effects of its step. */
+  dispatch(event: SupervisorEvent<Desired>): void {
+    if (this.#queue.push(event) > 1) return;
+    for (const next of this.#queue) {
+      const [state, effects] = step(this.#state, next, performance.now(), this.#options);
+      this.#state = state;
+      for (const effect of effects) this.#do(effect);
+    }
+    this.#queue.length = 0;
+    clearTimeout(this.#timer);
+    const due = dueAtMs(this.#state, this.#options);
+    if (due !== null) this.#timer = setTimeout(() => this.dispatch({ type: 'time' }), Math.max(0, due - performance.now()));
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    if (this.#delayed === null) this.#options.workload.signal?.(signal);
+    else this.#delayed.push(signal);
+  }
+
+  #do(effect: SupervisorEffect<Desired>): void {
+    const { source, workload, onNotice } = this.#options;
+    switch (effect.type) {
+      case 'ask':
+        return void this.#ask(effect);
+      case 'release':
+        this.#asking.abort();
+        return source.permits?.release();
+      case 'start':
+      case 'reload':
+        return this.#load(effect);
+      case 'check':
+        return this.#checks.start();
+      case 'last-check':
+        return void this.#checkLast();
+      case 'accept':
+        return this.#accept(effect);
+      case 'reject':
+        return source.decline(effect.wanted.settings, REASONS[effect.failure.source] ?? 'unhealthy', effect.failure);
+      case 'failed':
+        return this.#failed(effect);
+      case 'leave':
+        if (effect.failure === null && this.#state.bad === null) source.saved.trial.end();
+        return this.#leave();
+      case 'stop':
+        this.#endRound();
+        if (this.#state.evidence.failed === null) onNotice('values have changed: restarting the program');
+        workload.signal?.('SIGTERM');
+        return void this.#waitUntilGone();
+      case 'drain':
+        this.#leave();
+        return void this.#waitUntilGone();
+      case 'kill':
+        onNotice('the program has not ended within the time that --grace allows, and is killed');
+        return workload.signal?.('SIGKILL');
+      case 'exit':
+        if (!this.#state.leaving) source.saved.trial.end();
+        this.#leave();
+        this.#exited.resolve(effect.status);
+    }
+  }
+
+  async #ask({ from, to, failing }: Extract<SupervisorEffect<Desired>, { type: 'ask' }>): Promise<void> {
+    const { source, workload } = this.#options;
+    this.#asking.abort();
+    this.#asking = new AbortController();
+    const { signal } = this.#asking;
+    const uses = (_: string, key: string): boolean => workload.uses(to, key) || workload.uses(from, key);
+    await source.permits?.acquire({ from: from.settings, to: to.settings, uses, failing }, signal).catch(() => undefined);
+    if (!signal.aborted) this.dispatch({ type: 'permitted' });
+  }
+
+  #load({ type, wanted, isNew, fallback }: Extract<SupervisorEffect<Desired>, { type: 'start' | 'reload' }>): void {
+    const { source, workload } = this.#options;
+    const signal = this.#endRound();
+    if (this.#state.permit !== null) this.#changedAtMs = performance.now();
+    if (isNew && this.#options.fallback) source.saved.trial.begin(wanted, { source: 'program' });
+    if (fallback !== null) source.reportFallback(workload.usage(wanted), fallback);
+    if (type === 'reload') return void this.#retry(async () => workload.reload(wanted, signal), 'loaded', signal);
+    const fault = workload.write?.(wanted) ?? null;
+    workload.start?.(wanted, (status, failure) => this.dispatch({ type: 'ended', status, failure }));
+    if (fault === null) return this.dispatch({ type: 'loaded' });
+    // The program runs with its old files, and is restarted once the new ones are written.
+    const faults = [fault];
+    void this.#retry(async () => faults.pop() ?? workload.write?.(wanted) ?? null, 'outdated', signal);
+  }
+
+  async #retry(attempt: () => Promise<Fault | null>, success: 'loaded' | 'outdated', signal: AbortSignal): Promise<void> {
+    for (let failures = 0; !signal.aborted; failures++) {
+      const fault = await attempt();
+      if (signal.aborted as boolean) return;
+      if (fault === null) return this.dispatch({ type: success });
+      this.#options.onNotice(fault.text);
+      this.dispatch({ type: 'not-loaded', failure: fault.failure });
+      await pause(systemEnvironment, backoffMs(failures, retryMsMin, retryMsMax), signal).catch(() => undefined);
+    }
+  }
+
+  #accept({ wanted, fallback }: Extract<SupervisorEffect<Desired>, { type: 'accept' }>): void {
+    const { source, workload } = this.#options;
+    const usage = workload.usage(wanted);
+    if (fallback === null) source.accept(usage);
+    else source.reportFallback(usage, fallback);
+    if (wanted.candidate === undefined) source.saved.trial.end();
+  }
+
+  #failed({ failure, isNew, fallsBack }: Extract<SupervisorEffect<Desired>, { type: 'failed' }>): void {
+    const { source, fallback, onNotice } = this.#options;
+    this.#asking.abort();
+    void source.permits?.fail(failure);
+    if (isNew && fallback) source.saved.trial.begin(this.#state.bad?.wanted ?? this.#state.has, failure);
+    const sinceMs = performance.now() - (this.#changedAtMs ?? -Infinity);
+    const when = sinceMs < recentMs ? `${Math.round(sinceMs / 1000)} s after values changed` : 'with values that have never worked here';
+    const advice = fallsBack
+      ? ': returning to the last known good values'
+      : fallback
+        ? ''
+        : '; --fallback would return to the last known good values';
+    if (isNew || sinceMs < recentMs) onNotice(`${failureText(failure)}, ${when}${isNew ? advice : ''}`);
+  }
+
+  async #checkLast(): Promise<void> {
+    if (!this.#options.checksLast) return this.dispatch({ type: 'last-check', failure: null });
+    this.#delayed = [];
+    const signal = this.#endRound();
+    const fault = await this.#checks.once(signal);
+    if (signal.aborted) return;
+    if (fault !== null) this.#options.onNotice(fault.text);
+    this.dispatch({ type: 'last-check', failure: fault?.failure ?? null });
+  }
+
+  #leave(): void {
+    this.#endRound();
+    this.#asking.abort();
+    void this.#options.source.leave();
+    const signals = this.#delayed ?? [];
+    this.#delayed = null;
+    for (const signal of signals) this.signal(signal);
+    this.#left.resolve();
+  }
+
+  /** @returns the signal of the next round */
+  #endRound(): AbortSignal {
+    this.#checks.stop();
+    this.#round.abort();
+    this.#round = new AbortController();
+    return this.#round.signal;
+  }
+
+  async #waitUntilGone(): Promise<void> {
+    await this.#options.workload.gone?.();
+    this.dispatch({ type: 'gone' });
+  }
+}

@@ -1,0 +1,50 @@
+/** What is known about a program since its last start or reload. Pure: the time is an argument. */
+import type { Health } from '../../../../../lib/client/view/health.ts';
+import type { Failure } from '../../../../../lib/contract/instances.ts';
+
+export interface EvidenceOptions {
+  /** Time for which the program has to run with new values before they count as working. */
+  readonly minUptimeMs: number;
+  /** Whether there is a health check. */
+  readonly checked: boolean;
+  /** Time that the program has to pass its health check for the first time. */
+  readonly startupMs: number;
+}
+
+export interface Evidence {
+  readonly sinceMs: number;
+  /** End of the minimum uptime; null until the program has got the values. */
+  readonly uptimeAtMs: number | null;
+  /** Whether the values have worked at or after `uptimeAtMs`. */
+  readonly isProven: boolean;
+  /** Whether the health check has ever passed. */
+  readonly hasPassed: boolean;
+  /** Why the latest health check failed. */
+  readonly failing: Failure | null;
+  /** The failure that has been judged, until the program recovers. */
+  readonly failed: Failure | null;
+}
+
+export function noEvidence(nowMs: number): Evidence {
+  return { sinceMs: nowMs, uptimeAtMs: null, isProven: false, hasPassed: false, failing: null, failed: null };
+}
+
+export function loaded(evidence: Evidence, nowMs: number, { minUptimeMs }: EvidenceOptions): Evidence {
+  return { ...noEvidence(evidence.sinceMs), uptimeAtMs: nowMs + minUptimeMs };
+}
+
+export function checked(evidence: Evidence, { cause }: Health<Failure>, nowMs: number): Evidence {
+  if (cause !== null) return { ...evidence, failing: cause };
+  const isProven = nowMs >= (evidence.uptimeAtMs ?? Infinity);
+  return { ...evidence, isProven, hasPassed: true, failing: null, failed: null };
+}
+
+/** Whether the program does not serve, so that a switch takes nothing down. */
+export function isDown({ failed, failing, hasPassed }: Evidence): boolean {
+  return failed !== null || (failing !== null && !hasPassed);
+}
+
+/** Passes from the start until the first pass of the health check, for a bounded time, and then follows the check. */
+export function isLive({ sinceMs, hasPassed, failing }: Evidence, nowMs: number, { startupMs }: EvidenceOptions): boolean {
+  return hasPassed ? failing === null : nowMs < sinceMs + startupMs;
+}

@@ -1,0 +1,106 @@
+/** Prepares each new state of the namespaces for the program. Validation takes time, so superseded states are skipped. */
+import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
+import { explain } from '../../../exit.ts';
+import { hasCandidate, published, unusedCandidate } from '../subscription/candidates.ts';
+import { failureOf } from './desired.ts';
+import type { OpenSettings } from '../subscription/open-settings.ts';
+import type { Desired, Plan } from './desired.ts';
+
+export interface FollowerOptions {
+  readonly source: OpenSettings;
+  readonly plan: Plan;
+  /** Whether to report that older values stand in for unusable ones. */
+  readonly fallback: boolean;
+  /** Gets the reason why published values are not used. */
+  readonly onUnusable: (text: string) => void;
+  readonly onNotice: (text: string) => void;
+  readonly onWanted: (wanted: Desired, urgent: boolean) => void;
+}
+
+/** Pauses before a failed validation is retried. */
+const retryMsMin = 5000;
+const retryMsMax = 60_000;
+
+export class Follower {
+  readonly #options: FollowerOptions;
+  #latest: Desired['settings'];
+  /** The latest published settings that a program can be given. */
+  #published: Desired;
+  #urgent = false;
+  #preparing = Promise.resolve();
+  #failures = 0;
+  #retry: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(first: Desired, options: FollowerOptions) {
+    this.#options = options;
+    this.#latest = options.source.first;
+    this.#published = first;
+    options.source.follow(first.keys, (settings, urgent) => this.#receive(settings, urgent));
+  }
+
+  /** The latest state, without the candidates of rollouts. */
+  get published(): Desired['settings'] {
+    return published(this.#latest);
+  }
+
+  /** Prepares the latest state again, with the templates as they are now. */
+  refresh(urgent: boolean): void {
+    this.#receive([...this.#latest], urgent);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#retry);
+  }
+
+  #receive(settings: Desired['settings'], urgent: boolean): void {
+    clearTimeout(this.#retry);
+    [this.#latest, this.#urgent] = [settings, this.#urgent || urgent];
+    this.#preparing = this.#preparing.then(async () => (this.#isCurrent(settings) ? this.#prepare(settings) : undefined));
+  }
+
+  #isCurrent(settings: Desired['settings']): boolean {
+    return settings === this.#latest && !this.#isStopped;
+  }
+
+  async #prepare(settings: Desired['settings']): Promise<void> {
+    const { source, plan, onNotice, onWanted } = this.#options;
+    const unused = unusedCandidate(settings, plan.output);
+    if (unused !== undefined) return source.decline([unused], 'unaffected');
+    await this.#preparePublished(settings);
+    let wanted = this.#published;
+    if (hasCandidate(settings)) {
+      try {
+        const desired = await plan.desire(settings);
+        const ids = settings.flatMap(({ rollout }) => rollout?.id ?? []);
+        wanted = { ...desired, candidate: { ids, published: wanted, needsStart: plan.needsStart(desired, wanted) } };
+      } catch (error) {
+        // A validation that the shutdown has interrupted says nothing about the candidate.
+        if (this.#isStopped) return;
+        onNotice(explain(error));
+        return source.decline(settings, 'invalid', failureOf(error));
+      }
+      // The candidate may have been withdrawn meanwhile.
+      if (settings !== this.#latest) return;
+    }
+    if (this.#isStopped) return;
+    onWanted(wanted, this.#urgent);
+    this.#urgent &&= settings !== this.#latest;
+  }
+
+  async #preparePublished(settings: Desired['settings']): Promise<void> {
+    const { plan, fallback, onUnusable } = this.#options;
+    try {
+      this.#published = await plan.desire(published(settings));
+      this.#failures = 0;
+    } catch (error) {
+      if (this.#isStopped) return;
+      const failure = failureOf(error);
+      onUnusable(explain(error));
+      if (fallback) this.#published = { ...this.#published, replaces: failure };
+      if (failure.source === 'validate' && settings === this.#latest)
+        this.#retry = setTimeout(() => this.refresh(false), backoffMs(this.#failures++, retryMsMin, retryMsMax));
+    }
+  }
+}

@@ -1,0 +1,112 @@
+/** State, events and effects of the machine in `supervisor.ts`. */
+import type { Health } from '../../../../../lib/client/view/health.ts';
+import type { Failure } from '../../../../../lib/contract/instances.ts';
+import type { DebounceOptions, Debounce } from '../subscription/debounce.ts';
+import type { Evidence, EvidenceOptions } from './evidence.ts';
+
+export interface SupervisorOptions extends DebounceOptions, EvidenceOptions {
+  /** Whether the program can be started and stopped. */
+  readonly starts: boolean;
+  /** Whether the program can be told that its files have changed. */
+  readonly reloads: boolean;
+  /** Time that the old program has to end after SIGTERM. */
+  readonly graceMs: number;
+  /** Whether `startupMs` rejects a candidate. Otherwise only the timeout of its rollout limits a slow start. */
+  readonly limitsCandidates: boolean;
+  /** Whether the program returns to the last known good values when published ones fail. */
+  readonly fallback: boolean;
+}
+
+/** Settings in the form in which a program gets them. Equal texts mean equal settings. */
+export interface Wanted {
+  readonly environment: string;
+  /** Empty if there are no usable settings, or the files are not in place. */
+  readonly files: string;
+  /** Set if these settings contain the candidates of rollouts. */
+  readonly candidate?: Candidate<this> | undefined;
+  /** Why these settings take the place of newer published ones, which cannot be given to a program. */
+  readonly replaces?: Failure | undefined;
+}
+
+export interface Candidate<W> {
+  readonly ids: readonly string[];
+  readonly published: W;
+  /** Whether one of its values reaches the program only as a variable. */
+  readonly needsStart: boolean;
+}
+
+export interface Supervisor<W extends Wanted> {
+  readonly phase: 'running' | 'stopping' | 'ended';
+  /** Settings that the program has now. */
+  readonly has: W;
+  /** The environment with which the program was started; null before that. */
+  readonly environment: string | null;
+  /** Whether `environment` must not outlast the candidate or the failed values that it came from. */
+  readonly isEnvironmentOnTrial: boolean;
+  readonly evidence: Evidence;
+  /** Whether `has` was accepted. */
+  readonly isAccepted: boolean;
+  readonly latest: W;
+  /** The last published settings that have worked. */
+  readonly good: W | null;
+  /** Published settings that have failed, and for which `good` stands in. */
+  readonly bad: { readonly wanted: Wanted; readonly failure: Failure; readonly isInDoubt: boolean } | null;
+  /** The restart permit, and the settings that it is for. */
+  readonly permit: { readonly wanted: W; readonly state: 'asked' | 'granted' | 'used' } | null;
+  readonly settling: Debounce | null;
+  /** Time at which the remaining processes of the old program are killed. */
+  readonly killAtMs: number | null;
+  /** Whether somebody has told the program to end. It is not restarted then. */
+  readonly leaving: boolean;
+  /** Exit code of the program. */
+  readonly status: number;
+}
+
+export type SupervisorEvent<W extends Wanted> =
+  | { readonly type: 'begin' }
+  /** New settings have arrived. `random` is uniform in [0, 1). `urgent` ones are not splayed. */
+  | { readonly type: 'wanted'; readonly wanted: W; readonly random: number; readonly urgent?: boolean }
+  | { readonly type: 'time' }
+  /** The permit of the latest `ask` was granted. */
+  | { readonly type: 'permitted' }
+  /** The program has got the values of the latest `start` or `reload`. */
+  | { readonly type: 'loaded' }
+  /** It has not, because a file could not be written or the reload has failed. A retry may still lead to `loaded` or `outdated`. */
+  | { readonly type: 'not-loaded'; readonly failure: Failure }
+  /** The program has to get its files again, at once. */
+  | { readonly type: 'outdated' }
+  | { readonly type: 'checked'; readonly health: Health<Failure> }
+  | { readonly type: 'told-to-end' }
+  | { readonly type: 'last-check'; readonly failure: Failure | null }
+  /** The program itself has ended. Processes that it has started may still run. */
+  | { readonly type: 'ended'; readonly status: number; readonly failure: Failure }
+  /** No process of the program runs any more. This comes only after `stop` or `drain`, and after `ended`. */
+  | { readonly type: 'gone' };
+
+export type SupervisorEffect<W extends Wanted> =
+  /** Ask for a restart permit, in place of an earlier request. A `failing` program goes ahead without it. */
+  | { readonly type: 'ask'; readonly from: W; readonly to: W; readonly failing: boolean }
+  /** Return the permit, or stop asking for it. */
+  | { readonly type: 'release' }
+  /** Write the files, and then start or reload the program. `isNew` values are published, and differ from the last known good ones. */
+  | { readonly type: 'start' | 'reload'; readonly wanted: W; readonly isNew: boolean; readonly fallback: Failure | null }
+  /** Run the health check until the next `stop`, `reload` or `leave`. */
+  | { readonly type: 'check' }
+  /** Run the health check once, and report `last-check`. */
+  | { readonly type: 'last-check' }
+  /** Take no further part in rollouts, and pass the shutdown on to the program. */
+  | { readonly type: 'leave'; readonly failure: Failure | null }
+  /** Send SIGTERM to all processes of the program, and report `gone` once none of them runs. */
+  | { readonly type: 'stop' }
+  /** Report `gone` once no process of the program runs. */
+  | { readonly type: 'drain' }
+  /** The program works with these values. With `fallback`, they stand in for published ones that have failed for that reason. */
+  | { readonly type: 'accept'; readonly wanted: W; readonly fallback: Failure | null }
+  /** The program has failed with a candidate. */
+  | { readonly type: 'reject'; readonly wanted: W; readonly failure: Failure }
+  /** The program has failed with published values. This ends its permit. */
+  | { readonly type: 'failed'; readonly failure: Failure; readonly isNew: boolean; readonly fallsBack: boolean }
+  | { readonly type: 'kill' }
+  | { readonly type: 'exit'; readonly status: number };
+
+export type Step<W extends Wanted> = readonly [Supervisor<W>, readonly SupervisorEffect<W>[]];
