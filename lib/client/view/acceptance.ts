@@ -9,6 +9,7 @@ import type { Fallback } from './fallback.ts';
 import type { Health } from './health.ts';
 import { HealthMonitor } from './health-monitor.ts';
 import type { SubscribeOptions } from './options.ts';
+import { Pacing } from './pacing.ts';
 import { Reporter, type ReporterParts, type UsageReport } from './reporter.ts';
 import type { SnapshotSource } from './source.ts';
 import type { Snapshot } from './state.ts';
@@ -32,6 +33,7 @@ export class Acceptance {
   readonly #parts: AcceptanceParts;
   readonly #options: SubscribeOptions;
   readonly #throttle: Throttle;
+  readonly #pacing: Pacing;
   readonly #applier: Applier | null;
   readonly #monitor: HealthMonitor<Failure>;
   /** Settles `open`; null afterwards. */
@@ -46,13 +48,14 @@ export class Acceptance {
   #probation: { readonly snapshot: Snapshot; readonly previous: Snapshot | null; readonly endMs: number } | null = null;
 
   constructor(parts: AcceptanceParts, options: SubscribeOptions) {
-    const { exchange, closed, fallback } = parts;
+    const { exchange, state, closed, fallback } = parts;
     const { environment } = exchange;
     const { apply, applyTimeoutMs = applyTimeoutMsDefault } = options;
     this.#parts = parts;
     this.#options = options;
     this.reporter = new Reporter(parts);
     this.#throttle = new Throttle(environment);
+    this.#pacing = new Pacing(exchange, state.head.namespace, options);
     this.#monitor = new HealthMonitor({
       environment,
       check: async (signal) => this.#check(signal),
@@ -68,7 +71,7 @@ export class Acceptance {
             timeoutMs: applyTimeoutMs,
             closed,
             wanted: () => fallback.snapshot(),
-            turn: () => null,
+            turn: (from, to, signal) => this.#pacing.turn(from, to, this.#failure !== null, signal),
             onStart: (snapshot) => this.#onStart(snapshot),
             onApplied: (snapshot) => this.#onApplied(snapshot),
             onThrown: (snapshot, error, isCancelled) => this.#onThrown(snapshot, error, isCancelled),
@@ -123,6 +126,7 @@ export class Acceptance {
     if (snapshot.rollout === undefined) return;
     if (why !== 'unaffected' && this.#isGiven(snapshot)) {
       this.#checkFailure ??= failure ?? { source: 'program' };
+      this.#pacing.fail(this.#checkFailure);
     }
     this.#parts.candidate.decline(snapshot.rollout.id, why, failure);
   }
@@ -145,7 +149,7 @@ export class Acceptance {
       const failure = await this.#check(closed);
       if (failure !== null && this.#checked === checked) this.setFailing(failure);
     }
-    await candidate.leave();
+    await Promise.all([this.#pacing.close(this.#failure), candidate.leave()]);
   }
 
   close(): void {
@@ -171,6 +175,8 @@ export class Acceptance {
   }
 
   #onStart(snapshot: Snapshot): void {
+    // The report on an earlier state must not replace that on a candidate, which is not throttled.
+    if (snapshot.rollout !== undefined) this.#throttle.flush();
     if (snapshot.rollout === undefined || !this.#isGiven(snapshot)) {
       this.#stopChecks();
       [this.#applyFailure, this.#checkFailure] = [null, null];
@@ -188,27 +194,27 @@ export class Acceptance {
   }
 
   #onThrown(snapshot: Snapshot, error: unknown, isCancelled: boolean): void {
-    const wasOverdue = this.#applyFailure?.timedOut === true;
+    const isNews = !isCancelled && this.#applyFailure?.timedOut !== true;
+    if (isNews && (this.#opening === null || this.#options.fallback === true)) this.#parts.onError(error);
     if (!isCancelled) this.#failed(snapshot, (this.#applyFailure ??= { source: 'apply' }));
-    if (!this.#failOpening(snapshot, error) && !isCancelled && !wasOverdue) this.#parts.onError(error);
+    this.#failOpening(snapshot, error);
   }
 
   #onOverdue(snapshot: Snapshot, error: Error): void {
-    const isFinal = this.#options.applyTimeoutMs !== undefined || this.#options.fallback === true;
     const failure = { source: 'apply', timedOut: true } as const;
     this.#applyFailure = failure;
-    if (isFinal) this.#failed(snapshot, failure);
-    this.#tellTrial();
-    if (!isFinal || !this.#failOpening(snapshot, error)) this.#parts.onError(error);
+    this.#parts.onError(error);
+    if (this.#options.applyTimeoutMs === undefined && this.#options.fallback !== true) return this.#tellTrial();
+    this.#failed(snapshot, failure);
+    this.#failOpening(snapshot, error);
   }
 
-  /** Makes `open` reject, unless it has settled, or `fallback` has another state to try. @returns whether it rejects */
-  #failOpening(snapshot: Snapshot, error: unknown): boolean {
+  /** Makes `open` reject, unless it has settled, or `fallback` has another state to try. */
+  #failOpening(snapshot: Snapshot, error: unknown): void {
     const { fallback, closed } = this.#parts;
-    if (this.#opening === null || (this.#options.fallback === true && !closed.aborted && fallback.snapshot() !== snapshot)) return false;
+    if (this.#opening === null || (this.#options.fallback === true && !closed.aborted && fallback.snapshot() !== snapshot)) return;
     this.#opening.reject(error);
     this.#opening = null;
-    return true;
   }
 
   #startChecks(snapshot: Snapshot): void {
@@ -253,6 +259,7 @@ export class Acceptance {
 
   #works(snapshot: Snapshot): void {
     const { candidate, source, exchange } = this.#parts;
+    if (this.#applyFailure === null && this.#isGiven(snapshot)) this.#pacing.release();
     if (snapshot.rollout !== undefined) return candidate.trial(snapshot)?.accept();
     const previous = source.lastKnownGood;
     if (snapshot.fallback !== undefined || previous === snapshot) return;
@@ -271,6 +278,7 @@ export class Acceptance {
 
   #failed(snapshot: Snapshot, failure: Failure): void {
     const { candidate, fallback, source, onFallback } = this.#parts;
+    this.#pacing.fail(failure);
     if (snapshot.rollout !== undefined)
       candidate.decline(snapshot.rollout.id, failure.source === 'apply' ? 'invalid' : 'unhealthy', failure);
     else if (this.#options.fallback === true) {

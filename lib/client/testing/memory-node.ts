@@ -1,0 +1,88 @@
+/** A node with one namespace behind an in-memory `fetch`, for tests of views with fake timers. It records what a client tells it. */
+import type { PermitState } from '../../contract/restarts.ts';
+import type { ReportReaderRequest } from '../../contract/schemas/readers.ts';
+import type { PermitRequest } from '../../contract/schemas/restarts.ts';
+import type { Fetch, FetchAnswer, FetchInit } from '../fetch.ts';
+import { entry } from './samples.ts';
+import { eventText, problem } from './scripted-server.ts';
+
+export class MemoryNode {
+  readonly watches: FetchInit['headers'][] = [];
+  readonly reports: ReportReaderRequest[] = [];
+  readonly permits: PermitRequest[] = [];
+  /** Whether it lacks permits and refuses the newer fields of reports, as an earlier release does. */
+  isReleased = false;
+  /** Response to requests for a permit. */
+  permit: PermitState = 'granted';
+  readonly #streams = new Set<(text: string) => void>();
+  #value = 'good';
+  #revision = 1;
+
+  get token(): string {
+    return `1:${this.#revision}`;
+  }
+
+  readonly fetch: Fetch = async (url, init) => {
+    const { pathname } = new URL(url);
+    const { token } = this;
+    if (pathname.endsWith('/watch')) return this.#watch(init);
+    if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest);
+    if (pathname.endsWith('/readers')) return this.#report(JSON.parse(init.body ?? '') as ReportReaderRequest);
+    const items = [{ ...entry, key: 'a', value: this.#value, revision: this.#revision, version: token }];
+    return this.#respond(200, { items, nextCursor: null });
+  };
+
+  /** Writes the only entry, `a`. @returns the token of the write */
+  write(value: string, paced = false): string {
+    [this.#value, this.#revision] = [value, this.#revision + 1];
+    const changes = [{ op: 'put', namespace: 'app', key: 'a', type: 'text', value, revision: this.#revision }];
+    this.#send('change', { version: this.token, actor: '', message: '', hlc: String(Date.now()), changes, paced });
+    return this.token;
+  }
+
+  /** Offers a candidate for `a`, whose value is also the id of its rollout; null withdraws it. */
+  offer(value: string | null): void {
+    this.#send('rollout', { id: value, changes: [{ op: 'put', key: 'a', revision: this.#revision, type: 'text', value }] });
+  }
+
+  #send(event: string, data: unknown): void {
+    for (const send of this.#streams) send(eventText(event, this.token, data));
+  }
+
+  #respond(status: number, body: unknown): FetchAnswer {
+    return {
+      status,
+      headers: new Headers({ 'x-confman-token': this.token }),
+      body: null,
+      text: () => Promise.resolve(JSON.stringify(body)),
+    };
+  }
+
+  #watch({ headers, signal }: FetchInit): FetchAnswer {
+    this.watches.push(headers);
+    const start = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
+      const send = (text: string): void => controller.enqueue(new TextEncoder().encode(text));
+      this.#streams.add(send);
+      signal.addEventListener('abort', () => {
+        this.#streams.delete(send);
+        controller.error(signal.reason);
+      });
+    };
+    const body = new ReadableStream({ start });
+    return { ...this.#respond(200, null), body };
+  }
+
+  #report(report: ReportReaderRequest): FetchAnswer {
+    if (this.isReleased && ('failure' in report || 'fallback' in report)) return this.#respond(422, problem('invalid-parameter').body);
+    this.reports.push(report);
+    return this.#respond(200, { name: '' });
+  }
+
+  async #permit(request: PermitRequest): Promise<FetchAnswer> {
+    if (this.isReleased) return this.#respond(404, problem('not-found').body);
+    this.permits.push(request);
+    // A real node keeps these requests open.
+    if (request.status === 'waiting' || request.status === 'held') await new Promise((resolve) => void setTimeout(resolve, 1000));
+    return this.#respond(200, { state: this.permit });
+  }
+}

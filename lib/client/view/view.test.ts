@@ -1,0 +1,376 @@
+/** Tests what a view accepts, saves and reports, with fake timers. The tests against the real API are in `server/features`. */
+import { once } from 'node:events';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import type { AnswerCache, KeptAnswer } from '../cache.ts';
+import { type ConfmanClient, createClient } from '../create-client.ts';
+import { MemoryNode } from '../testing/memory-node.ts';
+import type { Notice } from '../types.ts';
+import { type SubscribeOptions, View } from './view.ts';
+
+let node: MemoryNode;
+let client: ConfmanClient;
+let notices: Notice[];
+let applied: unknown[];
+let file: Map<string, KeptAnswer>;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  [node, notices, applied, file] = [new MemoryNode(), [], [], new Map()];
+  const cache: AnswerCache = {
+    load: (path) => Promise.resolve(file.get(path) ?? null),
+    store: (answer) => Promise.resolve(void file.set(answer.path, answer)),
+    drop: () => Promise.resolve(),
+  };
+  const timeouts = { streamIdleMs: 86_400_000 };
+  client = createClient({ endpoints: ['http://node.test'], fetch: node.fetch, cache, timeouts, onNotice: (one) => notices.push(one) });
+});
+afterEach(() => void vi.useRealTimers());
+
+const pass = async (ms = 200): Promise<unknown> => vi.advanceTimersByTimeAsync(ms);
+const saved = (): unknown => /"value":"(\w+)"/.exec([...file.values()][0]?.body ?? '')?.[1];
+const lastOnRollout = (): unknown => node.reports.findLast(({ rollout }) => rollout !== undefined);
+const statuses = (): unknown[] => node.reports.flatMap(({ status }) => status ?? []);
+const switches = (): unknown[] => [...new Set(node.permits.map(({ status }) => status))];
+const never = new Promise(() => undefined);
+/** Fails while the program runs the value `sick`. */
+const healthy = (): boolean => applied.at(-1) !== 'sick';
+
+/** Subscribes with an `apply` that throws for the value `bad`, and never settles for `stuck`. */
+async function subscribe(options: SubscribeOptions = {}): Promise<View> {
+  return client.subscribe('app', {
+    ...options,
+    apply: (snapshot, call) => {
+      const value = snapshot.entries.get('a')?.value;
+      applied.push(value);
+      if (value === 'bad') throw new Error('unusable');
+      return options.apply?.(snapshot, call) ?? (value === 'stuck' ? never : undefined);
+    },
+  });
+}
+
+async function open(options: SubscribeOptions = {}): Promise<View> {
+  const view = await subscribe(options);
+  await pass();
+  return view;
+}
+
+async function write(value: string, ms?: number): Promise<string> {
+  const token = node.write(value);
+  await pass(ms);
+  return token;
+}
+
+async function offer(value: string | null, ms?: number): Promise<void> {
+  node.offer(value);
+  await pass(ms);
+}
+
+describe('an instance', () => {
+  test('names its service and traits, and shares its id only with views of other namespaces', async () => {
+    expect(await open({ service: 'web', canary: true, healthy })).toBeInstanceOf(View);
+    await client.subscribe('other', { apply: () => undefined, checked: true });
+    await open();
+    await open({ rollouts: false, service: 'web' });
+    const column = (name: string): unknown[] => node.watches.map((headers) => headers[`x-confman-${name}`]);
+    expect(column('service')).toEqual(['web', undefined, undefined, undefined]);
+    expect(column('traits')).toEqual(['canary,health-check', 'health-check', 'none', undefined]);
+    expect(column('instance').map((id, _, all) => all.indexOf(id))).toEqual([0, 0, 2, 3]);
+  });
+
+  test.each([
+    { service: 'a b' },
+    { service: '' },
+    { applyTimeoutMs: 0 },
+    { applyTimeoutMs: 2 ** 31 },
+    { startupTimeoutMs: Number.NaN },
+    { fallback: true },
+  ])('refuses %o', async (options) => {
+    const message = expect.stringContaining(`${Object.keys(options)[0]}: `) as unknown;
+    await expect(client.subscribe('app', options)).rejects.toMatchObject({ code: 'invalid-options', message });
+  });
+});
+
+describe('a candidate', () => {
+  test('is not accepted while its check fails, which the reports name', async () => {
+    let check = (): unknown => never;
+    await open({ healthy: () => check() });
+    await offer('new', 120_000);
+    expect(lastOnRollout()).toMatchObject({ status: 'applying', failure: { source: 'health-function', timedOut: true } });
+    check = () => true;
+    await pass(5000);
+    expect(lastOnRollout()).toMatchObject({ status: 'accepted' });
+    check = () => false;
+    await pass(5000);
+    expect(lastOnRollout()).toMatchObject({ status: 'applying', failure: { source: 'health-function' } });
+    await pass(10_000);
+    expect(lastOnRollout()).toMatchObject({ status: 'rejected', reason: 'unhealthy', failure: { source: 'health-function' } });
+    expect(applied).toEqual(['good', 'new', 'good']);
+  });
+
+  test('is rejected after startupTimeoutMs without a pass', async () => {
+    await open({ healthy, startupTimeoutMs: 20_000 });
+    await offer('sick', 19_000);
+    expect(statuses()).not.toContain('rejected');
+    await pass(2000);
+    expect(statuses()).toContain('rejected');
+  });
+
+  test.each([
+    ['close', 'sick', false, { status: 'rejected', reason: 'unhealthy', failure: { source: 'health-function' } }],
+    ['leave', 'sick', false, { status: 'rejected', reason: 'unhealthy', failure: { source: 'health-function' } }],
+    ['close', 'new', true, { status: 'rejected', reason: 'unhealthy', failure: { source: 'program' } }],
+    ['leave', 'new', true, { status: 'rejected', reason: 'unhealthy', failure: { source: 'program' } }],
+    ['close', 'new', false, { status: 'left' }],
+    ['leave', 'new', false, { status: 'left' }],
+  ] as const)('is judged by %s with the value %s and failed: %s', async (method, value, failed, report) => {
+    const view = await open({ healthy });
+    await offer(value);
+    await view[method]({ failed });
+    await pass();
+    expect(lastOnRollout()).toMatchObject(report);
+  });
+
+  test.each([
+    ['leave', 'rejected'],
+    ['close', 'left'],
+  ] as const)('that has begun to fail since the latest check is, at %s, %s', async (method, status) => {
+    const view = await open({ healthy });
+    await offer('new');
+    applied.push('sick');
+    await view[method]();
+    await pass();
+    expect(statuses().at(-1)).toBe(status);
+  });
+
+  test('that apply has not received is neither accepted nor blamed', async () => {
+    const view = await open({ autoAccept: false });
+    await write('stuck');
+    await offer('new');
+    view.accept(view.snapshot());
+    view.setFailing({ source: 'tcp-probe' });
+    view.close({ failed: true });
+    await pass();
+    expect([applied, statuses()]).toEqual([
+      ['good', 'stuck'],
+      ['applying', 'left'],
+    ]);
+  });
+
+  test('is reported to an earlier release without causes, and not at all while it fails after acceptance', async () => {
+    node.isReleased = true;
+    const view = await open({ healthy });
+    await offer('new');
+    applied.push('sick');
+    await pass(5000);
+    expect(statuses().slice(0, 2)).toEqual(['applying', 'accepted']);
+    node.reports.length = 0;
+    await pass(5000);
+    view.close();
+    await pass();
+    expect(statuses()).toEqual(['rejected']);
+  });
+});
+
+describe('last known good', () => {
+  test('needs a passed check, also outside rollouts', async () => {
+    const view = await open({ healthy });
+    await write('sick', 60_000);
+    expect([saved(), view.get('a'), view.stale, notices]).toMatchObject(['good', 'sick', false, [{ type: 'callback-failed' }]]);
+    await write('better');
+    expect(saved()).toBe('better');
+  });
+
+  test('needs a passed check in a view without apply', async () => {
+    const view: View = await client.subscribe('app', { healthy: () => view.get('a') !== 'sick', fallback: true });
+    await pass();
+    await write('sick', 31_000);
+    expect([saved(), view.get('a'), view.fallback]).toEqual(['good', 'good', { source: 'health-function' }]);
+  });
+
+  test('is taken back by a failure soon after a switch, but not by a later one', async () => {
+    let passes = true;
+    const view = await open({ healthy: () => passes, fallback: true });
+    await write('new');
+    const history = [saved()];
+    for (const [result, ms] of [
+      [false, 5000],
+      [true, 30_000],
+      [false, 60_000],
+    ] as const) {
+      passes = result;
+      await pass(ms);
+      history.push(saved());
+    }
+    expect([history, view.fallback]).toEqual([['new', 'good', 'new', 'new'], null]);
+  });
+
+  test('is taken back by a program that closes with a failure', async () => {
+    const view = await open();
+    await write('new');
+    view.close({ failed: true });
+    expect(saved()).toBe('good');
+  });
+});
+
+describe('an apply that does not settle', () => {
+  test('is told of a rollback, and delays later states for a minute', async () => {
+    const signals: AbortSignal[] = [];
+    await open({ apply: (_, { signal }) => void signals.push(signal) });
+    await offer('stuck');
+    await offer(null);
+    await write('new', 59_000);
+    expect([applied, signals.map(({ aborted }) => aborted), notices]).toEqual([['good', 'stuck'], [false, true], []]);
+    await pass(1000);
+    expect([applied, saved(), notices]).toMatchObject([['good', 'stuck', 'new'], 'new', [{ error: { code: 'deadline' } }]]);
+  });
+
+  test('counts as failing, and by default may still succeed', async () => {
+    const slow = new AbortController();
+    await open({ apply: ({ rollout }) => (rollout === undefined ? undefined : once(slow.signal, 'abort')) });
+    await offer('slow', 100_000);
+    expect(lastOnRollout()).toMatchObject({ status: 'applying', failure: { source: 'apply', timedOut: true } });
+    slow.abort();
+    await pass();
+    expect(lastOnRollout()).toMatchObject({ status: 'accepted' });
+  });
+
+  test('rejects a candidate, or the first state, after applyTimeoutMs', async () => {
+    await open({ applyTimeoutMs: 1000 });
+    await offer('stuck', 1100);
+    expect([lastOnRollout(), applied]).toMatchObject([{ status: 'rejected', failure: { timedOut: true } }, ['good', 'stuck', 'good']]);
+    await write('stuck');
+    const opening = subscribe({ applyTimeoutMs: 1000 }).catch((error: unknown) => error);
+    await vi.dynamicImportSettled();
+    await pass(1100);
+    expect(await opening).toMatchObject({ code: 'deadline' });
+  });
+
+  test('is followed by the current state if it finishes after a later call', async () => {
+    const slow = new AbortController();
+    await open({ applyTimeoutMs: 1000, apply: () => (applied.at(-1) === 'slow' ? once(slow.signal, 'abort') : undefined) });
+    await write('slow');
+    await write('new', 2000);
+    slow.abort();
+    await pass();
+    expect([applied, saved()]).toEqual([['good', 'slow', 'new', 'new'], 'new']);
+  });
+});
+
+describe('fallback', () => {
+  test.each([
+    ['bad', 200, { source: 'apply' }],
+    ['sick', 31_000, { source: 'health-function' }],
+    ['stuck', 61_000, { source: 'apply', timedOut: true }],
+  ])('replaces the value %s, and does not pass for fresh', async (value, ms, failure) => {
+    const view = await open({ fallback: true, healthy });
+    const [before, seen] = [node.token, [] as unknown[]];
+    view.onChange(([change]) => seen.push([change?.previous?.value, change?.entry?.value]));
+    view.onStatus(() => seen.push(view.stale));
+    const token = await write(value, ms);
+    expect([view.get('a'), view.token, view.fallback, view.ageMs >= ms, saved()]).toEqual(['good', before, failure, true, 'good']);
+    expect([notices.at(-1), node.reports.at(-1)]).toMatchObject([
+      { type: 'fallback', failure },
+      { version: before, fallback: failure },
+    ]);
+    await view.atLeast(before);
+    await expect(view.atLeast(token)).rejects.toMatchObject({ code: 'on-fallback' });
+    await view.atLeast(await write('fixed'));
+    expect([applied, saved(), node.reports.at(-1)]).toEqual([
+      ['good', value, 'good', 'fixed'],
+      'fixed',
+      { namespace: 'app', version: node.token },
+    ]);
+    expect(seen).toEqual([['good', value], [value, 'good'], true, ['good', 'fixed'], false]);
+  });
+
+  test('starts a program whose first state fails, unless it has no other or demands freshness', async () => {
+    const first = await open();
+    first.close();
+    await write('bad');
+    for (const options of [{ fallback: false }, { cache: null }, { minVersion: node.token }, { maxAgeMs: 1 }])
+      await expect(subscribe({ fallback: true, ...options })).rejects.toThrow('unusable');
+    const view = await open({ fallback: true });
+    expect([applied.slice(-2), view.get('a'), view.stale, saved()]).toEqual([['bad', 'good'], 'good', true, 'good']);
+  });
+
+  test('takes candidates, and returns from them to the last known good values', async () => {
+    const view = await open({ fallback: true });
+    await write('bad');
+    await offer('fix');
+    expect([lastOnRollout(), view.get('a'), view.fallback, view.stale]).toMatchObject([{ status: 'accepted' }, 'fix', null, false]);
+    await offer(null);
+    expect([view.get('a'), node.reports.at(-1)?.fallback]).toEqual(['good', { source: 'apply' }]);
+    await offer('fixed');
+    await write('fixed');
+    expect([applied, saved(), view.stale]).toEqual([['good', 'bad', 'good', 'fix', 'good', 'fixed', 'fixed'], 'fixed', false]);
+  });
+
+  test('tells an earlier release the version in use', async () => {
+    node.isReleased = true;
+    await open({ fallback: true });
+    node.reports.length = 0;
+    await write('bad');
+    expect(node.reports).toEqual([{ namespace: 'app', version: '1:1' }]);
+  });
+});
+
+describe('pacing', () => {
+  test('makes no request for a write that is not paced, and applies it before its token is reached', async () => {
+    const view = await open();
+    const reached = view.atLeast(node.write('new')).then(() => applied.at(-1));
+    expect([await reached, node.permits]).toEqual(['new', []]);
+  });
+
+  test('delays only apply, and returns the permit after a passed check', async () => {
+    let passes = true;
+    const view = await open({ healthy: () => passes });
+    const seen: unknown[] = [];
+    view.onChange(() => seen.push(view.get('a')));
+    node.permit = 'waiting';
+    await view.atLeast(node.write('first', true));
+    await view.atLeast(node.write('second', true));
+    await pass(10_000);
+    expect([seen, applied, saved(), notices.at(-1)]).toMatchObject([['first', 'second'], ['good'], 'good', { type: 'apply-delayed' }]);
+    [node.permit, node.permits.length] = ['granted', 0];
+    await vi.waitFor(() => expect(applied).toEqual(['good', 'second']), { timeout: 5000 });
+    passes = false;
+    await pass(10_000);
+    expect(switches()).not.toContain('healthy');
+    passes = true;
+    await pass(5000);
+    expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
+  });
+
+  test('delays a rollback until the program fails', async () => {
+    const view = await open({ healthy });
+    await offer('new');
+    node.permit = 'waiting';
+    await offer(null, 10_000);
+    expect([view.get('a'), applied.at(-1)]).toEqual(['good', 'new']);
+    applied.push('sick');
+    await pass(5000);
+    expect(applied.at(-1)).toBe('good');
+  });
+
+  test('reports a failure with a written value, and falls back without a permit', async () => {
+    await open({ fallback: true });
+    node.write('bad', true);
+    await pass();
+    expect([applied, node.permits.at(-1)]).toMatchObject([['good', 'bad', 'good'], { status: 'failed', failure: { source: 'apply' } }]);
+  });
+
+  test.each([{ paced: false }, { autoAccept: false }, { rollouts: false }])('is off with %o', async (options) => {
+    await open(options);
+    node.write('new', true);
+    await pass();
+    expect([applied, node.permits]).toEqual([['good', 'new'], []]);
+  });
+
+  test('leaves no timer behind', async () => {
+    const view = await open({ healthy });
+    await offer('stuck');
+    view.close();
+    await pass();
+    expect([switches().at(-1), vi.getTimerCount()]).toEqual(['cancelled', 0]);
+  });
+});
