@@ -15,8 +15,6 @@ import type { SnapshotSource } from './source.ts';
 import type { Snapshot } from './state.ts';
 import { Throttle } from './throttle.ts';
 
-export type { UsageReport };
-
 export interface AcceptanceParts extends ReporterParts {
   readonly source: SnapshotSource;
   readonly candidate: Candidate;
@@ -27,6 +25,10 @@ export interface AcceptanceParts extends ReporterParts {
 
 const applyTimeoutMsDefault = 60_000;
 const startupTimeoutMsDefault = 30_000;
+
+function isPublished({ rollout, fallback }: Snapshot): boolean {
+  return rollout === undefined && fallback === undefined;
+}
 
 export class Acceptance {
   readonly reporter: Reporter;
@@ -42,6 +44,8 @@ export class Acceptance {
   #given: Snapshot | null = null;
   /** The state for which `healthy` runs, and its latest verdict. */
   #checked: { readonly snapshot: Snapshot; verdict: Health<Failure>['verdict'] } | null = null;
+  /** The failed checks of a published state that has never passed. They carry over, or frequent writes would put off the verdict. */
+  #unproven: Health<Failure> | null = null;
   #applyFailure: Failure | null = null;
   #checkFailure: Failure | null = null;
   /** The state that was saved last. If it fails before `endMs`, `previous` is the last known good one again. */
@@ -222,7 +226,8 @@ export class Acceptance {
     const before = this.#checked?.snapshot;
     if (this.#parts.closed.aborted || before === snapshot || (rollout !== undefined && before?.rollout?.id === rollout.id)) return;
     this.#checked = { snapshot, verdict: 'starting' };
-    this.#monitor.start(this.#options.startupTimeoutMs ?? (rollout === undefined ? startupTimeoutMsDefault : Infinity));
+    if (this.#unproven !== null && isPublished(snapshot)) this.#monitor.resume(this.#unproven);
+    else this.#monitor.start(this.#options.startupTimeoutMs ?? (rollout === undefined ? startupTimeoutMsDefault : Infinity));
   }
 
   #stopChecks(): void {
@@ -243,11 +248,13 @@ export class Acceptance {
     return result;
   }
 
-  #onResult({ verdict, cause }: Health<Failure>): void {
+  #onResult(health: Health<Failure>): void {
+    const { verdict, cause } = health;
     const checked = this.#checked;
     if (checked === null) return;
     const { snapshot, verdict: before } = checked;
     checked.verdict = verdict;
+    this.#unproven = verdict === 'starting' && isPublished(snapshot) ? health : null;
     if (cause === null) this.#works(snapshot);
     else this.#distrust(snapshot);
     if (cause !== null && verdict === 'failed' && before !== 'failed') {

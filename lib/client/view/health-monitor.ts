@@ -21,9 +21,14 @@ export class HealthMonitor<Cause> {
 
   /** Checks at once and from then on. Earlier results no longer count. @param startupMs see `beginHealth` */
   start(startupMs: number): void {
+    this.resume(beginHealth(this.#options.environment.now(), startupMs));
+  }
+
+  /** Like `start`, but the results add to `health`. */
+  resume(health: Health<Cause>): void {
     this.stop();
     this.#running = new AbortController();
-    void this.#run(startupMs, this.#running.signal);
+    void this.#run(health, this.#running.signal);
   }
 
   /** Ends the checks, and discards the result of a running one. */
@@ -32,9 +37,9 @@ export class HealthMonitor<Cause> {
     this.#running = null;
   }
 
-  async #run(startupMs: number, signal: AbortSignal): Promise<void> {
+  async #run(first: Health<Cause>, signal: AbortSignal): Promise<void> {
     const { environment, check, intervalMs, onResult } = this.#options;
-    for (let health: Health<Cause> = beginHealth(environment.now(), startupMs); !signal.aborted;) {
+    for (let health = first; !signal.aborted;) {
       const interval = pause(environment, intervalMs(health), signal).catch(() => undefined);
       const cause = await check(signal);
       if (signal.aborted as boolean) return;

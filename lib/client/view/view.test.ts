@@ -15,7 +15,7 @@ let file: Map<string, KeptAnswer>;
 
 beforeEach(() => {
   vi.useFakeTimers();
-  [node, notices, applied, file] = [new MemoryNode(), [], [], new Map()];
+  [node, notices, applied, file] = [new MemoryNode(), [], [], new Map<string, KeptAnswer>()];
   const cache: AnswerCache = {
     load: (path) => Promise.resolve(file.get(path) ?? null),
     store: (answer) => Promise.resolve(void file.set(answer.path, answer)),
@@ -281,6 +281,12 @@ describe('fallback', () => {
       { namespace: 'app', version: node.token },
     ]);
     expect(seen).toEqual([['good', value], [value, 'good'], true, ['good', 'fixed'], false]);
+  });
+
+  test('is not put off by further writes', async () => {
+    await open({ fallback: true, healthy });
+    for (let writes = 0; writes < 9; writes++) await write('sick', 4000);
+    expect(applied.at(-1)).toBe('good');
   });
 
   test('starts a program whose first state fails, unless it has no other or demands freshness', async () => {

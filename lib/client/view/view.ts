@@ -202,13 +202,13 @@ export class View {
    * rejected if that or the latest check fails, or with `failed`.
    */
   async leave(options?: CloseOptions): Promise<void> {
-    if (options?.failed === true) this.#acceptance.blame();
+    if (options?.failed ?? false) this.#acceptance.blame();
     await this.#acceptance.leave();
   }
 
   /** Stops the updates, and leaves rollouts without a further check and without waiting for the report. The entries stay readable. */
   close(options?: CloseOptions): void {
-    if (options?.failed === true) this.#acceptance.blame();
+    if (options?.failed ?? false) this.#acceptance.blame();
     this.#lifetime.abort();
   }
 
