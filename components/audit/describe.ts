@@ -78,6 +78,8 @@ const ACTION_LABELS: Readonly<Record<string, string>> = {
   'rollout.advanced': 'Rollout advanced',
   'rollout.rolled-back': 'Rollout rolled back',
   'rollout.published': 'Rollout published',
+  'restart.held': 'Restarts held back',
+  'restart.released': 'Restarts released',
   'webhook.changed': 'Webhook changed',
   'webhook.deleted': 'Webhook deleted',
 } satisfies Record<AuditAction, string>;

@@ -28,6 +28,8 @@ const unreachableMs = { min: 30_000, max: 120_000 };
 /** Time after a switch in which a failure is blamed on it, and for which a final report is retried. */
 const blameMs = 300_000;
 const retry = { attemptsMax: Infinity, pauseMsBase: 100, pauseMsMax: 2000 };
+/** Far more instances wait than switch, and nothing expires for them, so they retry less often. */
+const waitingPauseMsMax = 10_000;
 
 export class Permits {
   readonly #exchange: Exchange;
@@ -117,13 +119,17 @@ export class Permits {
       if (state === 'granted' || state === 'none') return state;
       // An outage does not end a hold: the values are known to fail.
       const next: WaitReason = state ?? (reason === 'held' ? 'held' : 'unreachable');
-      if (next !== reason && (state !== null || failures > 0)) this.#options.onWait?.((reason = next));
+      // A single failed request is no delay worth mentioning.
+      if (next !== reason && (state !== null || failures > 0)) {
+        reason = next;
+        this.#options.onWait?.(next);
+      }
       status = state ?? 'requested';
       if (state !== null) [failures, giveUpMs] = [0, Infinity];
       else {
         if (next !== 'held') giveUpMs = Math.min(giveUpMs, environment.now() + patienceMs);
         if (environment.now() >= giveUpMs) return null;
-        await pause(environment, this.#backoffMs(failures++), signal);
+        await pause(environment, Math.min(this.#backoffMs(failures++, waitingPauseMsMax), giveUpMs - environment.now()), signal);
       }
     }
   }
@@ -176,8 +182,8 @@ export class Permits {
     });
   }
 
-  #backoffMs(failures: number): number {
-    return pauseBefore(failures, retry, retry.pauseMsBase, () => this.#exchange.environment.random());
+  #backoffMs(failures: number, pauseMsMax = retry.pauseMsMax): number {
+    return pauseBefore(failures, { ...retry, pauseMsMax }, retry.pauseMsBase, () => this.#exchange.environment.random());
   }
 
   /** @returns null if the request has failed */

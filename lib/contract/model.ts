@@ -130,6 +130,8 @@ export const AUDIT_ACTIONS = [
   'rollout.advanced',
   'rollout.rolled-back',
   'rollout.published',
+  'restart.held',
+  'restart.released',
   'webhook.changed',
   'webhook.deleted',
   'person.signed-in',

@@ -1,4 +1,5 @@
 /** States and timings of restart permits, which the API and its clients share. */
+import { type Failure, failureText } from './instances.ts';
 
 /** What an instance says about its switch. The first three ask for a permit, and name the last response. The last three return it. */
 export const SWITCH_STATUSES = ['requested', 'waiting', 'held', 'switching', 'healthy', 'failed', 'cancelled'] as const;
@@ -25,3 +26,23 @@ export const PERMIT_POLL_MS = 20_000;
 /** Most keys that a request names per namespace. */
 export const SWITCH_KEYS_MAX = 64;
 export const SWITCH_NAMESPACES_MAX = 64;
+
+interface HoldFacts {
+  readonly service: string;
+  readonly name: string;
+  readonly kind: HoldKind;
+  readonly cause: HoldCause;
+  readonly failure: Failure | null;
+}
+
+/** These texts are stored in audit events, and are part of command level 7. */
+const CAUSES: Readonly<Record<HoldCause, string>> = {
+  failed: 'failed',
+  silent: 'stopped reporting',
+  timeout: 'did not become healthy in time',
+};
+const KINDS: Readonly<Record<HoldKind, string>> = { write: 'the new values', rollback: 'the published values' };
+
+export function holdText({ service, name, kind, cause, failure }: HoldFacts): string {
+  return `${service} is held back: ${name} ${CAUSES[cause]} with ${KINDS[kind]}${failure === null ? '' : ` (${failureText(failure)})`}`;
+}

@@ -11,6 +11,7 @@ const TOPICS: Readonly<Record<string, WebhookTopic>> = {
   namespace: 'entries',
   request: 'requests',
   rollout: 'rollouts',
+  restart: 'rollouts',
   policy: 'policies',
   'access-rule': 'rules',
   secret: 'secrets',

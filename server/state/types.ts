@@ -20,10 +20,12 @@ import type { RolloutQueries } from './rollouts/types.ts';
 import type { Restriction } from '../../lib/contract/restricted.ts';
 import type { AuditReadsBody } from './restricted/commands.ts';
 import type { EncryptionCommandBody, EncryptionQueries, EncryptionState } from './encryption/types.ts';
+import type { HoldCommandBody, HoldQueries, HoldResult } from './holds/types.ts';
 import type { PurgeCommandBody, PurgeQueries } from './purge/types.ts';
 
 export type * from './change-requests/types.ts';
 export type * from './encryption/types.ts';
+export type * from './holds/types.ts';
 export type * from './purge/types.ts';
 export type * from './path-types.ts';
 export type * from './compare-types.ts';
@@ -151,6 +153,7 @@ export type CommandBody =
   | { readonly type: 'sweep-deletions'; readonly rowsMax: number }
   | EncryptionCommandBody
   | PurgeCommandBody
+  | HoldCommandBody
   | StepBody
   | AuditReadsBody
   | PublishBody
@@ -249,6 +252,7 @@ export type CommandResult =
       readonly operation?: number | undefined;
     }
   | RequestResult
+  | HoldResult
   | PeopleResult
   | ShardResult;
 
@@ -363,6 +367,7 @@ export interface Queries
     WebhookQueries,
     RequestQueries,
     RolloutQueries,
+    HoldQueries,
     ShardQueries,
     PeopleQueries,
     PathQueries {

@@ -22,6 +22,7 @@ import { prepareRolloutStore } from '../rollouts/store.ts';
 import { prepareEncryptionRow } from '../encryption/schema.ts';
 import { prepareValueTables } from '../encryption/value-tables.ts';
 import { prepareRedact } from '../redaction/texts.ts';
+import { prepareHoldStore } from '../holds/schema.ts';
 import { preparePurgeStore } from '../purge/schema.ts';
 
 function entryStatements({ sqlite, db }: Connection) {
@@ -327,6 +328,7 @@ export function prepareStatements(connection: Connection) {
     valueTables: () => prepareValueTables(connection.sqlite),
     redact: () => prepareRedact(connection.sqlite),
     purges: () => preparePurgeStore(db),
+    holds: () => prepareHoldStore(db),
     rollouts: () => prepareRolloutStore(db),
     namespaceTables: () => prepareNamespaceTables(connection),
   });

@@ -11,6 +11,7 @@ import { SHARD_COMMANDS } from './shards.ts';
 import { WEBHOOK_COMMANDS } from '../webhooks/commands.ts';
 import { USER_COMMANDS } from '../users/commands.ts';
 import { ENCRYPTION_COMMANDS } from '../encryption/commands.ts';
+import { HOLD_COMMANDS } from '../holds/commands.ts';
 import { PURGE_COMMANDS } from '../purge/commands.ts';
 
 export const COMMANDS: Commands<CommandBody['type']> = {
@@ -22,6 +23,7 @@ export const COMMANDS: Commands<CommandBody['type']> = {
   ...SHARD_COMMANDS,
   ...ENCRYPTION_COMMANDS,
   ...PURGE_COMMANDS,
+  ...HOLD_COMMANDS,
   'step-change': { level: 4, scope: 'namespace', fields: STEP_FIELDS, apply: applyStep },
   'publish-change': { level: 4, scope: 'namespace', fields: PUBLISH_FIELDS, apply: applyPublish },
 };

@@ -38,6 +38,7 @@ import { prepareRolloutReads } from '../rollouts/read.ts';
 import type { Keyring } from '../../encryption/keyring.ts';
 import { prepareEncryptionReads } from '../encryption/read.ts';
 import { readTextRows } from '../redaction/read.ts';
+import { holdOf, prepareHoldStore } from '../holds/schema.ts';
 import { preparePurgeReads } from '../purge/read.ts';
 
 /** Handlers of queries within a transaction that the reader holds. The moment was read first. */
@@ -131,6 +132,10 @@ export function prepareHandlers({ connection, group, terms, kept, find, keyring 
     changeRequests: () => others.requests.changeRequests,
     rollout: () => others.rollouts.rollout,
     activeRollouts: () => others.rollouts.activeRollouts,
+    holds: (): Handlers['holds'] => {
+      const { all } = prepareHoldStore(db);
+      return () => all.all().map(holdOf);
+    },
     entryHeads: () => others.requests.entryHeads,
     guard: () => tools.people.guard,
     documents: () => tools.people.documents,

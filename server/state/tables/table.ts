@@ -26,6 +26,7 @@ import { WEBHOOK_PROGRESS_TABLE } from '../webhooks/schema.ts';
 import { LOCAL_USERS_TABLE, USER_REMOVALS_TABLE } from '../users/schema.ts';
 import { ROLLOUT_TABLES } from '../rollouts/schema.ts';
 import { ENCRYPTION_TABLE } from '../encryption/schema.ts';
+import { HOLDS_TABLE } from '../holds/schema.ts';
 import { PURGES_TABLE } from '../purge/schema.ts';
 
 const OF_GROUP = { stays: 'describes the group itself' };
@@ -124,4 +125,5 @@ export const TABLES: readonly TableDeclaration[] = [
   WEBHOOK_PROGRESS_TABLE,
   ENCRYPTION_TABLE,
   PURGES_TABLE,
+  HOLDS_TABLE,
 ];

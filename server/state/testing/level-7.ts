@@ -43,4 +43,20 @@ export const LEVEL_7_SAMPLES: readonly CommandBody[] = [
       healthy: false,
     },
   },
+  {
+    type: 'hold-restarts',
+    hold: {
+      namespace: 'shop',
+      service: 'web',
+      values: 'v',
+      kind: 'write',
+      instance: 'i',
+      name: 'web-1',
+      callerId: 'k',
+      cause: 'failed',
+      failure: { source: 'program', exitCode: 1 },
+      changedMs: 5,
+    },
+  },
+  { type: 'release-restarts', holds: { namespace: 'shop', service: 'web', values: null }, reason: 'Why' },
 ];

@@ -1,0 +1,45 @@
+/** The commands that begin and end holds. Both may be repeated. */
+import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { holdText } from '../../../lib/contract/restarts.ts';
+import type { ApplyContext } from '../apply/context.ts';
+import type { Commands } from '../commands/declaration.ts';
+import { holdOf } from './schema.ts';
+import { HOLD_FIELDS, type HoldCommandBody, RELEASE_FIELDS } from './types.ts';
+
+function matching(
+  { statements }: ApplyContext,
+  { namespace, service, values }: Extract<HoldCommandBody, { type: 'release-restarts' }>['holds'],
+): readonly number[] {
+  return statements.holds.of.all({ namespace }).flatMap((row) => {
+    const hold = holdOf(row);
+    return (service ?? hold.service) === hold.service && (values ?? hold.values) === hold.values ? row.id : [];
+  });
+}
+
+export const HOLD_COMMANDS: Commands<HoldCommandBody['type']> = {
+  'hold-restarts': {
+    level: SERVICES_LEVEL,
+    scope: 'group',
+    fields: HOLD_FIELDS,
+    apply: (context, { hold }) => {
+      const { namespace } = hold;
+      if (matching(context, hold).length > 0) return { kind: 'done' };
+      const content = JSON.stringify({ ...hold, sinceMs: context.timeMs });
+      context.statements.holds.add.run({ id: context.position.index, namespace, content });
+      context.audit({ action: 'restart.held', namespace, message: holdText(hold) });
+      return { kind: 'done' };
+    },
+  },
+  'release-restarts': {
+    level: SERVICES_LEVEL,
+    scope: 'group',
+    fields: RELEASE_FIELDS,
+    apply: (context, { holds, reason }) => {
+      const ids = matching(context, holds);
+      for (const id of ids) context.statements.holds.remove.run({ id });
+      const message = `${holds.service ?? 'all services'} may restart again: ${reason}`;
+      if (ids.length > 0) context.audit({ action: 'restart.released', namespace: holds.namespace, count: ids.length, message });
+      return { kind: 'holds-released', count: ids.length };
+    },
+  },
+};

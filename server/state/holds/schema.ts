@@ -1,0 +1,44 @@
+/** The table of holds, and its statements for the writer and for readers. */
+import { eq, gt, sql } from 'drizzle-orm';
+import type { BetterSQLite3Database } from 'drizzle-orm/better-sqlite3';
+import { index, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import type { TableDeclaration } from '../tables/declaration.ts';
+import type { HoldRow } from './types.ts';
+
+const p = sql.placeholder;
+
+/** `id` is the log index of the command, and `content` a `HoldRow` as JSON. */
+const holds = sqliteTable(
+  'restart_holds',
+  { id: integer('id').primaryKey(), namespace: text('namespace').notNull(), content: text('content').notNull() },
+  (t) => [index('restart_holds_by_namespace').on(t.namespace)],
+);
+
+export const HOLDS_TABLE: TableDeclaration = {
+  table: holds,
+  since: 7,
+  key: [holds.id],
+  move: { stays: 'is in `default` only, whose leader coordinates all restarts' },
+  retention: 'until released',
+};
+
+export const holdOf = ({ content }: { readonly content: string }): HoldRow => JSON.parse(content) as HoldRow;
+
+export function prepareHoldStore(db: BetterSQLite3Database) {
+  return {
+    all: db.select().from(holds).where(gt(holds.id, 0)).orderBy(holds.id).prepare(),
+    of: db
+      .select()
+      .from(holds)
+      .where(eq(holds.namespace, p('namespace')))
+      .prepare(),
+    add: db
+      .insert(holds)
+      .values({ id: p('id'), namespace: p('namespace'), content: p('content') })
+      .prepare(),
+    remove: db
+      .delete(holds)
+      .where(eq(holds.id, p('id')))
+      .prepare(),
+  };
+}
