@@ -1,31 +1,9 @@
 /** Tests the state machines of `run` and `render` on virtual time. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Health, afterCheck, beginHealth } from '../../../../lib/client/view/health.ts';
 import { debounce, settledAtMs } from './subscription/debounce.ts';
-import { isLive } from './supervision/evidence.ts';
-import { begin, dueAtMs, step } from './supervision/supervisor.ts';
+import { candidate, type Setup, status500, wanted, World } from './testing/world.ts';
 import type { Failure } from '../../../../lib/contract/instances.ts';
-import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from './supervision/types.ts';
-
-const options: SupervisorOptions = {
-  settleMs: 250,
-  splayMs: 0,
-  graceMs: 10_000,
-  minUptimeMs: 1_000_000,
-  startupMs: 60_000,
-  starts: true,
-  reloads: false,
-  checked: false,
-  limitsCandidates: false,
-  fallback: false,
-};
-const wanted = (number: number, files = ' '): Wanted => ({ environment: String(number), files });
-const candidate = (values: Wanted, published: Wanted, needsStart = false): Wanted => ({
-  ...values,
-  candidate: { ids: ['r'], published, needsStart },
-});
-const status500: Failure = { source: 'http-probe', status: 500 };
 
 describe('settling', () => {
   test('waits for quiet, but not for ever, and adds the splay once', () => {
@@ -35,99 +13,6 @@ describe('settling', () => {
     expect(settledAtMs(settling, { settleMs: 100, splayMs: 50 })).toBe(425);
   });
 });
-
-interface Setup extends Partial<SupervisorOptions> {
-  /** Whether permits are logged, and granted only by the test. */
-  readonly paced?: boolean;
-  readonly good?: Wanted;
-  /** Why the first values failed in an earlier process. */
-  readonly failure?: Failure;
-}
-
-/** Runs a program on virtual time, and records what happens to it. */
-class World {
-  readonly #options: SupervisorOptions & Setup;
-  #health: Health<Failure> = beginHealth(0, 0);
-  now = 0;
-  state: Supervisor<Wanted>;
-  readonly log: string[] = [];
-  running = 0;
-
-  constructor(first: Wanted, setup: Setup = {}) {
-    this.#options = { ...options, ...setup };
-    this.state = begin(first, setup.good ?? null, setup.failure ?? null, 0);
-    this.event({ type: 'begin' });
-    this.log.length = 0;
-  }
-
-  get isLive(): boolean {
-    return isLive(this.state.evidence, this.now, this.#options);
-  }
-
-  event(event: SupervisorEvent<Wanted>): void {
-    const [state, effects] = step(this.state, event, this.now, this.#options);
-    const { paced = false, startupMs } = this.#options;
-    this.state = state;
-    for (const effect of effects) {
-      if (effect.type === 'start') this.running++;
-      if (effect.type === 'check') this.#health = beginHealth(this.now, startupMs);
-      if (['check', 'leave', ...(paced ? [] : ['ask', 'release'])].includes(effect.type)) continue;
-      const values = 'wanted' in effect ? effect.wanted : 'to' in effect ? effect.to : null;
-      const details = [
-        values === null ? null : `${values.environment}${values.files}`.trim(),
-        'status' in effect ? effect.status : null,
-        'failure' in effect ? effect.failure?.source : null,
-        'failing' in effect && effect.failing ? 'at once' : null,
-        'fallback' in effect && effect.fallback !== null ? 'as fallback' : null,
-      ];
-      this.log.push([this.now, effect.type, ...details.filter((detail) => detail !== null)].join(' '));
-    }
-    if (effects.some(({ type }) => type === 'start' || type === 'reload')) this.event({ type: 'loaded' });
-    if (!paced && effects.some(({ type }) => type === 'ask')) this.event({ type: 'permitted' });
-  }
-
-  /** Returns the log since the last call, without its times. */
-  take(): readonly string[] {
-    return this.log.splice(0).map((line) => line.replace(/^\d+ /, ''));
-  }
-
-  gone(): void {
-    this.running--;
-    this.event({ type: 'gone' });
-  }
-
-  exit(status: number): void {
-    this.event({ type: 'ended', status, failure: { source: 'program', exitCode: status } });
-  }
-
-  /** Runs the health check once per result, 5 s apart. */
-  check(...results: readonly (Failure | null)[]): void {
-    for (const result of results) {
-      this.passTo(this.now + 5000);
-      this.#health = afterCheck(this.#health, result, this.now);
-      this.event({ type: 'checked', health: this.#health });
-    }
-  }
-
-  passTo(now: number): void {
-    for (let due = dueAtMs(this.state, this.#options); due !== null && due <= now; due = dueAtMs(this.state, this.#options)) {
-      this.now = Math.max(this.now, due);
-      this.event({ type: 'time' });
-    }
-    this.now = now;
-  }
-
-  want(value: Wanted): void {
-    this.event({ type: 'wanted', wanted: value, random: 0 });
-  }
-
-  /** Lets new values settle, and a program that is being stopped end. */
-  change(value?: Wanted): void {
-    if (value !== undefined) this.want(value);
-    this.passTo(this.now + 250);
-    if (this.state.phase === 'stopping') this.gone();
-  }
-}
 
 /** A program with a health check, whose values 1 have been accepted. */
 function healthy(setup: Setup = {}): World {
@@ -428,4 +313,34 @@ describe('fallback', () => {
     started.gone();
     expect(started.take()).toEqual(['failed http-probe', 'stop', 'start 1 as fallback']);
   });
+});
+
+test('whatever fails when, one program ends up with the last values, accepted, and without a permit', () => {
+  const action = fc.tuple(fc.constantFrom('write', 'offer', 'pass', 'fail', 'exit', 'grant', 'gone', 'wait'), fc.nat(3));
+  const setup = fc.record({ checked: fc.boolean(), reloads: fc.boolean(), fallback: fc.boolean() });
+  fc.assert(
+    fc.property(setup, fc.array(action, { maxLength: 40, size: 'max' }), (given, actions) => {
+      const world = new World(wanted(0, '0'), { ...given, paced: true, minUptimeMs: 10_000, startupMs: 12_000 });
+      let published = wanted(0, '0');
+      const act = (type: string, number: number): void => {
+        const isRunning = world.state.phase === 'running';
+        if (type === 'write') world.want((published = wanted(number, String(number % 2))));
+        if (type === 'offer') world.want(candidate(wanted(number + 4, String(number)), published, number > 1));
+        if ((type === 'pass' || type === 'fail') && isRunning && given.checked) world.check(type === 'pass' ? null : status500);
+        if (type === 'exit' && isRunning) world.exit(1);
+        if (type === 'grant') world.event({ type: 'permitted' });
+        if (type === 'gone' && world.state.phase === 'stopping') world.gone();
+        if (type === 'wait') world.passTo(world.now + number * 4000);
+        expect(world.running).toBe(1);
+      };
+      for (const [type, number] of actions) act(type, number);
+      if (world.state.phase === 'ended') return;
+      world.want(wanted(9, '9'));
+      for (let turn = 0; turn < 3; turn++) for (const type of ['wait', 'grant', 'gone', 'pass']) act(type, 3);
+      expect(world.state).toMatchObject({ has: wanted(9, '9'), isAccepted: true, permit: null, bad: null });
+      // The variables of a candidate never outlast it.
+      expect(['0', '1', '2', '3', '9']).toContain(world.state.environment);
+    }),
+    { seed: 1, numRuns: 300 },
+  );
 });

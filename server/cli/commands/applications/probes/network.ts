@@ -25,6 +25,7 @@ export type Action = (call: Call) => Promise<Fault | null>;
 
 type Outcome = Omit<Failure, 'source'> | null;
 
+const bodyBytesMax = 65_536;
 const VARIABLE = /\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
 
 export function variablesIn(text: string): readonly string[] {
@@ -79,7 +80,8 @@ function httpAction(source: FailureSource, method: string, url: string, statusEn
       const outcome = status >= 200 && status < statusEnd ? null : status < 100 ? {} : { status };
       // The body is read, because servers log an error for a response that they could not send.
       response.on('error', settle).on('end', () => settle(outcome));
-      response.resume();
+      let bytes = 0;
+      response.on('data', (chunk: Buffer) => void ((bytes += chunk.length) > bodyBytesMax && settle(outcome)));
     });
     return request.on('error', settle).end();
   });

@@ -48,7 +48,7 @@ function prepare(succeeds: (command: string) => Promise<boolean> | boolean): {
 
 test('commands run one by one, equal ones once, and a failed one again with growing pauses until it succeeds', async () => {
   const { reloader, ran, of } = prepare((command) => command !== 'a' || Date.now() > 10_000);
-  const accept = vi.fn(() => Date.now());
+  const accept = vi.fn<() => number>(() => Date.now());
   const options = {
     minUptimeMs: 0,
     source: { accept, permits: null, saved: { trial: { end: () => undefined } } },

@@ -79,5 +79,5 @@ async function runCommand(command: string, source: FailureSource, options: Comma
   const ending = await ended.catch((error: unknown) => fault(explain(error)));
   clearTimeout(timer);
   release();
-  return (cut as CommandFault | null) ?? ending;
+  return cut ?? ending;
 }

@@ -58,7 +58,8 @@ export function planOf(run: Run, { command, targets, reloads, ended, onNotice }:
     needsStart: (candidate, published) => {
       if (!reloads) return true;
       const keys = changedKeys(published, candidate);
-      return keys.some((key) => !isRead(candidate, key) || (keys.length <= testedKeysMax && !changesFiles(targets, candidate, key)));
+      const isRead = readBy(candidate);
+      return keys.some((key) => !isRead(key) || (keys.length <= testedKeysMax && !changesFiles(targets, candidate, key)));
     },
   };
 }
@@ -70,8 +71,10 @@ export function changedKeys(before: Desired, after: Desired): readonly string[] 
   return [...new Set([...before.sources, ...after.sources].filter(([name]) => old[name] !== current[name]).map(([, key]) => key))];
 }
 
-export function isRead({ rendered }: Desired, key: string): boolean {
-  return rendered.keys.includes('*') || rendered.keys.includes(key);
+/** Returns a test of whether a template has read a key. */
+export function readBy({ rendered }: Desired): (key: string) => boolean {
+  const keys = new Set(rendered.keys);
+  return (key) => keys.has('*') || keys.has(key);
 }
 
 /** Whether the files would differ without the candidate's value for one key. A template may list all entries, and use only some. */

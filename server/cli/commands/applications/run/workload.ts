@@ -2,7 +2,7 @@
 import { explain } from '../../../exit.ts';
 import { changedFiles, checksumVariable, writeOutputFiles } from '../render/target.ts';
 import { variablesOfDesired } from '../supervision/desired.ts';
-import { changedKeys, isRead } from './plan.ts';
+import { changedKeys, readBy } from './plan.ts';
 import { Program } from './program.ts';
 import type { OutputFileOptions } from '../../../output-file.ts';
 import type { Action, Fault, Variables } from '../probes/network.ts';
@@ -23,11 +23,14 @@ export interface WorkloadOptions {
 export function programWorkload({ program, place, signal, reloadUrl, reloadMs, onNotice }: WorkloadOptions): Workload {
   let running: { readonly program: Program; readonly started: Desired } | null = null;
   /** Keys that have changed since the start, and reach a reloaded program only through its environment. */
-  const outdatedKeys = (desired: Desired): readonly string[] =>
-    changedKeys(running?.started ?? desired, desired).filter((key) => !isRead(desired, key));
+  const outdatedKeys = (desired: Desired): readonly string[] => {
+    const isRead = readBy(desired);
+    return changedKeys(running?.started ?? desired, desired).filter((key) => !isRead(key));
+  };
   const variables = (desired: Desired): Variables => {
     const started = variablesOfDesired(running?.started ?? desired);
-    const reloaded = Object.entries(variablesOfDesired(desired)).filter(([name]) => isRead(desired, desired.sources.get(name) ?? ''));
+    const isRead = readBy(desired);
+    const reloaded = Object.entries(variablesOfDesired(desired)).filter(([name]) => isRead(desired.sources.get(name) ?? ''));
     return { ...program.env, ...started, ...Object.fromEntries(reloaded), ...checksumVariable(desired.rendered) };
   };
   const write = (desired: Desired): Fault | null => {
@@ -63,7 +66,7 @@ export function programWorkload({ program, place, signal, reloadUrl, reloadMs, o
     uses: (desired, key) => {
       const keys = variableKeys.get(desired) ?? new Set([...desired.sources.values(), ...desired.rendered.keys]);
       variableKeys.set(desired, keys);
-      return keys.has(key) || desired.rendered.keys.includes('*');
+      return keys.has(key) || keys.has('*');
     },
   };
 }

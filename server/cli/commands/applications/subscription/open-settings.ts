@@ -7,7 +7,7 @@ import { READER_NAME } from '../../../../../lib/contract/schemas/readers.ts';
 import { onAbort } from '../../../../../lib/kernel/on-abort.ts';
 import { parseDurationMs } from '../../../../config/units.ts';
 import { flagOption, listOption, namespaceArgument, textOption } from '../../../arguments.ts';
-import { connect } from '../../../connect.ts';
+import { type Connection, connect } from '../../../connect.ts';
 import { UsageError } from '../../../exit.ts';
 import { stateDirectory } from '../../../state-file.ts';
 import { SavedState } from './saved-state.ts';
@@ -80,32 +80,46 @@ export function durationOption(run: Run, name: string, fallback: number | null):
   }
 }
 
-/** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
-export async function openSettings(run: Run, options: OpenOptions): Promise<OpenSettings> {
-  const { consumer, once, live, checked, onNotice } = options;
-  const { io } = run;
-  const namespaces = listOption(run, 'namespace').map(namespaceArgument);
-  if (namespaces.length === 0) throw new UsageError('name the namespaces to read: -n shop/prod');
-  const waitMs = durationOption(run, 'wait', null);
+function identityOf(run: Run, options: OpenOptions): { readonly name: string; readonly service: string; readonly canary: boolean } {
   const name = textOption(run, 'name') ?? `${hostname()}/${process.pid}`;
-  if (run.explicit('name') && !READER_NAME.test(name)) onNotice('--name is ignored: it may have up to 128 letters, digits and _.:@/+-');
+  if (run.explicit('name') && !READER_NAME.test(name))
+    options.onNotice('--name is ignored: it may have up to 128 letters, digits and _.:@/+-');
   const service = textOption(run, 'service') ?? options.service;
   if (!SERVICE_NAME.test(service)) throw new UsageError('--service has 1 to 128 letters, digits and _.:@/+-');
   const canary = flagOption(run, 'canary');
   if (canary && run.options['rollout'] === false) throw new UsageError('--canary cannot be used with --no-rollout');
-  const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
-  const connection = await connect(run.flags, io, { name });
-  const { client, read } = connection;
+  return { name, service, canary };
+}
+
+function openSavedState(
+  run: Run,
+  connection: Connection,
+  namespaces: readonly string[],
+  { consumer, live, onNotice }: OpenOptions,
+): SavedState {
   const stateFile = textOption(run, 'state');
-  const home = stateDirectory(io.env);
-  const saved = new SavedState({
-    file: stateFile === undefined ? null : resolve(io.cwd, stateFile),
+  const home = stateDirectory(run.io.env);
+  return new SavedState({
+    file: stateFile === undefined ? null : resolve(run.io.cwd, stateFile),
     directory: home === null ? null : join(home, 'settings'),
     enabled: run.options['state'] !== false && !live,
     scope: JSON.stringify([connection.endpoints.toSorted(), connection.key, namespaces, ...Object.keys(skipRestricted(run))]),
     consumer,
     onNotice,
   });
+}
+
+/** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
+export async function openSettings(run: Run, options: OpenOptions): Promise<OpenSettings> {
+  const { once, live, checked, onNotice } = options;
+  const namespaces = listOption(run, 'namespace').map(namespaceArgument);
+  if (namespaces.length === 0) throw new UsageError('name the namespaces to read: -n shop/prod');
+  const waitMs = durationOption(run, 'wait', null);
+  const { name, service, canary } = identityOf(run, options);
+  const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
+  const connection = await connect(run.flags, run.io, { name });
+  const { client, read } = connection;
+  const saved = openSavedState(run, connection, namespaces, options);
   // A read that demands freshness fails as `get` does. Any other waits for the cluster.
   const isStrict = live || !acceptsCached(read) || read.consistency === 'read-your-writes';
   const patience = { waitMs: waitMs ?? (isStrict ? null : Infinity), onNotice };
@@ -160,7 +174,7 @@ export async function openSettings(run: Run, options: OpenOptions): Promise<Open
     await connection.close();
   };
   // Only the start is interrupted. Later, SIGHUP must not end the views.
-  const release = onAbort(io.interrupted, () => closing.abort());
+  const release = onAbort(run.io.interrupted, () => closing.abort());
   try {
     await Promise.all([...new Set(namespaces)].map(open));
   } catch (error) {

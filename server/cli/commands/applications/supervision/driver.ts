@@ -4,7 +4,7 @@ import { type Failure, failureText } from '../../../../../lib/contract/instances
 import { backoffMs } from '../../../../../lib/kernel/backoff.ts';
 import { Checks } from './checks.ts';
 import { isLive } from './evidence.ts';
-import { begin, dueAtMs, step, wantsOf } from './supervisor.ts';
+import { begin, dueAtMs, same, step, wantsOf } from './supervisor.ts';
 import type { RejectionReason } from '../../../../../lib/contract/rollouts.ts';
 import type { Fault, Variables } from '../probes/network.ts';
 import type { OpenSettings } from '../subscription/open-settings.ts';
@@ -40,6 +40,8 @@ export interface DriverOptions extends Supervision {
 /** Pauses before a failed write or reload is retried. */
 const retryMsMin = 1000;
 const retryMsMax = 60_000;
+/** Failed checks with which any program may start. The cluster is told only of further ones. */
+const startFailuresMax = 5;
 /** Time after a change in which a failure is logged together with it. */
 const recentMs = 300_000;
 
@@ -50,7 +52,7 @@ const REASONS: Readonly<Partial<Record<Failure['source'], RejectionReason>>> = {
 };
 
 function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
-  let resolve = (_: T): void => undefined;
+  let resolve: (value: T) => void = () => undefined;
   const promise = new Promise<T>((settle) => {
     resolve = settle;
   });
@@ -80,11 +82,15 @@ export class Driver {
       ...options,
       variables: () => workload.variables(this.#state.has),
       onResult: (health) => {
-        source.setFailing(this.#state.has.settings, health.cause);
+        const { verdict, failures, cause } = health;
+        const isEarly = verdict === 'starting' && failures < startFailuresMax && cause?.timedOut !== true;
+        if (!isEarly) source.setFailing(this.#state.has.settings, cause);
         this.dispatch({ type: 'checked', health });
       },
     });
-    const failure = fallback && good !== null ? source.saved.trial.takeFailure(first) : null;
+    // Another instance may have proven the values since they failed.
+    const isNew = good !== null && !same(first, good);
+    const failure = fallback && isNew ? source.saved.trial.takeFailure(first) : null;
     if (failure !== null)
       onNotice(`the published values did not work at the last start (${failureText(failure)}): using the last known good values`);
     this.#state = begin(first, good, failure, performance.now());
@@ -219,11 +225,11 @@ export class Driver {
     if (wanted.candidate === undefined) source.saved.trial.end();
   }
 
-  #failed({ failure, isNew, fallsBack }: Extract<SupervisorEffect<Desired>, { type: 'failed' }>): void {
+  #failed({ values, failure, isNew, fallsBack }: Extract<SupervisorEffect<Desired>, { type: 'failed' }>): void {
     const { source, fallback, onNotice } = this.#options;
     this.#asking.abort();
     void source.permits?.fail(failure);
-    if (isNew && fallback) source.saved.trial.begin(this.#state.bad?.wanted ?? this.#state.has, failure);
+    if (isNew && fallback) source.saved.trial.begin(values, failure);
     const sinceMs = performance.now() - (this.#changedAtMs ?? -Infinity);
     const when = sinceMs < recentMs ? `${Math.round(sinceMs / 1000)} s after values changed` : 'with values that have never worked here';
     const advice = fallsBack

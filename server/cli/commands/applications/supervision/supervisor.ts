@@ -5,6 +5,7 @@
  */
 import { debounce, settledAtMs } from '../subscription/debounce.ts';
 import { checked, isDown, loaded, noEvidence } from './evidence.ts';
+import type { Health } from '../../../../../lib/client/view/health.ts';
 import type { Failure } from '../../../../../lib/contract/instances.ts';
 import type { Step, Supervisor, SupervisorEffect, SupervisorEvent, SupervisorOptions, Wanted } from './types.ts';
 
@@ -68,11 +69,8 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
   switch (event.type) {
     case 'begin':
       return state.latest.files === '' ? [state, []] : load(state, options.starts, nowMs, options);
-    case 'wanted': {
-      const isUrgent = event.urgent === true || isDown(state.evidence) || (state.permit !== null && state.permit.state !== 'used');
-      const settling = isUrgent ? debounce(null, nowMs, options, 0) : debounce(state.settling, nowMs, options, event.random);
-      return [{ ...state, latest: event.wanted, settling: state.has.files === '' ? null : settling }, []];
-    }
+    case 'wanted':
+      return [onWanted(state, event, nowMs, options), []];
     case 'outdated':
       return [{ ...state, has: { ...state.has, files: '' }, settling: null }, []];
     case 'permitted':
@@ -81,12 +79,8 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
       return [{ ...state, evidence: loaded(state.evidence, nowMs, options) }, options.checked ? [{ type: 'check' }] : []];
     case 'not-loaded':
       return fail(state, event.failure, options);
-    case 'checked': {
-      const { verdict, cause, startupEndMs } = event.health;
-      const next = { ...state, evidence: checked(state.evidence, event.health, nowMs) };
-      const isPatient = startupEndMs !== null && state.has.candidate !== undefined && !options.limitsCandidates;
-      return verdict === 'failed' && cause !== null && !isPatient ? fail(next, cause, options) : [next, []];
-    }
+    case 'checked':
+      return onChecked(state, event.health, nowMs, options);
     case 'told-to-end':
       return onToldToEnd(state, options);
     case 'last-check':
@@ -101,6 +95,26 @@ function react<W extends Wanted>(state: Supervisor<W>, event: SupervisorEvent<W>
         return nowMs < (state.killAtMs ?? Infinity) ? [state, []] : [{ ...state, killAtMs: null }, [{ type: 'kill' }]];
       return [onTime(state, nowMs, options), []];
   }
+}
+
+function onWanted<W extends Wanted>(
+  state: Supervisor<W>,
+  { wanted, random, urgent = false }: Extract<SupervisorEvent<W>, { type: 'wanted' }>,
+  nowMs: number,
+  options: SupervisorOptions,
+): Supervisor<W> {
+  const { has, evidence, permit } = state;
+  // A permit that lay idle during the splay would hold up other instances.
+  const isUrgent = urgent || isDown(evidence) || (permit !== null && permit.state !== 'used');
+  const settling = isUrgent ? debounce(null, nowMs, options, 0) : debounce(state.settling, nowMs, options, random);
+  return { ...state, latest: wanted, settling: has.files === '' ? null : settling };
+}
+
+function onChecked<W extends Wanted>(state: Supervisor<W>, health: Health<Failure>, nowMs: number, options: SupervisorOptions): Step<W> {
+  const { verdict, cause, startupEndMs } = health;
+  const next = { ...state, evidence: checked(state.evidence, health, nowMs) };
+  const isPatient = startupEndMs !== null && state.has.candidate !== undefined && !options.limitsCandidates;
+  return verdict === 'failed' && cause !== null && !isPatient ? fail(next, cause, options) : [next, []];
 }
 
 function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Supervisor<W> {
@@ -205,7 +219,7 @@ function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, options
   // If the last known good values fail too, the published ones may not be to blame. They are retried once the program has recovered.
   if (bad !== null && has === good) return [{ ...state, bad: { ...bad, isInDoubt: !evidence.isProven } }, []];
   const fallsBack = options.fallback && isNew(state);
-  const effects = [{ type: 'failed', failure, isNew: isNew(state), fallsBack }] as const;
+  const effects = [{ type: 'failed', values: has, failure, isNew: isNew(state), fallsBack }] as const;
   const failed = { ...state, permit: null, settling: null };
   if (!fallsBack) return [failed, effects];
   return [{ ...failed, bad: { wanted: running(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true }, effects];
@@ -227,7 +241,7 @@ function leave<W extends Wanted>(state: Supervisor<W>, failure: Failure | null):
   if (failure === null || evidence.failed !== null) return [state, [left]];
   const verdict: SupervisorEffect<W> =
     has.candidate === undefined
-      ? { type: 'failed', failure, isNew: isNew(state), fallsBack: false }
+      ? { type: 'failed', values: has, failure, isNew: isNew(state), fallsBack: false }
       : { type: 'reject', wanted: has, failure };
   return [{ ...state, evidence: { ...evidence, failing: failure, failed: failure } }, [verdict, left]];
 }
@@ -269,7 +283,7 @@ function running<W extends Wanted>({ has, environment }: Supervisor<W>): W {
   return environment === null || environment === has.environment ? has : { ...has, environment };
 }
 
-function same(one: Wanted, other: Wanted): boolean {
+export function same(one: Wanted, other: Wanted): boolean {
   return one.files === other.files && one.environment === other.environment;
 }
 

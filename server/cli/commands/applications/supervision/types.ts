@@ -105,7 +105,7 @@ export type SupervisorEffect<W extends Wanted> =
   /** The program has failed with a candidate. */
   | { readonly type: 'reject'; readonly wanted: W; readonly failure: Failure }
   /** The program has failed with published values. This ends its permit. */
-  | { readonly type: 'failed'; readonly failure: Failure; readonly isNew: boolean; readonly fallsBack: boolean }
+  | { readonly type: 'failed'; readonly values: W; readonly failure: Failure; readonly isNew: boolean; readonly fallsBack: boolean }
   | { readonly type: 'kill' }
   | { readonly type: 'exit'; readonly status: number };
 

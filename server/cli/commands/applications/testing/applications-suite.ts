@@ -179,6 +179,25 @@ export function runApplicationsSuite(target: ApplicationsTarget): void {
       expect(await Promise.all(runs.map(async ({ status }) => status))).toEqual(statuses.map(([status]) => status));
     });
 
+    test('falls back from values that crash, and after a restart from values that it was stopped for', async () => {
+      await settings({ v: 'good' });
+      const script = 'echo "$V" >> fallback.out; test "$V" != crash && exec sleep 600';
+      const check = ['--health-command', 'test "$V" = good', '--min-uptime', '0s', '--state', 'fallback.state'];
+      const argv = ['run', '-n', namespace, '--fallback', ...check, '--', '/bin/sh', '-c', script];
+      const first = start(argv);
+      await eventually(() => expect(read('fallback.state'), first.said()).toContain('good'));
+      await ask('PUT', 'v', 'crash');
+      await eventually(() => expect(read('fallback.out'), first.said()).toBe('good\ncrash\ngood\n'));
+      await ask('PUT', 'v', 'sick');
+      await eventually(() => expect(read('fallback.out'), first.said()).toMatch(/sick\n$/));
+      first.child.kill('SIGTERM');
+      await first.status;
+      const second = start(argv);
+      await eventually(() => expect(second.said()).toContain('did not work at the last start (the health command exited with code 1)'));
+      await eventually(() => expect(read('fallback.out')).toBe('good\ncrash\ngood\nsick\ngood\n'));
+      expect(first.said()).toContain('the program exited with code 1');
+    });
+
     test('hands on what it should, and nothing else', async () => {
       await settings({ path: '/evil', 'ld/preload': '/evil.so', 'db/url': 'postgres://', user: 'confman', big: 'x' });
       const { status, said } = start(

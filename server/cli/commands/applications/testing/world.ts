@@ -1,0 +1,118 @@
+/** The supervisor of `run` and `render` on virtual time. */
+import { type Health, afterCheck, beginHealth } from '../../../../../lib/client/view/health.ts';
+import { isLive } from '../supervision/evidence.ts';
+import { begin, dueAtMs, step } from '../supervision/supervisor.ts';
+import type { Failure } from '../../../../../lib/contract/instances.ts';
+import type { Supervisor, SupervisorEvent, SupervisorOptions, Wanted } from '../supervision/types.ts';
+
+const options: SupervisorOptions = {
+  settleMs: 250,
+  splayMs: 0,
+  graceMs: 10_000,
+  minUptimeMs: 1_000_000,
+  startupMs: 60_000,
+  starts: true,
+  reloads: false,
+  checked: false,
+  limitsCandidates: false,
+  fallback: false,
+};
+export const wanted = (number: number, files = ' '): Wanted => ({ environment: String(number), files });
+export const candidate = (values: Wanted, published: Wanted, needsStart = false): Wanted => ({
+  ...values,
+  candidate: { ids: ['r'], published, needsStart },
+});
+export const status500: Failure = { source: 'http-probe', status: 500 };
+
+export interface Setup extends Partial<SupervisorOptions> {
+  /** Whether permits are logged, and granted only by the test. */
+  readonly paced?: boolean;
+  readonly good?: Wanted;
+  /** Why the first values failed in an earlier process. */
+  readonly failure?: Failure;
+}
+
+/** Runs a program on virtual time, and records what happens to it. */
+export class World {
+  readonly #options: SupervisorOptions & Setup;
+  #health: Health<Failure> = beginHealth(0, 0);
+  now = 0;
+  state: Supervisor<Wanted>;
+  readonly log: string[] = [];
+  running = 0;
+
+  constructor(first: Wanted, setup: Setup = {}) {
+    this.#options = { ...options, ...setup };
+    this.state = begin(first, setup.good ?? null, setup.failure ?? null, 0);
+    this.event({ type: 'begin' });
+    this.log.length = 0;
+  }
+
+  get isLive(): boolean {
+    return isLive(this.state.evidence, this.now, this.#options);
+  }
+
+  event(event: SupervisorEvent<Wanted>): void {
+    const [state, effects] = step(this.state, event, this.now, this.#options);
+    const { paced = false, startupMs } = this.#options;
+    this.state = state;
+    for (const effect of effects) {
+      if (effect.type === 'start') this.running++;
+      if (effect.type === 'check') this.#health = beginHealth(this.now, startupMs);
+      if (['check', 'leave', ...(paced ? [] : ['ask', 'release'])].includes(effect.type)) continue;
+      const values = 'wanted' in effect ? effect.wanted : 'to' in effect ? effect.to : null;
+      const details = [
+        values === null ? null : `${values.environment}${values.files}`.trim(),
+        'status' in effect ? effect.status : null,
+        'failure' in effect ? effect.failure?.source : null,
+        'failing' in effect && effect.failing ? 'at once' : null,
+        'fallback' in effect && effect.fallback !== null ? 'as fallback' : null,
+      ];
+      this.log.push([this.now, effect.type, ...details.filter((detail) => detail !== null)].join(' '));
+    }
+    if (effects.some(({ type }) => type === 'start' || type === 'reload')) this.event({ type: 'loaded' });
+    if (!paced && effects.some(({ type }) => type === 'ask')) this.event({ type: 'permitted' });
+  }
+
+  /** Returns the log since the last call, without its times. */
+  take(): readonly string[] {
+    return this.log.splice(0).map((line) => line.replace(/^\d+ /, ''));
+  }
+
+  gone(): void {
+    this.running--;
+    this.event({ type: 'gone' });
+  }
+
+  exit(status: number): void {
+    this.event({ type: 'ended', status, failure: { source: 'program', exitCode: status } });
+  }
+
+  /** Runs the health check once per result, 5 s apart. */
+  check(...results: readonly (Failure | null)[]): void {
+    for (const result of results) {
+      this.passTo(this.now + 5000);
+      this.#health = afterCheck(this.#health, result, this.now);
+      this.event({ type: 'checked', health: this.#health });
+    }
+  }
+
+  passTo(now: number): void {
+    for (let due = dueAtMs(this.state, this.#options); due !== null && due <= now; due = dueAtMs(this.state, this.#options)) {
+      this.now = Math.max(this.now, due);
+      this.event({ type: 'time' });
+    }
+    this.now = now;
+  }
+
+  want(value: Wanted): void {
+    this.event({ type: 'wanted', wanted: value, random: 0 });
+  }
+
+  /** Lets new values settle, and a program that is being stopped end. */
+  change(value?: Wanted): void {
+    if (value !== undefined) this.want(value);
+    this.passTo(this.now + 250);
+    if (this.state.phase === 'stopping') this.gone();
+  }
+}
