@@ -136,6 +136,23 @@ groups:
         annotations:
           summary: No backup has completed for 13 hours.
           runbook_url: docs/operating/troubleshooting.md#backups-fail
+  - name: confman-instances
+    rules:
+      # Every node reports the holds of the whole cluster.
+      - alert: ConfmanRestartsHeld
+        expr: max by (job) (confman_restart_holds) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: An instance has failed with new values, and the rest of its service is held back.
+          runbook_url: docs/operating/troubleshooting.md#restarts-are-held-back
+      - alert: ConfmanInstancesOnFallback
+        expr: sum by (job) (confman_instances_behind{condition="fallback"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Instances run on last known good values, because the published ones fail.
+          runbook_url: docs/operating/troubleshooting.md#instances-run-on-last-known-good-values
   - name: confman-external-log
     rules:
       - alert: ConfmanStoreUnreachable
