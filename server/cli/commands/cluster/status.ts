@@ -4,6 +4,8 @@ import { EXIT } from '../../exit.ts';
 import { print } from '../../print.ts';
 import { bytes, textTable } from '../../text-table.ts';
 import { withClient } from '../../with-client.ts';
+import { linesText } from '../rollouts/coverage.ts';
+import { restartLines, restartsOf } from '../rollouts/restarts.ts';
 import type { ClusterStatus, GroupStatus, LogStore } from '../../../../lib/contract/cluster.ts';
 import type { Connection } from '../../connect.ts';
 import type { Table } from '../../print.ts';
@@ -33,7 +35,14 @@ export async function status(run: Run): Promise<number> {
   let exitCode: number = EXIT.ok;
   await withClient(run, async (connection) => {
     const data = await readStatusWithOptions(run, connection);
-    await print(run.io, connection.output, data, () => describe(data));
+    const restarts = data.cluster.verdict === 'unavailable' ? undefined : await restartsOf(connection);
+    const lines = restartLines(restarts, true);
+    await print(
+      run.io,
+      connection.output,
+      { ...data, restarts },
+      () => describe(data) + (lines.length === 0 ? '' : `\n${linesText(lines)}`),
+    );
     if (flagOption(run, 'check')) exitCode = CHECK_EXIT[data.cluster.verdict];
   });
   return exitCode;

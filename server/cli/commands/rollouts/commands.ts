@@ -75,6 +75,22 @@ export const rolloutCommands: readonly Declaration[] = [
         examples: ['rollout rollback shop/prod 1', 'rollout rollback shop/prod --immediate'],
         load: async () => (await import('./rollouts.ts')).control('rollback'),
       },
+      {
+        usage: 'release <namespace>',
+        description: 'end the hold after a failed restart, so that another instance tries the same values',
+        kind: 'write',
+        options: [['--service <name>', 'only the hold of this service']],
+        examples: ['rollout release shop/prod', 'rollout release shop/prod --service web'],
+        load: async () => (await import('./restarts.ts')).release,
+      },
     ],
+  },
+  {
+    usage: 'clients <namespace> [key]',
+    description: 'list the programs that follow a namespace, and those that are held back or on last known good values',
+    section: 'Rollouts',
+    kind: 'read',
+    examples: ['clients shop/prod', 'clients shop/prod db/pool'],
+    load: async () => (await import('./restarts.ts')).clients,
   },
 ];

@@ -1,5 +1,5 @@
 /** The `rollout` commands. */
-import { serviceProgress } from '../../../../lib/changes/rollout-text.ts';
+import { countOf, serviceProgress } from '../../../../lib/changes/rollout-text.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
@@ -13,7 +13,8 @@ import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { announce, coverageLines, linesText } from './coverage.ts';
 import { planOf } from './plan.ts';
-import { returnLines, stageLines } from './progress.ts';
+import { immediateCommand, returnLines, stageLines } from './progress.ts';
+import { restartLines, restartsOf } from './restarts.ts';
 import { afterStart, watchRollout } from './wait.ts';
 
 const LATEST = { consistency: 'linearizable' } as const;
@@ -62,19 +63,29 @@ export async function status(run: Run, args: readonly string[]): Promise<undefin
     if (flagOption(run, 'watch')) return watchRollout(run, connection, await nameOf(connection, args));
     const { client, read, output } = connection;
     const preview = (await client.changeRequests.previewRollout(namespace, read)).data;
-    const connected = [`connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`, ...coverageLines(preview)];
+    const restarts = await restartsOf(connection, namespace);
+    const connected = [
+      `connected instances: ${preview.instances}, other readers: ${preview.otherReaders}`,
+      ...coverageLines(preview),
+      ...restartLines(restarts),
+    ];
     const number = given ?? preview.latest?.number;
-    if (number === undefined) return print(run.io, output, preview, () => linesText([`${namespace} has had no rollout`, ...connected]));
+    if (number === undefined)
+      return print(run.io, output, { ...preview, restarts }, () => linesText([`${namespace} has had no rollout`, ...connected]));
     const { data } = await client.changeRequests.rollout({ namespace, number }, read);
+    const returning = data.state === 'rolled-back' && data.id === preview.latest?.id ? (restarts?.returning ?? 0) : 0;
     const lines = [
       `${namespace} #${number}: ${data.status}`,
+      ...(returning === 0
+        ? []
+        : [`still on the candidate: ${countOf(returning, 'instance')}. To return all at once: ${immediateCommand(data)}`]),
       ...connected,
       ...stageLines(data),
       ...(data.services ?? []).map((service) => `service ${service.name}: ${serviceProgress(data, service)}`),
       ...data.instances.map(instanceLine),
       ...(data.nextCursor === null ? [] : ['  and more']),
     ];
-    return print(run.io, output, data, () => linesText(lines));
+    return print(run.io, output, { ...data, restarts }, () => linesText(lines));
   });
 }
 

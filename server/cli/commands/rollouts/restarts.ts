@@ -1,0 +1,88 @@
+/** Shows instances that do not run the current values, and releases those that are held back. */
+import { CONDITION_LABELS, conditionLine } from '../../../../lib/changes/restart-text.ts';
+import { countOf } from '../../../../lib/changes/rollout-text.ts';
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import { SERVICE_NAME, failureText } from '../../../../lib/contract/instances.ts';
+import { CONDITIONS } from '../../../../lib/contract/restarts.ts';
+import type { ReaderRow } from '../../../../lib/contract/schemas/readers.ts';
+import type { RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
+import { formatBareToken, parseToken } from '../../../../lib/contract/token.ts';
+import { truncateList } from '../../../../lib/kernel/truncate.ts';
+import { keyArgument, namespaceArgument, textOption } from '../../arguments.ts';
+import type { Connection } from '../../connect.ts';
+import type { Run } from '../../declaration.ts';
+import { print } from '../../print.ts';
+import { ago } from '../../text-table.ts';
+import { withClient } from '../../with-client.ts';
+
+const HOLDS_SHOWN_MAX = 10;
+/** The status of a cluster is needed most when it responds slowly. */
+const STATUS_MS = 3000;
+const STATE_LABELS = { has: 'up to date', told: 'unconfirmed', behind: 'behind' } as const;
+
+/** Undefined if the nodes are of a release without pacing, and null if they do not respond. */
+export async function restartsOf({ client, read }: Connection, namespace?: string): Promise<Restarts | null | undefined> {
+  try {
+    return (await client.restarts.status({ ...read, namespace, session: false, timeoutMs: STATUS_MS })).data;
+  } catch (error) {
+    if (!isConfmanError(error) || error.code === 'aborted') throw error;
+    return error.status === 404 ? undefined : null;
+  }
+}
+
+function holdLine({ namespace, service, status }: RestartHold): string {
+  // The name of a workload stands in for a missing service, and may mean something to a shell.
+  const only = SERVICE_NAME.test(service) ? ` --service ${service}` : '';
+  return `${namespace}: ${status}. Write a fix, or: confman rollout release ${namespace}${only}`;
+}
+
+/** No lines if all instances are up to date. @param qualified whether the instances are of several namespaces */
+export function restartLines(restarts: Restarts | null | undefined, qualified = false): readonly string[] {
+  if (restarts === undefined) return [];
+  if (restarts === null) return ['it is unknown whether instances are held back or on last known good values'];
+  const lines = [
+    ...truncateList(restarts.holds.map(holdLine), HOLDS_SHOWN_MAX),
+    ...CONDITIONS.flatMap((condition) => conditionLine(restarts, condition, qualified) ?? []),
+  ];
+  return lines.length === 0 || restarts.missing.length === 0
+    ? lines
+    : [...lines, `instances of ${restarts.missing.join(', ')} are not counted`];
+}
+
+export async function release(run: Run, [namespaceText]: readonly string[]): Promise<undefined> {
+  const [namespace, service] = [namespaceArgument(namespaceText), textOption(run, 'service')];
+  await withClient(run, async ({ client, write, output }) => {
+    const { data } = await client.restarts.release(namespace, { ...write, service });
+    await print(run.io, output, data, () =>
+      data.released === 0
+        ? `${namespace}: nothing was released, because ${service === undefined ? 'no service is' : 'that service is not'} on hold\n`
+        : `${namespace}: released ${countOf(data.released, 'hold')}; one instance per service tries the values again, and another failure holds back the rest\n`,
+    );
+  });
+}
+
+function statusOf({ state, stalled, connected, condition, failure }: ReaderRow): string {
+  const progress = stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told'];
+  const cause = failure === undefined ? '' : `: ${failureText(failure)}`;
+  return `${condition === undefined ? progress : CONDITION_LABELS[condition] + cause}${connected ? '' : ', disconnected'}`;
+}
+
+export async function clients(run: Run, [namespaceText, keyText]: readonly string[]): Promise<undefined> {
+  const [namespace, key] = [namespaceArgument(namespaceText), keyText === undefined ? undefined : keyArgument(keyText)];
+  await withClient(run, async ({ client, read, output }) => {
+    const { data } = await client.readers.list(namespace, { ...read, key });
+    const { readers, counts, missing } = data;
+    await print(run.io, output, data, () => ({
+      header: ['CLIENT', 'STATUS', key === undefined ? 'VERSION' : 'REVISION', 'LAST REPORT'],
+      rows: readers.map((row) => [
+        row.name,
+        statusOf(row),
+        key === undefined ? (row.has === null ? '-' : formatBareToken(parseToken(row.has))) : String(row.revision ?? '-'),
+        row.reportedAt === null ? '-' : ago(row.reportedAt, Date.now()),
+      ]),
+    }));
+    const hidden = counts.has + counts.told + counts.behind - readers.length;
+    if (hidden > 0) await run.io.stderr.write(`confman: ${hidden} more are not listed\n`);
+    if (missing.length > 0) await run.io.stderr.write(`confman: clients of ${missing.join(', ')} are not listed: no response\n`);
+  });
+}
