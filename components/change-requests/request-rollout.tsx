@@ -6,10 +6,15 @@ import { useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
 import { RolloutInstances, RolloutServices, RolloutStages } from '../rollouts/rollout-progress.tsx';
+import { RestartsBar } from '../rollouts/restarts-bar.tsx';
+import { BUSY_MS, restartsQuery } from '../rollouts/restarts-query.ts';
+import { useMay } from '../shell/permissions.ts';
 import { Button } from '../ui/button.tsx';
 import { fieldText } from '../ui/field.tsx';
+import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
+import { countOf } from '../../lib/changes/rollout-text.ts';
 import type { RolloutAction } from '../../lib/contract/rollouts.ts';
 import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
@@ -39,6 +44,8 @@ export function RequestRollout(props: RequestProps): ReactElement {
               </p>
               {props.request.allowed.includes('close') ? <RolloutControls {...props} rollout={rollout} /> : null}
             </div>
+            {rollout.state === 'rolled-back' && rollout.immediate !== true ? <PacedRollback {...props} rollout={rollout} /> : null}
+            <RestartsBar namespaces={[rollout.namespace]} />
             <RolloutStages rollout={rollout} />
             <RolloutServices rollout={rollout} />
             <RolloutInstances rollout={rollout} />
@@ -46,6 +53,31 @@ export function RequestRollout(props: RequestProps): ReactElement {
         )}
       </div>
     </Panel>
+  );
+}
+
+/** Shown while instances wait for their turn to leave the candidate. */
+function PacedRollback({ rollout: { id, namespace }, ...props }: RequestProps & { readonly rollout: Rollout }): ReactElement | null {
+  // Instances ask for their permits a moment after the rollback, and the button is urgent.
+  const { data } = useQuery({ ...restartsQuery(useConsole().reader, namespace), refetchInterval: BUSY_MS });
+  const returning = data?.data.returning ?? 0;
+  const isLatest = useRolloutPreviews([namespace]).get(namespace)?.latest?.id === id;
+  const mayForce = useMay('editor', namespace);
+  const { pending, error, run } = useRequestStep(props);
+  if (returning === 0 || !isLatest) return null;
+  const force = (): void => run(async (api) => api.controlRollout(props.request, { id, action: 'rollback', immediate: true }));
+  const button = (
+    <Button size="sm" look="danger" aria-disabled={pending} onClick={force}>
+      Roll back at once
+    </Button>
+  );
+  return (
+    <>
+      <Notice look="wait" title={`Still on the candidate: ${countOf(returning, 'instance')}`} actions={mayForce ? button : undefined}>
+        Healthy instances return in batches. Restarting all at once can interrupt the service.
+      </Notice>
+      <StepError error={error} />
+    </>
   );
 }
 

@@ -3,6 +3,7 @@
 import { useInfiniteQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { Suspense, useEffect } from 'react';
+import { RestartsBar } from '../rollouts/restarts-bar.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { sidePart } from '../ui/lazy-part.ts';
 import { requestsQuery } from './queries.ts';
@@ -12,7 +13,7 @@ const OpenRequests = sidePart(async () => (await import('./open-requests.tsx')).
 /** Most pages of open requests that are searched. The inbox has all of them. */
 const PAGES_MAX = 10;
 
-/** The open change requests and rollouts of these namespaces; nothing if there are none. */
+/** The holds, open change requests and rollouts of these namespaces; nothing if there are none. */
 export function RequestsBar({ namespaces }: { readonly namespaces: readonly string[] }): ReactElement {
   const { data, hasNextPage, isFetching, isError, fetchNextPage } = useInfiniteQuery(requestsQuery(useConsole().reader, 'open'));
   const pages = data?.pages ?? [];
@@ -20,5 +21,10 @@ export function RequestsBar({ namespaces }: { readonly namespaces: readonly stri
     if (hasNextPage && !isFetching && !isError && pages.length < PAGES_MAX) void fetchNextPage();
   }, [hasNextPage, isFetching, isError, pages.length, fetchNextPage]);
   const requests = pages.flatMap((page) => page.data.items).filter(({ namespace }) => namespaces.includes(namespace));
-  return <Suspense>{requests.length === 0 ? null : <OpenRequests requests={requests} />}</Suspense>;
+  return (
+    <>
+      <RestartsBar namespaces={namespaces} className="max-h-[40dvh] shrink-0 overflow-y-auto border-t bg-ground px-4 py-2" />
+      <Suspense>{requests.length === 0 ? null : <OpenRequests requests={requests} />}</Suspense>
+    </>
+  );
 }

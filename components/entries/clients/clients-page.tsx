@@ -16,6 +16,8 @@ import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { Table, Td, Th } from '../../ui/table.tsx';
+import { CONDITION_LABELS } from '../../../lib/changes/restart-text.ts';
+import { failureText } from '../../../lib/contract/instances.ts';
 import type { ReaderRow } from '../../../lib/contract/schemas/readers.ts';
 import { formatBareToken, parseToken } from '../../../lib/contract/token.ts';
 import { readersQuery } from './queries.ts';
@@ -23,7 +25,7 @@ import { useClients } from './clients-link.tsx';
 import { NamespaceHeader } from '../namespace-header.tsx';
 import { CLIENT_STATE_LABELS } from './strings.ts';
 
-const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad' } as const;
+const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', waiting: 'accent', held: 'warn', fallback: 'bad' } as const;
 
 /** Page with the clients of a namespace, or of one of its keys: what each runs, and since when. */
 export function ClientsPage({ namespace, requestsBar }: { readonly namespace: string; readonly requestsBar: ReactNode }): ReactElement {
@@ -88,13 +90,14 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
 }
 
 function ClientRow({ row }: { readonly row: ReaderRow }): ReactElement {
-  const { name, revision, has, since, reportedAt, connected } = row;
+  const { name, revision, has, since, reportedAt, connected, condition, failure } = row;
   const state = row.stalled ? 'stalled' : (row.state ?? 'told');
   return (
     <tr className="tnum text-ink-soft">
       <Td className="font-mono text-[0.8125rem] text-ink">{name}</Td>
       <Td>
-        <Badge tone={TONES[state]}>{CLIENT_STATE_LABELS[state]}</Badge> {connected ? null : <Badge>disconnected</Badge>}
+        <Badge tone={TONES[condition ?? state]}>{condition === undefined ? CLIENT_STATE_LABELS[state] : CONDITION_LABELS[condition]}</Badge>{' '}
+        {failure === undefined ? null : failureText(failure)} {connected ? null : <Badge>disconnected</Badge>}
       </Td>
       <Td>
         {revision !== null

@@ -1,0 +1,67 @@
+'use client';
+
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { conditionLine } from '../../lib/changes/restart-text.ts';
+import type { RestartHold, Restarts } from '../../lib/contract/schemas/restarts.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { paths } from '../shell/paths.ts';
+import { useMay } from '../shell/permissions.ts';
+import { Button } from '../ui/button.tsx';
+import { Link } from '../ui/link.tsx';
+import { Notice } from '../ui/notice.tsx';
+
+const HOLDS_SHOWN_MAX = 3;
+
+export interface RestartNoticesProps {
+  readonly namespace: string;
+  readonly restarts: Restarts;
+}
+
+/** The services of a namespace that are on hold, and the instances that do not run its current values. */
+export function RestartNotices({ namespace, restarts }: RestartNoticesProps): ReactElement {
+  const { holds, counts } = restarts;
+  const lines = (['fallback', 'held', 'waiting'] as const).flatMap((condition) => conditionLine(restarts, condition) ?? []);
+  return (
+    <section aria-label={`Restarts in ${namespace}`} className="flex flex-col gap-2 break-words">
+      {holds.slice(0, HOLDS_SHOWN_MAX).map((hold) => (
+        <HoldNotice key={`${hold.service} ${hold.kind} ${hold.since}`} hold={hold} />
+      ))}
+      {holds.length > HOLDS_SHOWN_MAX ? <p className="text-xs text-ink-soft">and {holds.length - HOLDS_SHOWN_MAX} more holds</p> : null}
+      {lines.length === 0 ? null : (
+        <Notice
+          look={counts.fallback + counts.held > 0 ? 'warn' : 'wait'}
+          title={
+            <Link href={paths.clients(namespace)} className="underline underline-offset-2">
+              Not all instances of {namespace} run the published values
+            </Link>
+          }
+        >
+          {lines.join('. ')}.
+        </Notice>
+      )}
+    </section>
+  );
+}
+
+function HoldNotice({ hold: { namespace, service, status } }: { readonly hold: RestartHold }): ReactElement {
+  const { client } = useConsole().reader;
+  const queries = useQueryClient();
+  const { mutate, isPending, error } = useMutation({
+    mutationFn: async () => client.restarts.release(namespace, { service }),
+    onSettled: async () => queries.invalidateQueries({ queryKey: ['readers', namespace] }),
+  });
+  const release = (
+    <Button size="sm" aria-disabled={isPending} aria-label={`Release ${service}`} onClick={() => (isPending ? undefined : mutate())}>
+      Release
+    </Button>
+  );
+  return (
+    <Notice look="bad" title={`${namespace}: ${status}`} actions={useMay('editor', namespace) ? release : undefined}>
+      Write a fix, or release the hold, so that another instance tries the same values.
+      <p role="alert" className="font-medium text-bad empty:hidden">
+        {error?.message}
+      </p>
+    </Notice>
+  );
+}

@@ -1,0 +1,22 @@
+/** Apart from `queries.ts`, because it is part of the first load. */
+import type { UseQueryOptions } from '@tanstack/react-query';
+import type { Answer } from '../../lib/client/types.ts';
+import type { Restarts } from '../../lib/contract/schemas/restarts.ts';
+import type { Reader } from '../shell/queries/reader.ts';
+
+export const BUSY_MS = 2000;
+const IDLE_MS = 10_000;
+
+export function isNotable(restarts: Restarts | undefined): restarts is Restarts {
+  return restarts !== undefined && restarts.holds.length + restarts.instances.length > 0;
+}
+
+/** Permits cause no event, so they are polled. The key makes a write refetch them, like the list of clients. */
+export function restartsQuery({ client }: Reader, namespace: string): UseQueryOptions<Answer<Restarts>> {
+  return {
+    queryKey: ['readers', namespace, { restarts: true }],
+    staleTime: 0,
+    refetchInterval: ({ state }) => (isNotable(state.data?.data) ? BUSY_MS : IDLE_MS),
+    queryFn: async ({ signal }) => client.restarts.status({ namespace, signal, session: false }),
+  };
+}
