@@ -3,7 +3,7 @@
  * back at once.
  */
 import { createHash } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { readFileIfAny, replaceFile } from '../../../../../lib/client/node/atomic-file.ts';
 import { InstanceFailure } from '../../../../../lib/contract/schemas/rollouts.ts';
 import type { Failure } from '../../../../../lib/contract/instances.ts';
@@ -60,10 +60,10 @@ function digestOf({ environment, files }: Values): string {
   return createHash('sha256').update(environment).update(files).digest('hex');
 }
 
-/** Instances on one host may share the file. In a container, each new process has the id of the one before it. */
+/** Instances on one host may share the file. In a new container, the old id may be that of this process, or of one of its threads. */
 function isOtherProcess(pid: number): boolean {
   try {
-    return pid !== process.pid && process.kill(pid, 0);
+    return pid !== process.pid && !existsSync(`/proc/self/task/${pid}`) && process.kill(pid, 0);
   } catch {
     return false;
   }
