@@ -12,11 +12,12 @@ export class RolloutFixture {
   readonly n: TestNamespace;
   /** Streams by the id of their instance, which is also its name. */
   readonly streams = new Map<string, EventReader>();
-  readonly #skip: () => void;
+  /** Advances the cluster's monotonic clock. */
+  readonly skip: (ms: number) => void;
 
-  constructor(n: TestNamespace, skip: () => void) {
+  constructor(n: TestNamespace, skip: (ms: number) => void) {
     this.n = n;
-    this.#skip = skip;
+    this.skip = skip;
   }
 
   headers(instance: string, who = 'vic'): Record<string, string> {
@@ -24,10 +25,10 @@ export class RolloutFixture {
   }
 
   /** Connects an instance to the node that does not drive. */
-  async connect(who?: string): Promise<string> {
+  async connect(who?: string, declared: Record<string, string> = {}): Promise<string> {
     const id = fresh('instance');
     const url = `${this.n.bed.urls[1]}/api/v1/watch?namespace=${this.n.name}&subtree=false&values=true`;
-    this.streams.set(id, await EventReader.open(url, this.headers(id, who)));
+    this.streams.set(id, await EventReader.open(url, { ...this.headers(id, who), ...declared }));
     expect(await this.next(id)).toEqual({ id: null });
     return id;
   }
@@ -50,16 +51,17 @@ export class RolloutFixture {
   }
 
   /** @returns the status code */
-  async report(instance: string, status: string, who = 'vic'): Promise<number> {
-    const body = { namespace: this.n.name, version: '0:0', rollout: (await this.show()).id, status };
-    return (await this.n.bed.apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/readers', headers: this.headers(instance, who), body }))
-      .statusCode;
+  async report(instance: string, status: string, who = 'vic', more: object = {}, node = 1): Promise<number> {
+    const body = { namespace: this.n.name, version: '0:0', rollout: (await this.show()).id, status, ...more };
+    return (
+      await this.n.bed.apis.apps[node]!.inject({ method: 'POST', url: '/api/v1/readers', headers: this.headers(instance, who), body })
+    ).statusCode;
   }
 
   /** Lets the cluster's time pass quickly until the rollout matches. Meanwhile all instances report `status`, if it is given. */
   async until(expected: object, status?: string): Promise<Rollout> {
     const check = async (): Promise<Rollout> => {
-      this.#skip();
+      this.skip(500);
       if (status !== undefined) for (const id of this.streams.keys()) await this.report(id, status);
       const rollout = await this.show();
       expect(rollout).toMatchObject(expected);
@@ -89,7 +91,7 @@ export function rolloutFixture(options: TestApiOptions = {}): (policy?: object) 
     await n.bed.api.put(`${n.path}/config/a`, { value: '0' });
     await n.setPolicy(policy);
     await n.propose('ann', [put('a', '1')]);
-    const bed = new RolloutFixture(n, () => void (skippedMs += 500));
+    const bed = new RolloutFixture(n, (ms) => void (skippedMs += ms));
     beds.push(bed);
     return bed;
   };
