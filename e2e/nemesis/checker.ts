@@ -5,7 +5,7 @@ import { KEY_VALUE } from '../../server/history/models/key-value.ts';
 import { elementFor, type RecordedOperation } from '../../server/history/record.ts';
 import { reportSessions, reportVerdict } from '../../server/history/report.ts';
 import { checkSessions } from '../../server/history/sessions/check-sessions.ts';
-import type { Watched } from './recorder.ts';
+import { type Watched, keyName } from './recorder.ts';
 
 /** A revision of a key, as the cluster shows it at the end of the run. */
 export interface FinalRevision {
@@ -169,15 +169,18 @@ function* batchesWhole({ batches, histories }: Evidence): Iterable<Finding> {
   }
 }
 
-/** Checks that each consumer has seen every change after its start once, in order, with its values, and with one event for each command. */
+/** Checks that each consumer has seen every change of its filter after its start once, in order, with its values, and with one event for each command. */
 function* watchedAll({ watched, histories }: Evidence): Iterable<Finding> {
   const indexOf = (version: string): number => Number(version.split(':')[1]);
-  const commands = new Map<string, string[]>();
-  for (const [key, revisions] of histories)
-    for (const { version, revision, value } of revisions)
-      commands.set(version, [...(commands.get(version) ?? []), `${key} #${revision} ${value ?? 'deleted'}`]);
-  const inOrder = [...commands].toSorted(([a], [b]) => indexOf(a) - indexOf(b));
-  for (const { consumer, events, since } of watched) {
+  for (const { consumer, events, since, filter } of watched) {
+    const commands = new Map<string, string[]>();
+    const textOf = (value: string | null): string => (filter?.values === false ? 'no value' : (value ?? 'no value'));
+    for (const [key, revisions] of histories) {
+      if (filter !== undefined && !key.startsWith(keyName(filter.namespace, filter.prefix))) continue;
+      for (const { version, revision, value } of revisions)
+        commands.set(version, [...(commands.get(version) ?? []), `${key} #${revision} ${textOf(value)}`]);
+    }
+    const inOrder = [...commands].toSorted(([a], [b]) => indexOf(a) - indexOf(b));
     const start = indexOf(versionOf(since));
     const due = inOrder
       .filter(([version]) => indexOf(version) > start)
@@ -185,7 +188,7 @@ function* watchedAll({ watched, histories }: Evidence): Iterable<Finding> {
     const seen = events.map(
       ({ version, changes }) =>
         `${version} ${changes
-          .map(({ key, revision, value }) => `${key} #${revision ?? '?'} ${value ?? 'deleted'}`)
+          .map(({ key, revision, value }) => `${key} #${revision ?? '?'} ${value ?? 'no value'}`)
           .toSorted()
           .join(', ')}`,
     );

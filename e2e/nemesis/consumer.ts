@@ -1,11 +1,14 @@
-/** A consumer of changes. When its stream ends or is interrupted, it continues after the last event on another node. */
+/**
+ * A consumer of changes. When its stream ends or is interrupted, it continues after the last event on another node. One without a filter
+ * changes nodes often, so it mostly catches up. One with a filter stays until a fault ends its stream, so the dispatcher serves it.
+ */
 import { createParser } from 'eventsource-parser';
 import type { RealCluster } from '../cluster/cluster.ts';
 import type { NodeProcess } from '../cluster/node-process.ts';
 import type { SeededRandom } from '../cluster/seeded-random.ts';
 import { until } from '../cluster/until.ts';
 import { keyName } from './recorder.ts';
-import type { Recorder, Watched } from './recorder.ts';
+import type { Recorder, WatchFilter, Watched } from './recorder.ts';
 
 /** Range of the time after which the consumer ends a stream. It is short, so that consumers continue often. */
 const STREAM_MS = { min: 300, max: 3_000 };
@@ -20,6 +23,7 @@ export interface ConsumerOptions {
   readonly since: string;
   /** Index of the node with which the consumer starts. */
   readonly first: number;
+  readonly filter?: WatchFilter | undefined;
 }
 
 interface ChangeData {
@@ -38,10 +42,11 @@ export class Consumer {
   readonly #run: Promise<void>;
   #last: string;
   #going = true;
+  #stay = new AbortController();
 
   private constructor(options: ConsumerOptions) {
     this.#options = options;
-    this.#watched = { consumer: options.name, events: [], since: options.since, resumed: 0 };
+    this.#watched = { consumer: options.name, filter: options.filter, events: [], since: options.since, resumed: 0 };
     options.recorder.watched.push(this.#watched);
     this.#last = options.since;
     this.#run = this.#follow();
@@ -53,23 +58,31 @@ export class Consumer {
 
   abandon(): void {
     this.#going = false;
+    this.#stay.abort();
   }
 
   async end(version: string): Promise<void> {
     try {
-      const seen = (): boolean => this.#watched.events.some((event) => event.version === version);
+      const { filter, events } = this.#watched;
+      const indexOf = (token: string): number => Number(token.slice(token.lastIndexOf(':') + 1));
+      const seen = (): boolean =>
+        filter === undefined ? events.some((event) => event.version === version) : indexOf(this.#last) >= indexOf(version);
+      // A new stream has a bookmark at once.
+      if (!seen()) this.#stay.abort();
       await until(`${this.#watched.consumer} has seen ${version}, having seen ${this.#last}`, seen, CATCH_UP_MS_MAX);
     } finally {
-      this.#going = false;
+      this.abandon();
       await this.#run;
     }
   }
 
   async #follow(): Promise<void> {
-    const { cluster, seeded, first, recorder } = this.#options;
+    const { cluster, seeded, first, recorder, filter } = this.#options;
     for (let turn = first; this.#going; turn += 1) {
       const node = cluster.nodes[turn % cluster.nodes.length] as NodeProcess;
-      const signal = AbortSignal.timeout(STREAM_MS.min + seeded.below(STREAM_MS.max - STREAM_MS.min));
+      this.#stay = new AbortController();
+      const signal =
+        filter === undefined ? AbortSignal.timeout(STREAM_MS.min + seeded.below(STREAM_MS.max - STREAM_MS.min)) : this.#stay.signal;
       try {
         await this.#stream(node, signal);
       } catch {
@@ -84,8 +97,9 @@ export class Consumer {
   }
 
   async #stream(node: NodeProcess, signal: AbortSignal): Promise<void> {
-    const { cluster, recorder } = this.#options;
-    const response = await fetch(`${node.url}/api/v1/watch?values=true&maxWait=1s`, {
+    const { cluster, recorder, filter } = this.#options;
+    const asked = filter === undefined ? { values: 'true' } : { ...filter, values: String(filter.values), subtree: 'false' };
+    const response = await fetch(`${node.url}/api/v1/watch?${new URLSearchParams(asked).toString()}&maxWait=1s`, {
       headers: { authorization: `Bearer ${cluster.adminKey}`, 'last-event-id': this.#last },
       signal,
     });

@@ -7,8 +7,16 @@ export interface WatchedEvent {
   readonly changes: readonly { readonly key: string; readonly value: string | null; readonly revision: number | null }[];
 }
 
+/** Parameters of a watch that does not get everything. */
+export interface WatchFilter {
+  readonly namespace: string;
+  readonly prefix: string;
+  readonly values: boolean;
+}
+
 export interface Watched {
   readonly consumer: string;
+  readonly filter?: WatchFilter | undefined;
   readonly events: WatchedEvent[];
   /** Version after which the first stream started. */
   readonly since: string;

@@ -3,7 +3,7 @@ import type { RecordedRead } from '../../server/history/record.ts';
 import type { RealCluster } from '../cluster/cluster.ts';
 import { SeededRandom } from '../cluster/seeded-random.ts';
 import { Consumer } from './consumer.ts';
-import type { Recorder } from './recorder.ts';
+import type { Recorder, WatchFilter } from './recorder.ts';
 import { Session } from './session.ts';
 
 export const SHARED = 'nemesis/shared';
@@ -11,7 +11,16 @@ export const OWN = 'nemesis/own';
 const SHARED_KEYS = ['s0', 's1', 's2', 's3', 's4'];
 const MODES: readonly RecordedRead['mode'][] = ['eventual', 'read-your-writes', 'linearizable', 'linearizable'];
 const PAUSE_MS_MAX = 60;
-const CONSUMERS = 3;
+/** What the consumers watch. Each kind starts with one consumer on each node, and equal ones share their events there. */
+const FILTERS: readonly (WatchFilter | undefined)[] = [
+  undefined,
+  { namespace: SHARED, prefix: '', values: true },
+  { namespace: SHARED, prefix: '', values: true },
+  { namespace: SHARED, prefix: 's1', values: false },
+  { namespace: OWN, prefix: '', values: true },
+  { namespace: 'nemesis/idle', prefix: '', values: true },
+];
+const NODES = 3;
 
 type Script = (session: Session) => Promise<void>;
 
@@ -87,7 +96,7 @@ export class Workload {
         }
       }),
     );
-    this.#consumers = Array.from({ length: CONSUMERS }, (_, at) => {
+    this.#consumers = Array.from({ length: FILTERS.length * NODES }, (_, at) => {
       return Consumer.start({
         name: `consumer${at}`,
         cluster,
@@ -95,6 +104,7 @@ export class Workload {
         seeded: new SeededRandom(seed * 1_000 + 900 + at),
         since,
         first: at,
+        filter: FILTERS[Math.floor(at / NODES)],
       });
     });
   }

@@ -26,6 +26,7 @@ import { ServiceError } from '../services/errors.ts';
 import { clusterIdOf } from './identity/session.ts';
 import { startJobs } from './jobs.ts';
 import { PathWaits } from './consul/path-waits.ts';
+import { Dispatcher } from '../services/streams/dispatcher.ts';
 import { Readers } from '../services/streams/readers.ts';
 import { StatusFeed } from '../services/streams/status-feed.ts';
 import { SignInAudit } from './identity/sign-in-audit.ts';
@@ -44,6 +45,7 @@ import { VersionHeaders } from '../http/version-headers.ts';
 import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
 import { Instances, CENSUS_METHOD } from './rollouts/instances.ts';
+import { OfferWatch } from './rollouts/offer-watch.ts';
 import { Selections } from './rollouts/selections.ts';
 import { activeStates } from './rollouts/status.ts';
 import { valueGate } from './restricted/gate.ts';
@@ -154,13 +156,17 @@ function runtimeOf(
     used: (id) => uses.record(id),
   });
   const readers = new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
+  const dispatcher = new Dispatcher(access, stopping);
+  const selections = new Selections(access, access.groupClient(stopping));
   const services: RolloutServices = {
     ...access,
     checkWrite,
     encryption: COMMAND_ENCRYPTION,
     readAudit,
     instances: new Instances(engine, readers, tickMs),
-    selections: new Selections(access, access.groupClient(stopping)),
+    dispatcher,
+    selections,
+    offerWatch: new OfferWatch(access, dispatcher, selections, access.groupClient(stopping)),
     settings,
     sources,
     accessRules,
@@ -169,7 +175,7 @@ function runtimeOf(
     types: new TypeGuess(),
     version,
   };
-  const pathWaits = new PathWaits(services, settings.blockingQueriesMax, stopping);
+  const pathWaits = new PathWaits(dispatcher, settings.blockingQueriesMax);
   const metrics = new ApiMetrics({
     waiters: () => access.waits.count,
     blockingQueries: () => pathWaits.count,

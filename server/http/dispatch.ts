@@ -57,11 +57,10 @@ async function finish<A extends ApiRuntime>(
   }
 }
 
-/** Makes a streamed body stop when the caller loses access. */
+/** Makes a download stop when the caller loses access. Event streams check it themselves, also while they are idle. */
 function guarded({ services }: ApiRuntime, { principal }: Call, body: Body): Body {
-  if (body.kind === 'events') return { ...body, events: whileAuthorized(services, principal, body.events, 'end') };
-  if (body.kind === 'lines') return { ...body, lines: whileAuthorized(services, principal, body.lines, 'fail') };
-  return body.kind === 'bytes' ? { ...body, chunks: whileAuthorized(services, principal, body.chunks, 'fail') } : body;
+  if (body.kind === 'lines') return { ...body, lines: whileAuthorized(services, principal, body.lines) };
+  return body.kind === 'bytes' ? { ...body, chunks: whileAuthorized(services, principal, body.chunks) } : body;
 }
 
 /** Principal of open routes, without any right. */

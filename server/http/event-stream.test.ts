@@ -1,7 +1,8 @@
 import { EventEmitter } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { describe, expect, test } from 'vitest';
-import { encodeEvent, encodeEvents, encodeLines, pumpStream } from './event-stream.ts';
+import { encodeEvent, framesOf } from '../services/streams/stream-event.ts';
+import { encodeLines, pumpStream, sendEvents } from './event-stream.ts';
 
 /** A response whose reader takes nothing until `drain` is emitted. */
 class SlowResponse extends EventEmitter {
@@ -10,8 +11,8 @@ class SlowResponse extends EventEmitter {
   ended = false;
   takes = true;
 
-  write(chunk: string): boolean {
-    this.written.push(chunk);
+  write(chunk: string | Uint8Array): boolean {
+    this.written.push(String(chunk));
     return this.takes;
   }
 
@@ -119,8 +120,16 @@ describe('encoding', () => {
       yield await Promise.resolve({ event: 'a', data: 1 });
       yield { event: 'b', data: 2 };
     }
-    const events: string[] = [];
-    for await (const chunk of encodeEvents(two())) events.push(chunk);
+    const response = new SlowResponse();
+    await sendEvents(
+      asResponse(response),
+      async (sink) => {
+        for await (const event of two()) sink.write(framesOf(event));
+        await sink.flushed();
+      },
+      new AbortController().signal,
+    );
+    const events = response.written;
     expect(events.shift()).toMatch(/^retry: \d+\n\n$/);
     expect(events).toEqual(['event: a\ndata: 1\n\n', 'event: b\ndata: 2\n\n']);
     const lines: string[] = [];

@@ -1,19 +1,16 @@
 /**
- * Writes event streams and long exports. Chunks are pulled only as fast as the client takes them, so a slow client needs one bounded
+ * Writes event streams and long exports. Nothing is produced faster than the client takes it, so a slow client needs one bounded
  * buffer. A client that stalls is cut off, and can resume from the last event id that it saw.
  */
 import type { ServerResponse } from 'node:http';
-import type { StreamEvent } from '../services/streams/stream-event.ts';
+import { Socket } from 'node:net';
+import { onAbort } from '../../lib/kernel/on-abort.ts';
+import type { EventSink, EventStream, Frames } from '../services/streams/stream-event.ts';
 import { STREAM_STALL_MS_MAX } from './limits.ts';
 
 /** Time after which a client reconnects. */
 const RECONNECT_MS = 1_000;
-
-/** Encodes one server-sent event. JSON contains no line breaks, so the data is one line. */
-export function encodeEvent({ event, id, data }: StreamEvent): string {
-  const resume = id === undefined ? '' : `id: ${id}\n`;
-  return `event: ${event}\n${resume}data: ${JSON.stringify(data)}\n\n`;
-}
+const OPENING: Frames = { bytes: Buffer.from(`retry: ${RECONNECT_MS}\n\n`), id: undefined };
 
 /** Waits until the response accepts more data. False if it is closed or stalls for too long. */
 async function drained(response: ServerResponse, stallMs: number): Promise<boolean> {
@@ -64,9 +61,95 @@ export async function pumpStream(
   return 'ended';
 }
 
-export async function* encodeEvents(events: AsyncIterable<StreamEvent>): AsyncGenerator<string> {
-  yield `retry: ${RECONNECT_MS}\n\n`;
-  for await (const event of events) yield encodeEvent(event);
+/** Frames as chunks of HTTP/1.1. */
+const chunks = new WeakMap<Frames, Buffer>();
+
+function chunkOf(frames: Frames): Buffer {
+  let chunk = chunks.get(frames);
+  if (chunk === undefined) {
+    chunk = Buffer.concat([Buffer.from(`${frames.bytes.length.toString(16)}\r\n`), frames.bytes, Buffer.from('\r\n')]);
+    chunks.set(frames, chunk);
+  }
+  return chunk;
+}
+
+class ResponseSink implements EventSink {
+  isClosed = false;
+  readonly #response: ServerResponse;
+  readonly #stallMs: number;
+  #listeners: readonly (() => void)[] = [];
+  /** Resolves when everything that waits has been written; null if nothing does. */
+  #flushing: Promise<void> | null = null;
+
+  constructor(response: ServerResponse, stallMs: number) {
+    this.#response = response;
+    this.#stallMs = stallMs;
+    if (response.destroyed) this.isClosed = true;
+    else response.on('close', () => this.close());
+  }
+
+  get isBusy(): boolean {
+    return this.#flushing !== null;
+  }
+
+  write(frames: Frames): void {
+    if (this.isClosed || (this.#flushing === null && this.#writeAtOnce(frames))) return;
+    const flushing = this.#flush(this.#flushing, frames).then(() => {
+      if (this.#flushing === flushing) this.#flushing = null;
+    });
+    this.#flushing = flushing;
+  }
+
+  /** Writes to an idle socket directly. The response would frame the same bytes again for every stream, in four buffers. */
+  #writeAtOnce(frames: Frames): boolean {
+    const { socket, chunkedEncoding } = this.#response;
+    if (!(socket instanceof Socket) || !chunkedEncoding || socket.writableLength + frames.bytes.length >= PIECE_BYTES) return false;
+    if (socket.writable) socket.write(chunkOf(frames));
+    return true;
+  }
+
+  async #flush(before: Promise<void> | null, { bytes }: Frames): Promise<void> {
+    if (before !== null) await before;
+    for (const piece of piecesOf(bytes)) {
+      if (this.isClosed) return;
+      if (this.#response.write(piece) || (await drained(this.#response, this.#stallMs))) continue;
+      this.#response.destroy();
+      this.close();
+    }
+  }
+
+  async flushed(): Promise<void> {
+    while (this.#flushing !== null) await this.#flushing;
+  }
+
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    for (const listener of this.#listeners) listener();
+  }
+
+  onClose(listener: () => void): void {
+    if (this.isClosed) listener();
+    else this.#listeners = this.#listeners.concat(listener);
+  }
+}
+
+/** Runs an event stream and ends the response. It ends early if the client is gone or stalls, or when `stopping` aborts. */
+export async function sendEvents(
+  response: ServerResponse,
+  events: EventStream,
+  stopping: AbortSignal,
+  stallMs = STREAM_STALL_MS_MAX,
+): Promise<void> {
+  const sink = new ResponseSink(response, stallMs);
+  sink.onClose(onAbort(stopping, () => sink.close()));
+  try {
+    sink.write(OPENING);
+    await events(sink);
+  } finally {
+    sink.close();
+  }
+  if (!response.destroyed) response.end();
 }
 
 /** Encodes values as lines of JSON (`application/x-ndjson`), several to a chunk. */

@@ -1,11 +1,12 @@
 /** Sends answers and problems, with the headers that all of them carry. */
+import type { ServerResponse } from 'node:http';
 import type { LogPosition } from '../../lib/contract/model.ts';
 import { HEADERS } from '../../lib/contract/headers.ts';
 import type { Call } from '../services/call.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { Answer } from './response.ts';
-import { encodeEvents, encodeLines, pumpStream } from './event-stream.ts';
+import { encodeLines, pumpStream, sendEvents } from './event-stream.ts';
 import { PROBLEM_TYPE, problemOf, toServiceError } from './problem-body.ts';
 import type { Caller } from './request-context.ts';
 import { header } from './request-context.ts';
@@ -98,38 +99,49 @@ export function sendAnswer(
       return write(api, request, reply, answer.status, headers, body);
     case 'events':
       headers.push('content-type', 'text/event-stream; charset=utf-8');
-      void pump(api, request, reply, headers, encodeEvents(body.events));
+      stream(api, request, reply, headers, (response) => sendEvents(response, body.events, api.stopping));
       return;
     case 'lines':
       headers.push('content-type', 'application/x-ndjson; charset=utf-8');
-      void pump(api, request, reply, headers, encodeLines(body.lines));
+      stream(api, request, reply, headers, (response) => pumpStream(response, encodeLines(body.lines)));
       return;
     case 'bytes':
       headers.push('content-type', body.contentType, 'content-length', String(body.sizeBytes));
-      void pump(api, request, reply, headers, body.chunks);
+      stream(api, request, reply, headers, (response) => pumpStream(response, body.chunks));
       return;
   }
 }
 
-async function pump(
+function stream(
   api: ApiRuntime,
   request: ApiRequest,
   reply: ApiReply,
   headers: HeaderList,
-  chunks: AsyncIterable<string | Uint8Array>,
-): Promise<void> {
+  send: (response: ServerResponse) => Promise<unknown>,
+): void {
   const route = request.routeOptions.url ?? '';
   reply.hijack();
   reply.raw.writeHead(200, [...commonHeadersOf(request), ...headers]);
   reply.raw.flushHeaders();
   api.metrics.durations(request.method, route, 200).answered(request.startedMs);
   api.metrics.streamOpened(route);
+  void endStream(api, request.id, route, reply.raw, send(reply.raw));
+}
+
+/** Lives as long as the stream, so it holds nothing of the request. */
+async function endStream(
+  api: ApiRuntime,
+  requestId: string,
+  route: string,
+  response: ServerResponse,
+  sent: Promise<unknown>,
+): Promise<void> {
   try {
-    await pumpStream(reply.raw, chunks);
+    await sent;
   } catch (error) {
     // The status has been sent, so the connection is broken off. Otherwise the client would take the stream for complete.
-    api.logger.warn({ requestId: request.id, err: error }, 'a stream broke off');
-    reply.raw.destroy();
+    api.logger.warn({ requestId, err: error }, 'a stream broke off');
+    response.destroy();
   } finally {
     api.metrics.streamClosed(route);
   }

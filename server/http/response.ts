@@ -2,7 +2,7 @@
 import type { LogPosition } from '../../lib/contract/model.ts';
 import type { ReadFacts } from '../services/errors.ts';
 import type { ReadResult, WriteResult } from '../services/call.ts';
-import type { StreamEvent } from '../services/streams/stream-event.ts';
+import type { EventStream } from '../services/streams/stream-event.ts';
 
 /** Position of a write in the log, with its clock value. */
 export interface WroteFacts {
@@ -16,7 +16,7 @@ export interface WroteFacts {
 
 export type Body =
   | { readonly kind: 'text'; readonly text: string; readonly contentType: string; readonly bytes?: number }
-  | { readonly kind: 'events'; readonly events: AsyncIterable<StreamEvent> }
+  | { readonly kind: 'events'; readonly events: EventStream }
   | { readonly kind: 'lines'; readonly lines: AsyncIterable<unknown> }
   /** Content of a file. The answer has its size in `Content-Length`. */
   | { readonly kind: 'bytes'; readonly chunks: AsyncIterable<Uint8Array>; readonly sizeBytes: number; readonly contentType: string }

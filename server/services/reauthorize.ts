@@ -37,25 +37,32 @@ export function clusterWriteEpoch(services: Services, call: Call): number {
   return Math.max(1, epoch);
 }
 
-/**
- * Passes the items of a stream on until the caller loses any permission.
- *
- * @param onLoss `end` for a stream that the client resumes; `fail` for a download, which must not look complete
- */
-export async function* whileAuthorized<T>(
-  { refresh }: Services,
-  principal: Principal,
-  items: AsyncIterable<T>,
-  onLoss: 'end' | 'fail',
-): AsyncGenerator<T> {
-  let { grants } = principal;
+/** The access of a caller whose response lasts, such as a stream. It ends for good when the caller loses any permission. */
+export class Access {
+  readonly #refresh: Services['refresh'];
+  readonly #principal: Principal;
+  #grants: Principal['grants'] | null;
+
+  constructor({ refresh }: Pick<Services, 'refresh'>, principal: Principal) {
+    this.#refresh = refresh;
+    this.#principal = principal;
+    this.#grants = principal.grants;
+  }
+
+  /** The caller with its present permissions; null if its access has ended. */
+  current(): Principal | null {
+    const now = this.#grants === null ? null : this.#refresh(this.#principal);
+    if (now === null || this.#grants === null || !includesGrants(now.grants, this.#grants)) this.#grants = null;
+    else if (!includesGrants(this.#grants, now.grants)) this.#grants = now.grants;
+    return this.#grants === null ? null : now;
+  }
+}
+
+/** Passes the items of a download on, and fails when the caller loses any permission, so that the download does not look complete. */
+export async function* whileAuthorized<T>(services: Services, principal: Principal, items: AsyncIterable<T>): AsyncGenerator<T> {
+  const access = new Access(services, principal);
   for await (const item of items) {
-    const now = refresh(principal);
-    if (now === null || !includesGrants(now.grants, grants)) {
-      if (onLoss === 'end') return;
-      throw new ServiceError('unauthenticated', 'access expired or was revoked during the download');
-    }
-    ({ grants } = now);
+    if (access.current() === null) throw new ServiceError('unauthenticated', 'access expired or was revoked during the download');
     yield item;
   }
 }

@@ -1,37 +1,16 @@
 /**
- * Waits for changes below a path. While anybody waits, one reader follows the changes of all groups and wakes the waits whose paths a
- * change touches. A write causes no other read, and costs the same for one wait as for ten thousand.
+ * Waits for changes below a path. The node's dispatcher reads the changes, and those waits are woken whose paths a change touches. A write
+ * causes no other read, and costs the same for one wait as for ten thousand.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { pathOf } from '../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE, pathOf } from '../../../lib/contract/paths.ts';
 import type { WatchChange } from '../../state/watch-types.ts';
-import type { Call } from '../../services/call.ts';
-import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { ChangeFeed, REMOTE_POLL_MS } from '../../services/streams/change-feed.ts';
-import type { StartPosition } from '../../services/streams/moved-changes.ts';
+import type { Dispatcher, Round } from '../../services/streams/dispatcher.ts';
+import { PrefixIndex } from '../../services/streams/prefix-index.ts';
 import { Alarm } from '../../services/streams/stream-event.ts';
-import { streamStart } from '../watch/watch.ts';
 
-/** The reader's call. It sees the whole cluster, but what it reads is never sent to a client. */
-const READER: Call = {
-  principal: {
-    keyId: '',
-    name: 'system',
-    grants: [{ role: 'admin', scope: null }],
-    role: 'admin',
-    scope: null,
-    via: 'bearer',
-    expiresAtMs: null,
-  },
-  requestId: 'path-waits',
-  consistency: { token: [], mode: 'eventual', maxWaitMs: null, onTimeout: 'fail', node: null },
-  gone: () => new AbortController().signal,
-  relayed: false,
-};
-const QUERY = { namespacePrefix: null, keyPrefix: '', values: false, rowsMax: 500, bytesMax: 1024 * 1024 } as const;
-const IDLE_MS = 5_000;
-const RETRY_MS = 250;
+/** Ends a whole path in the index, so that it is the prefix of no other. */
+const END = '\0';
 
 /** Subject of a wait: one path, or all paths that begin with it. */
 export interface PathSubject {
@@ -46,47 +25,20 @@ export interface PathWait {
   end(): void;
 }
 
-class Waiters {
-  readonly #of = new Map<string, Set<Alarm>>();
-
-  get isEmpty(): boolean {
-    return this.#of.size === 0;
-  }
-
-  add(path: string, alarm: Alarm): void {
-    const alarms = this.#of.get(path) ?? new Set();
-    this.#of.set(path, alarms.add(alarm));
-  }
-
-  remove(path: string, alarm: Alarm): void {
-    const alarms = this.#of.get(path);
-    alarms?.delete(alarm);
-    if (alarms?.size === 0) this.#of.delete(path);
-  }
-
-  wake(path: string): void {
-    for (const alarm of this.#of.get(path) ?? []) alarm.wake();
-  }
-
-  wakeWhere(touches: (path: string) => boolean): void {
-    for (const [path, alarms] of this.#of) if (touches(path)) for (const alarm of alarms) alarm.wake();
-  }
+function wake(alarm: Alarm): void {
+  alarm.wake();
 }
 
 export class PathWaits {
-  readonly #services: Services;
+  readonly #dispatcher: Dispatcher;
   readonly #waitsMax: number;
-  readonly #stopping: AbortSignal;
-  readonly #exact = new Waiters();
-  readonly #prefixes = new Waiters();
+  readonly #waiting = new PrefixIndex<Alarm>();
   #count = 0;
-  /** Resolves once the reader has fixed its start. It misses no change after that. */
-  #reading: Promise<void> | null = null;
+  #unlisten: (() => void) | null = null;
 
-  constructor(services: Services, waitsMax: number, stopping: AbortSignal) {
-    this.#services = services;
+  constructor(dispatcher: Dispatcher, waitsMax: number) {
+    this.#dispatcher = dispatcher;
     this.#waitsMax = waitsMax;
-    this.#stopping = stopping;
   }
 
   get count(): number {
@@ -103,87 +55,44 @@ export class PathWaits {
       throw new ServiceError('too-many-waiters', `${this.#count} blocking queries are already waiting on this node`, {
         retryAfterMs: 1_000,
       });
-    const waiters = isPrefix ? this.#prefixes : this.#exact;
+    const dispatcher = this.#dispatcher;
+    const prefix = isPrefix ? path : path + END;
     const alarm = new Alarm();
-    waiters.add(path, alarm);
     this.#count += 1;
+    this.#unlisten ??= dispatcher.listen((round) => this.#wake(round));
     const end = (): void => {
-      waiters.remove(path, alarm);
+      this.#waiting.delete(prefix, alarm);
       this.#count -= 1;
+      if (this.#count > 0) return;
+      this.#unlisten?.();
+      this.#unlisten = null;
     };
     try {
-      await this.#read();
+      await dispatcher.ready();
     } catch (error) {
       end();
       throw error;
     }
+    this.#waiting.add(prefix, alarm);
     const next = async (ms: number, signal: AbortSignal): Promise<void> => {
-      // The reader has ended. The caller reads again, because changes may have been missed until the new reader started.
-      if (this.#reading === null) await this.#read();
-      else await alarm.sleep(ms, signal);
+      if (dispatcher.position !== null) await alarm.sleep(ms, signal);
+      if (signal.aborted) return;
+      // After a failure of the dispatcher the caller reads again, because changes may have been missed until it has started anew.
+      await dispatcher.ready();
+      await dispatcher.turns.take();
     };
     return { next, end };
   }
 
-  async #read(): Promise<void> {
-    this.#reading ??= this.#begin();
-    await this.#reading;
+  #wake({ commands, hasGap }: Round): void {
+    if (hasGap) this.#waiting.below('', wake);
+    for (const { changes } of commands) for (const change of changes) this.#wakeFor(change);
   }
 
-  async #begin(): Promise<void> {
-    try {
-      const { positions } = await streamStart(this.#services, READER, []);
-      void this.#follow(positions);
-    } catch (error) {
-      this.#reading = null;
-      throw error;
-    }
-  }
-
-  async #follow(start: ReadonlyMap<string, StartPosition>): Promise<void> {
-    const alarm = new Alarm();
-    const feed = new ChangeFeed(this.#services, READER, QUERY, start, alarm);
-    try {
-      while (!this.#stopping.aborted && this.#count > 0) {
-        for await (const item of feed.next(null)) {
-          if (item.kind === 'change') this.#wake(item.command.changes);
-          else {
-            feed.skip(item.group, item.applied);
-            this.#wakeAll();
-          }
-        }
-        if (feed.behind) await nextTurn();
-        else await alarm.sleep(feed.polls ? REMOTE_POLL_MS : IDLE_MS, this.#stopping);
-      }
-    } catch {
-      // A group could not be read. All waits end, so that their callers read for themselves; the next wait starts a new reader.
-      await alarm.sleep(RETRY_MS, this.#stopping);
-    } finally {
-      feed.close();
-      this.#reading = null;
-      this.#wakeAll();
-    }
-  }
-
-  #wake(changes: readonly WatchChange[]): void {
-    for (const change of changes) this.#wakeFor(change);
-  }
-
-  #wakeFor({ op, namespace, key }: WatchChange): void {
-    if (op === 'delete-namespace' || key === null) {
-      const folder = `${namespace}/`;
-      const touches = (path: string): boolean => path.startsWith(folder) || folder.startsWith(path);
-      this.#exact.wakeWhere(touches);
-      this.#prefixes.wakeWhere(touches);
-      return;
-    }
-    const path = pathOf({ namespace, key });
-    this.#exact.wake(path);
-    if (!this.#prefixes.isEmpty) for (let end = 0; end <= path.length; end += 1) this.#prefixes.wake(path.slice(0, end));
-  }
-
-  #wakeAll(): void {
-    this.#exact.wakeWhere(() => true);
-    this.#prefixes.wakeWhere(() => true);
+  #wakeFor({ namespace, key }: WatchChange): void {
+    if (key !== null) return this.#waiting.above(pathOf({ namespace, key }) + END, wake);
+    const folder = namespace === ROOT_NAMESPACE ? '' : `${namespace}/`;
+    this.#waiting.above(folder, wake);
+    this.#waiting.below(folder, wake);
   }
 }

@@ -1,9 +1,11 @@
-/** The `rollout` events of one instance's stream. The selection is read before each round of changes, and sent after it. */
+/** The `rollout` events of one instance's stream. Whenever it catches up, the selection is read before the changes and sent after them. */
 import type { RolloutEvent } from '../../../lib/contract/schemas/rollouts.ts';
 import { historyOf } from '../../consistency/token-check.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
-import type { ChangeFeed } from '../../services/streams/change-feed.ts';
+import type { StreamPosition } from '../../services/streams/stream-position.ts';
+import type { OrderedEvents, Subscription } from '../../services/streams/subscription.ts';
+import type { Offered } from './offer-watch.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
 import type { Connected } from './decide.ts';
 import { type Selection, isSelected, type KnownRollout } from './selections.ts';
@@ -12,25 +14,38 @@ import { ServiceError } from '../../services/errors.ts';
 import type { Query } from '../../state/types.ts';
 import type { RolloutServices } from './runtime.ts';
 
-export class Offers {
-  readonly close: () => void;
+export class Offers implements OrderedEvents, Offered {
+  readonly namespace: string;
   readonly #services: RolloutServices;
-  readonly #feed: ChangeFeed;
-  readonly #namespace: string;
+  readonly #call: Call;
+  readonly #stream: Pick<Subscription, 'wake'>;
   readonly #instance: string;
+  readonly #disconnect: () => void;
   #selection: Selection | null = null;
   #sent: RolloutEvent['id'] | undefined;
 
-  constructor(services: RolloutServices, feed: ChangeFeed, namespace: string, instance: Connected) {
+  constructor(services: RolloutServices, call: Call, stream: Pick<Subscription, 'wake'>, namespace: string, instance: Connected) {
+    this.namespace = namespace;
     this.#services = services;
-    this.#feed = feed;
-    this.#namespace = namespace;
+    this.#call = call;
+    this.#stream = stream;
     this.#instance = instance.instance;
-    this.close = services.instances.connect(namespace, instance);
+    this.#disconnect = services.instances.connect(namespace, instance);
+    services.offerWatch.add(this);
   }
 
-  async read(): Promise<void> {
-    this.#selection = await this.#services.selections.current(this.#namespace, this.#feed.positions);
+  close(): void {
+    this.#services.offerWatch.delete(this);
+    this.#disconnect();
+  }
+
+  notice({ rollout }: Selection): void {
+    if ((this.#isOffered(rollout) ? rollout.head.id : null) !== this.#sent) this.#stream.wake();
+  }
+
+  async read(position: StreamPosition): Promise<Selection | null> {
+    this.#selection = await this.#services.selections.current(this.namespace, position.groups);
+    return this.#selection;
   }
 
   /** A later change of a candidate's key has ended the rollout that was read. */
@@ -41,23 +56,33 @@ export class Offers {
   }
 
   /** The event that is due, if any. */
-  async events(call: Call): Promise<readonly StreamEvent[]> {
-    if (this.#selection === null) return [];
-    const { group, index, guard, rollout } = this.#selection;
-    if ((this.#feed.positions.get(group)?.index ?? 0) < index) return [];
-    const isOffered = isSelected(rollout, this.#instance) && rollout.head.history === historyOf(this.#services.engine, CLUSTER_GROUP);
+  async events(position: StreamPosition): Promise<readonly StreamEvent[]> {
+    const selection = this.#selection;
+    this.#selection = null;
+    if (selection === null || position.indexIn(selection.group) < selection.index) {
+      this.#services.offerWatch.recheck(this);
+      return [];
+    }
+    const { guard, rollout } = selection;
+    const isOffered = this.#isOffered(rollout);
     if (isOffered && rollout.head.id === this.#sent) return [];
-    const data = isOffered ? await this.#offer(call, rollout, guard) : { id: null };
+    const data = isOffered ? await this.#offer(rollout, guard) : { id: null };
     if (data.id === this.#sent) return [];
     this.#sent = data.id;
-    return [{ event: 'rollout', id: this.#feed.token, data }];
+    // The rollout may have ended since it was read.
+    if (data.id !== null) this.#services.offerWatch.recheck(this);
+    return [{ event: 'rollout', id: position.token, data }];
+  }
+
+  #isOffered(rollout: KnownRollout | null): rollout is KnownRollout {
+    return isSelected(rollout, this.#instance) && rollout.head.history === historyOf(this.#services.engine, CLUSTER_GROUP);
   }
 
   /** An instance that may not reveal a value gets no candidate. It stays silent, so the rollout stops before the value locks it out. */
-  async #offer(call: Call, rollout: KnownRollout, guard: number | undefined): Promise<RolloutEvent> {
-    const query: Query<'rollout'> = { type: 'rollout', namespace: this.#namespace, number: null, known: null };
+  async #offer(rollout: KnownRollout, guard: number | undefined): Promise<RolloutEvent> {
+    const query: Query<'rollout'> = { type: 'rollout', namespace: this.namespace, number: null, known: null };
     try {
-      const { data } = await this.#services.gate.pass(query, { data: { rollout: { ...rollout, instances: [] } }, guard }, call);
+      const { data } = await this.#services.gate.pass(query, { data: { rollout: { ...rollout, instances: [] } }, guard }, this.#call);
       return { id: rollout.head.id, changes: data.rollout.changes };
     } catch (error) {
       if (error instanceof ServiceError && error.code === 'reveal-required') return { id: null };

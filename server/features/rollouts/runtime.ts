@@ -1,5 +1,6 @@
 /** The objects that rollouts add to the services and to the runtime. */
 import type { Instances } from './instances.ts';
+import type { OfferWatch } from './offer-watch.ts';
 import type { Selections } from './selections.ts';
 import type { Services } from '../../services/context.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
@@ -8,6 +9,7 @@ import { routeWith } from '../../http/route.ts';
 export interface RolloutServices extends Services {
   readonly instances: Instances;
   readonly selections: Selections;
+  readonly offerWatch: OfferWatch;
 }
 
 export interface RolloutRuntime extends ApiRuntime {

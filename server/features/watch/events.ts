@@ -5,12 +5,17 @@ import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { PROBLEMS } from '../../../lib/contract/problems.ts';
 import type { Topic } from '../../../lib/contract/schemas/queries.ts';
 import type { Principal } from '../../auth/principal.ts';
-import type { AnswerOf, Query, ReadAnswer } from '../../state/types.ts';
+import type { AnswerOf, Query, ReadAnswer, Scope } from '../../state/types.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import { requestEvents } from '../change-requests/events.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { ChangeFeed, REMOTE_POLL_MS, compactedEvent } from '../../services/streams/change-feed.ts';
+import { covers } from '../../../lib/contract/scope.ts';
+import { Access } from '../../services/reauthorize.ts';
+import { bookmarkEvent } from '../../services/streams/change-events.ts';
+import { anyState } from '../../services/streams/change-feed.ts';
+import type { Round } from '../../services/streams/dispatcher.ts';
+import { Subscription } from '../../services/streams/subscription.ts';
 import { requireRight } from '../../services/guards.ts';
 import { disambiguateActors } from '../audit/disambiguate-actors.ts';
 import { MovesFollower, PROGRESS_MS } from '../shards/move-events.ts';
@@ -18,24 +23,24 @@ import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import { READERS_MS, ReadersFollower } from './reader-events.ts';
 import type { Readers } from '../../services/streams/readers.ts';
 import type { StatusFeed } from '../../services/streams/status-feed.ts';
-import { Alarm } from '../../services/streams/stream-event.ts';
-import type { StreamEvent } from '../../services/streams/stream-event.ts';
-import { sinceToken, streamStart, toWatchEvent } from './watch.ts';
-import type { StreamContext, WatchInput } from './watch.ts';
+import { Alarm, framesOf } from '../../services/streams/stream-event.ts';
+import type { EventSink, EventStream, StreamEvent } from '../../services/streams/stream-event.ts';
+import { sinceToken, streamStart } from './watch.ts';
+import type { WatchInput } from './watch.ts';
 
 const IDLE_MS = 5_000;
 /** How often an unreachable group is asked again, and for how long each time. Status events wait meanwhile. */
 const [START_AGAIN_MS, START_WAIT_MS] = [1_000, 300];
 const PAGE_ROWS = 100;
-const PAGE_BYTES = 256 * 1024;
 const AUDIT_PAGES_MAX = 20;
+const TOUCHED_ROWS_MAX = 1_000;
 
 export interface EventsInput {
   readonly topics: ReadonlySet<Topic>;
   readonly since: WatchInput['since'];
 }
 
-export interface EventsContext extends StreamContext {
+export interface EventsContext {
   readonly readers: Readers;
   readonly statuses: StatusFeed;
 }
@@ -44,18 +49,17 @@ export async function startEvents(
   services: Services,
   call: Call,
   input: EventsInput,
-  stream: EventsContext,
-): Promise<ReadResult<AsyncIterable<StreamEvent>>> {
+  context: EventsContext,
+): Promise<ReadResult<EventStream>> {
   requireRight(call.principal, 'read');
   try {
     const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since));
-    return { ...facts, data: consoleEvents(services, call, input.topics, stream, positions) };
+    return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(positions) };
   } catch (error) {
     if (!input.topics.has('cluster') || !isGroupAway(error)) throw error;
     // The status is needed most while a group is away, so the stream starts from what this node knows.
-    const local: Call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
-    const { data: _data, ...facts } = await services.reads.ofCluster({ type: 'registry' }, local);
-    return { ...facts, data: statusUntilStarted(services, call, input, stream) };
+    const { data: _data, ...facts } = await services.reads.ofCluster({ type: 'registry' }, anyState(call));
+    return { ...facts, data: async (sink) => new ConsoleStream(services, call, input, context, sink).run(null) };
   }
 }
 
@@ -63,109 +67,141 @@ function isGroupAway(error: unknown): boolean {
   return error instanceof ServiceError && error.code === 'group-unreachable';
 }
 
-/** Sends only the cluster status while a group cannot be reached, and everything once all can. */
-async function* statusUntilStarted(
-  services: Services,
-  call: Call,
-  { topics, since }: EventsInput,
-  stream: EventsContext,
-): AsyncGenerator<StreamEvent> {
-  const { authenticator, signal, statuses } = stream;
-  const alarm = new Alarm();
-  const waiting: ClusterStatus[] = [];
-  const unsubscribe = statuses.subscribe((next) => {
-    waiting.splice(0, waiting.length, next);
-    alarm.wake();
-  });
-  const brief: Call = { ...call, consistency: { ...call.consistency, maxWaitMs: START_WAIT_MS } };
-  let start: ReadonlyMap<string, StartPosition> | null = null;
-  try {
-    for (let triedMs = services.sources.tickMs(); start === null && !signal.aborted;) {
-      if (authenticator.refresh(call.principal) === null) return;
-      for (const data of waiting.splice(0)) yield { event: 'cluster', data };
-      const nowMs = services.sources.tickMs();
-      if (nowMs - triedMs < START_AGAIN_MS) {
-        await alarm.sleep(START_AGAIN_MS - (nowMs - triedMs), signal);
+const CHANGES = { namespacePrefix: null, keyPrefix: '', values: false };
+
+class ConsoleStream {
+  readonly #services: Services;
+  readonly #call: Call;
+  readonly #input: EventsInput;
+  readonly #context: EventsContext;
+  readonly #sink: EventSink;
+  readonly #access: Access;
+  readonly #alarm = new Alarm();
+  readonly #closed = new AbortController();
+  /** The latest status, until it is sent. */
+  #status: ClusterStatus | null = null;
+
+  constructor(services: Services, call: Call, input: EventsInput, context: EventsContext, sink: EventSink) {
+    this.#services = services;
+    this.#call = call;
+    this.#input = input;
+    this.#context = context;
+    this.#sink = sink;
+    this.#access = new Access(services, call.principal);
+    sink.onClose(() => this.#closed.abort());
+  }
+
+  /** @param known start of the stream; null if a group could not be reached */
+  async run(known: ReadonlyMap<string, StartPosition> | null): Promise<void> {
+    const { topics, since } = this.#input;
+    if (topics.has('cluster')) {
+      const unsubscribe = this.#context.statuses.subscribe((status) => {
+        this.#status = status;
+        this.#alarm.wake();
+      });
+      this.#sink.onClose(unsubscribe);
+    }
+    const start = known ?? (await this.#statusUntilStarted());
+    if (start === null) return;
+    const changes = new Subscription(this.#services, this.#call, start, this.#sink, { filter: CHANGES, kind: 'console' });
+    const hasToken = !topics.has('changes') || (await changes.feed.hasToken());
+    const { position } = changes.feed;
+    if (hasToken) await this.#send([bookmarkEvent(position)]);
+    // Without a `since` of the caller, changes from before this moment are reported as a gap.
+    if (known === null && since === null)
+      await this.#send([{ event: 'compacted', data: { oldest: position.version, token: position.token } }]);
+    await Promise.all([this.#otherTopics(start), topics.has('changes') ? changes.run() : null]);
+  }
+
+  /** Sends only the cluster status while a group cannot be reached. @returns null if the stream ends first */
+  async #statusUntilStarted(): Promise<ReadonlyMap<string, StartPosition> | null> {
+    const services = this.#services;
+    const brief: Call = { ...this.#call, consistency: { ...this.#call.consistency, maxWaitMs: START_WAIT_MS } };
+    for (let triedMs = services.sources.tickMs(); this.#caller() !== null;) {
+      await this.#sendStatus();
+      const restMs = triedMs + START_AGAIN_MS - services.sources.tickMs();
+      if (restMs > 0) {
+        await this.#alarm.sleep(restMs, this.#closed.signal);
         continue;
       }
       try {
-        start = (await streamStart(services, brief, sinceToken(since))).positions;
+        return (await streamStart(services, brief, sinceToken(this.#input.since))).positions;
       } catch (error) {
         if (!(error instanceof ServiceError) || !PROBLEMS[error.code].retryable) throw error;
         triedMs = services.sources.tickMs();
       }
     }
-  } finally {
-    unsubscribe();
+    return null;
   }
-  if (start === null) return;
-  // Without a `since` of the caller, changes from before this moment are reported as a gap.
-  yield* consoleEvents(services, call, topics, stream, start, since === null);
-}
 
-async function* consoleEvents(
-  services: Services,
-  call: Call,
-  topics: ReadonlySet<Topic>,
-  stream: EventsContext,
-  start: ReadonlyMap<string, StartPosition>,
-  gap = false,
-): AsyncGenerator<StreamEvent> {
-  const { authenticator, signal, statuses } = stream;
-  const alarm = new Alarm();
-  let status: ClusterStatus | null = null;
-  const unsubscribe = topics.has('cluster')
-    ? statuses.subscribe((next) => {
-        status = next;
-        alarm.wake();
-      })
-    : null;
-  // The feed also runs if only the audit is followed, because bookmarks need its positions.
-  const feed = new ChangeFeed(services, call, CHANGES, start, alarm);
-  const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start) : null;
-  const moves = topics.has('moves') ? new MovesFollower(services, call) : null;
-  const readers = topics.has('readers') ? new ReadersFollower(services, stream.readers, call, alarm) : null;
-  try {
-    if (!topics.has('changes') || (await feed.hasToken())) yield { event: 'bookmark', id: feed.token, data: { version: feed.version } };
-    if (gap) yield { event: 'compacted', data: { oldest: feed.version, token: feed.token } };
-    while (!signal.aborted) {
-      const caller = authenticator.refresh(call.principal);
-      if (caller === null) return;
-      // The status is read again in each round, because the subscription sets it while this generator is suspended.
-      const latest = takeStatus();
-      if (latest !== null) yield { event: 'cluster', data: latest };
-      if (topics.has('changes')) yield* changesOf(services, feed, caller);
-      if (audit !== null) yield* await audit.next(caller, topics);
-      if (moves !== null) yield* await moves.next(caller);
-      if (readers !== null) yield* readers.next();
-      if (feed.behind) continue;
-      const idleMs = readers === null ? IDLE_MS : READERS_MS;
-      await alarm.sleep(moves?.polls === true ? PROGRESS_MS : feed.polls ? REMOTE_POLL_MS : idleMs, signal);
+  /** Sends everything but the changes. The dispatcher wakes this loop only for what the caller may see. */
+  async #otherTopics(start: ReadonlyMap<string, StartPosition>): Promise<void> {
+    const [services, call, { topics }] = [this.#services, this.#call, this.#input];
+    const { dispatcher, map } = services;
+    const audit = topics.has('audit') || topics.has('requests') ? new AuditFollower(services, call, start) : null;
+    const moves = topics.has('moves') ? new MovesFollower(services, call) : null;
+    const readers = topics.has('readers') ? new ReadersFollower(services, this.#context.readers, call, this.#alarm) : null;
+    const seen = { scope: call.principal.scope, epoch: map.epoch, isAuditDue: true };
+    const unlisten = dispatcher.listen((round) => {
+      const isDue = round.haveRulesChanged || (audit !== null && mayHaveAudit(services, round, seen.scope));
+      seen.isAuditDue ||= isDue;
+      if (isDue || (moves !== null && map.epoch !== seen.epoch)) this.#alarm.wake();
+    });
+    this.#sink.onClose(unlisten);
+    for (let caller = this.#caller(); caller !== null; caller = this.#caller()) {
+      // The status must not wait for a group that is away.
+      dispatcher.ready().catch(() => undefined);
+      const { isAuditDue } = seen;
+      Object.assign(seen, { scope: caller.scope, epoch: map.epoch, isAuditDue: dispatcher.position === null });
+      await this.#sendStatus();
+      if (audit !== null && isAuditDue) await this.#send(await audit.next(caller, topics));
+      if (moves !== null) await this.#send(await moves.next(caller));
+      if (readers !== null) await this.#send(readers.next());
+      await this.#alarm.sleep(moves?.polls === true ? PROGRESS_MS : readers === null ? IDLE_MS : READERS_MS, this.#closed.signal);
     }
-  } finally {
-    unsubscribe?.();
-    feed.close();
   }
 
-  function takeStatus(): ClusterStatus | null {
-    const taken = status;
-    status = null;
-    return taken;
+  /** Ends the stream if the caller has lost any permission. @returns null if the stream has ended */
+  #caller(): Principal | null {
+    const caller = this.#sink.isClosed ? null : this.#access.current();
+    if (caller === null) this.#sink.close();
+    return caller;
+  }
+
+  async #sendStatus(): Promise<void> {
+    const data = this.#status;
+    this.#status = null;
+    if (data !== null) await this.#send([{ event: 'cluster', data }]);
+  }
+
+  async #send(events: readonly StreamEvent[]): Promise<void> {
+    for (const event of events) {
+      if (this.#caller() === null) return;
+      this.#sink.write(framesOf(event));
+      await this.#sink.flushed();
+    }
   }
 }
 
-const CHANGES = { namespacePrefix: null, keyPrefix: '', values: false, rowsMax: PAGE_ROWS, bytesMax: PAGE_BYTES };
+/** Namespaces with audit events in a round; null if they are unknown. All consoles share the read. */
+const audited = new WeakMap<Round, readonly string[] | null>();
 
-async function* changesOf(services: Services, feed: ChangeFeed, caller: Principal): AsyncGenerator<StreamEvent> {
-  for await (const item of feed.next(caller.scope)) {
-    if (item.kind === 'change') {
-      yield { event: 'change', id: feed.token, data: toWatchEvent(item.group, item.command) };
-      continue;
-    }
-    // The console reloads its views after a gap, so the stream continues from now.
-    yield compactedEvent(services, feed, item);
-    feed.skip(item.group, item.applied);
+function mayHaveAudit({ engine, remote }: Services, round: Round, scope: Scope): boolean {
+  const { before, after, hasGap } = round;
+  if (hasGap || before === after) return hasGap;
+  if (scope === null) return true;
+  if (!audited.has(round)) {
+    const lists = [...after.groups].map(([group, { index }]) => {
+      const afterIndex = before.indexIn(group);
+      if (index <= afterIndex) return [];
+      // The list leaves out reads of restricted values, which are no plain writes.
+      if (!remote.isHere(group) || engine.view(group).commonIndex > afterIndex) return null;
+      const { data } = engine.read(group, { type: 'touched', afterIndex, toIndex: index, rowsMax: TOUCHED_ROWS_MAX });
+      return data?.rows.flatMap(({ namespace }) => namespace ?? []) ?? null;
+    });
+    audited.set(round, lists.includes(null) ? null : [...new Set(lists.flatMap((list) => list ?? []))]);
   }
+  return audited.get(round)?.some((namespace) => covers(scope, namespace)) ?? true;
 }
 
 type AuditPlace = NonNullable<AnswerOf<'audit'>['next']>;
@@ -179,7 +215,7 @@ class AuditFollower {
 
   constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>) {
     this.#services = services;
-    this.#call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+    this.#call = anyState(call);
     this.#told = new Map([...start].map(([group, { index }]) => [group, index]));
   }
 
@@ -190,9 +226,9 @@ class AuditFollower {
     const ended = map.archived.filter(({ id }) => this.#told.has(id)).map(({ id }) => id);
     for (const group of [...ended, ...map.groups]) fresh.push(...(await this.#ofGroup(group, principal)));
     if (map.epoch > 0) fresh.sort((a, b) => (a.hlc === b.hlc ? 0 : a.hlc < b.hlc ? -1 : 1));
-    const audited = topics.has('audit') ? await disambiguateActors(this.#services.engine, fresh) : [];
+    const named = topics.has('audit') ? await disambiguateActors(this.#services.engine, fresh) : [];
     const requests = topics.has('requests') ? requestEvents(this.#services, principal, fresh) : [];
-    return [...audited.map((data) => ({ event: 'audit', data })), ...requests];
+    return [...named.map((data) => ({ event: 'audit', data })), ...requests];
   }
 
   /** New events of one group. Queries return the newest first; this reverses them. */

@@ -1,9 +1,10 @@
 /** Routes of event streams. */
-import { linkedSignal } from '../../../lib/kernel/on-abort.ts';
 import { namespaceFault } from '../../../lib/contract/names.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { startEvents } from './events.ts';
 import { ServiceError } from '../../services/errors.ts';
+import type { ReadResult } from '../../services/call.ts';
+import type { EventStream } from '../../services/streams/stream-event.ts';
 import { startWatch } from './watch.ts';
 import type { WatchInput } from './watch.ts';
 import type { Answer } from '../../http/response.ts';
@@ -12,6 +13,7 @@ import { header } from '../../http/request-context.ts';
 import { route } from '../../http/route.ts';
 import { readerName } from './reader-routes.ts';
 import type { RouteContext } from '../../http/route.ts';
+import { SERVICE_HEADER, TRAITS_HEADER } from '../../../lib/contract/instances.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { instanceOf } from '../rollouts/instances.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
@@ -26,18 +28,18 @@ function sinceOf({ request }: RouteContext<never, null>, since: string | null): 
 }
 
 async function streaming(
-  context: RouteContext<never, null>,
-  start: (signal: AbortSignal) => Promise<Omit<Answer, 'status' | 'headers' | 'wrote'>>,
+  { api, request, reply }: RouteContext<never, null>,
+  start: () => Promise<ReadResult<EventStream>>,
 ): Promise<Answer> {
-  const { api, call, request } = context;
   if (!accepts(request.headers.accept, EVENT_STREAM))
     throw new ServiceError('not-acceptable', `this is an event stream: accept ${EVENT_STREAM}`);
   const release = api.takeStream();
-  const { signal } = linkedSignal(call.gone(), api.stopping);
   // The place is free again when the connection ends, on whichever side.
-  signal.addEventListener('abort', release, { once: true });
+  if (reply.raw.destroyed) release();
+  else reply.raw.on('close', release);
   try {
-    return { ...(await start(signal)), status: 200, headers: null, wrote: null };
+    const read = await start();
+    return { body: { kind: 'events', events: read.data }, read, status: 200, headers: null, wrote: null };
   } catch (error) {
     release();
     throw error;
@@ -58,6 +60,8 @@ export const streamRoutes = [
       'Last-Event-ID': 'Continue after this event',
       'X-Confman-Client': 'Name of the reader; by default that of its API key',
       'X-Confman-Instance': 'Random id with which the reader takes part in rollouts',
+      'X-Confman-Service': 'Service of the instance; by default the name of its API key or workload',
+      'X-Confman-Traits': 'With commas: `canary`, `health-check`',
     },
     answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
     handle: async (context) => {
@@ -70,13 +74,11 @@ export const streamRoutes = [
           'invalid-parameter',
           'an instance watches one whole namespace: send namespace, subtree=false, values=true and no prefix',
         );
-      const instance = id === undefined ? undefined : instanceOf(call.principal, id, readerName(context.request, call));
-      const input: WatchInput = { ...query, instance, since: sinceOf(context as never, query.since) };
-      return streaming(context as never, async (signal) => {
-        const read = await startWatch(api.services, call, input, { authenticator: api.authenticator, signal });
-        const events = api.readers.follow(readerName(context.request, call), input, read.data);
-        return { body: { kind: 'events', events }, read };
-      });
+      const reader = readerName(context.request, call);
+      const declared = { service: header(context.request.raw, SERVICE_HEADER), traits: header(context.request.raw, TRAITS_HEADER) };
+      const instance = id === undefined ? undefined : instanceOf(call.principal, id, reader, declared);
+      const input: WatchInput = { ...query, reader, instance, since: sinceOf(context as never, query.since) };
+      return streaming(context as never, async () => startWatch(api.services, api.readers, call, input));
     },
   }),
   route<queries.EventsQuery>({
@@ -95,15 +97,8 @@ export const streamRoutes = [
     },
     handle: async (context) => {
       const { api, call, query } = context;
-      return streaming(context as never, async (signal) => {
-        const read = await startEvents(
-          api.services,
-          call,
-          { topics: query.topics, since: sinceOf(context as never, null) },
-          { authenticator: api.authenticator, statuses: api.statuses, readers: api.readers, signal },
-        );
-        return { body: { kind: 'events', events: read.data }, read };
-      });
+      const input = { topics: query.topics, since: sinceOf(context as never, null) };
+      return streaming(context as never, async () => startEvents(api.services, call, input, api));
     },
   }),
 ];

@@ -1,32 +1,30 @@
 /**
- * The changes of all groups as one stream, in log order within each group and without gaps. The stream is pulled: nothing is read until the
- * consumer has taken what came before, so a slow consumer costs one page of memory.
+ * Reads the changes of all groups from the state as one sequence, in log order within each group and without gaps, a page at a time. When a
+ * namespace moves, its changes in the old group come before those in the new one.
  *
- * The stream keeps one position per group, so it can resume from the token of any event. When a namespace moves, its changes in the old
- * group come before those in the new one.
+ * The dispatcher has one feed for the whole node. A stream uses its own only to catch up.
  */
 import type { LogPosition } from '../../../lib/contract/model.ts';
-import { DEFAULT_GROUP, REGISTRY_GROUP, type Token, formatFullVersion, formatVersion } from '../../../lib/contract/token.ts';
-import type { Query, ReadAnswer, Scope } from '../../state/types.ts';
+import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
+import type { Query, ReadAnswer } from '../../state/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
-import type { Services } from '../context.ts';
-import { historyOf } from '../../consistency/token-check.ts';
+import type { Routing } from '../routing/routing.ts';
 import { MovedChanges } from './moved-changes.ts';
 import type { StartPosition } from './moved-changes.ts';
-import type { Alarm, StreamEvent } from './stream-event.ts';
+import { LOG_START, StreamPosition } from './stream-position.ts';
 
-const NOTHING: LogPosition = { term: 0, index: 0 };
-/** Interval at which groups without a replica on this node are asked for changes. */
-export const REMOTE_POLL_MS = 250;
+export type FeedQuery = Omit<Query<'changes'>, 'type' | 'of' | 'afterIndex'>;
 
-export interface FeedQuery {
-  readonly namespacePrefix: string | null;
-  readonly subtree?: boolean | undefined;
-  readonly keyPrefix: string;
-  readonly values: boolean;
-  readonly rowsMax: number;
-  readonly bytesMax: number;
+/** What one call of `ChangeFeed.next` reads. */
+export interface FeedRound {
+  readonly query: FeedQuery;
+  /** Index that a group has to reach. A group that is there already is not read. */
+  target(group: string): number;
+  /** A position up to which a group is known to have no change for the query after an index; null if there is none. */
+  quietUntil?(group: string, afterIndex: number): LogPosition | null;
+  /** Awaited before the first read. */
+  turn?(): Promise<void>;
 }
 
 /** Next item of a feed. */
@@ -35,21 +33,40 @@ export type FeedItem =
   /** The group no longer has all changes that the stream has not read yet. */
   | { readonly kind: 'compacted'; readonly group: string; readonly oldest: LogPosition; readonly applied: LogPosition };
 
+type Page = Pick<ReadAnswer<'changes'>, 'data' | 'applied' | 'ownershipIndex' | 'guard'> & { readonly archived: boolean };
+
+/** Reads a page of a group's changes, wherever they are. Null if the group has just been retired: the next read finds its archive. */
+export async function readPage(services: Routing, call: Call, group: string, query: Query<'changes'>): Promise<Page | null> {
+  const { engine, gate, reads, remote, map } = services;
+  const archived = map.archived.some(({ id }) => id === group);
+  const [asked, question] = archived ? [DEFAULT_GROUP, { ...query, of: group }] : [group, query];
+  try {
+    const { data, applied, ownershipIndex, guard } = remote.isHere(asked)
+      ? await gate.pass(question, engine.read(asked, question), call)
+      : await reads.ofGroup(asked, question, call);
+    return { data, applied, ownershipIndex, guard, archived };
+  } catch (error) {
+    map.refresh();
+    if (!archived && map.archived.some(({ id }) => id === group)) return null;
+    throw error;
+  }
+}
+
+/** The call for reads that accept any state of a replica. */
+export function anyState(call: Call): Call {
+  return { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+}
+
 export class ChangeFeed {
-  readonly #services: Services;
-  readonly #query: FeedQuery;
-  readonly #positions: Map<string, LogPosition>;
+  readonly #services: Routing;
+  readonly #call: Call;
   readonly #moved: MovedChanges;
-  /** Whether the positions are where the stream starts, by all moves up to then. */
+  #position: StreamPosition;
+  /** Whether the position is where the stream starts, by all moves up to then. */
   #hasBegun = false;
   readonly #isResumed: boolean;
-  readonly #listening = new Map<string, () => void>();
   /** Index up to which a group has no more changes, if that is beyond the last change that was sent. Other groups may wait for it. */
-  readonly #reached = new Map<string, number>();
-  /** Retired groups whose changes have all been sent. */
-  readonly #ended = new Set<string>();
-  readonly #alarm: Alarm;
-  readonly #call: Call;
+  #reached: Map<string, number> | null = null;
   /** Whether another page can be read at once. */
   behind = false;
   #waits = false;
@@ -57,140 +74,101 @@ export class ChangeFeed {
   #advanced = false;
 
   /** @param start positions from `startPositions` */
-  constructor(services: Services, call: Call, query: FeedQuery, start: ReadonlyMap<string, StartPosition>, alarm: Alarm) {
+  constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>) {
     this.#services = services;
-    this.#query = query;
-    this.#positions = new Map(start);
+    this.#position = this.#startingAt(start);
     this.#isResumed = [...start.values()].some(({ askedFrom }) => askedFrom !== null);
-    this.#alarm = alarm;
-    this.#call = { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+    this.#call = anyState(call);
     this.#moved = new MovedChanges(services, this.#call, start);
-    this.#listen();
   }
 
-  /** Whether some group has no replica on this node, and has to be asked for changes at intervals. */
-  get polls(): boolean {
-    return this.#services.map.groups.some((group) => !this.#services.remote.isHere(group));
+  #startingAt(start: ReadonlyMap<string, LogPosition>): StreamPosition {
+    const ended = this.#services.map.archived.map(({ id }) => id).filter((id) => !start.has(id));
+    return new StreamPosition(this.#services, start, new Set(ended));
   }
 
-  get positions(): ReadonlyMap<string, LogPosition> {
-    return this.#positions;
+  /** Position after the last item. */
+  get position(): StreamPosition {
+    return this.#position;
   }
 
-  /** Token to resume from, with histories. Undefined if the cluster has one group and nothing was read of it yet. */
-  get token(): string | undefined {
-    const { engine, map } = this.#services;
-    if (map.epoch === 0) {
-      const position = this.#positions.get(DEFAULT_GROUP) ?? NOTHING;
-      return position.index === 0 ? undefined : formatFullVersion(historyOf(engine, DEFAULT_GROUP), DEFAULT_GROUP, position);
-    }
-    const elements = [...this.#lines()].map(([group, position]) => formatFullVersion(historyOf(engine, group), group, position));
-    return elements.join(',');
-  }
-
-  /** Token to resume from without histories, for people to read. */
-  get version(): string {
-    const { map } = this.#services;
-    if (map.epoch === 0) return formatVersion(DEFAULT_GROUP, this.#positions.get(DEFAULT_GROUP) ?? NOTHING);
-    return [...this.#lines()].map(([group, position]) => formatVersion(group, position)).join(',');
-  }
-
-  *#lines(): Generator<readonly [string, LogPosition]> {
-    const { groups, epoch } = this.#services.map;
-    for (const group of [...groups, ...this.#ending()]) {
-      const position = this.#positions.get(group);
-      if (position !== undefined) yield [group, position];
-    }
-    yield [REGISTRY_GROUP, { term: 0, index: epoch }];
-  }
-
-  /** Retired groups whose changes may not all have been sent. */
-  #ending(): readonly string[] {
-    const open = this.#services.map.archived.filter(({ id }) => this.#positions.has(id) && !this.#ended.has(id));
-    return open.map(({ id }) => id);
-  }
-
-  /** Whether `token` may be sent. Until the moves after a resumed stream's start are known, it could skip changes in the receiving group. */
+  /** Whether the token may be sent. Until the moves after a resumed stream's start are known, it could skip changes in the receiving group. */
   async hasToken(): Promise<boolean> {
-    return this.#hasBegun || !this.#isResumed || this.#begin();
+    return !this.#isResumed || this.begin();
   }
 
-  /** False while the registry here is behind. Its next change wakes the consumer. */
-  async #begin(): Promise<boolean> {
+  /** Decides where the feed starts. False while the registry here is behind. */
+  async begin(): Promise<boolean> {
+    if (this.#hasBegun) return true;
     const start = await this.#moved.begin();
-    for (const [group, position] of start ?? []) this.#positions.set(group, position);
+    if (start !== null) this.#position = this.#startingAt(start);
     this.#hasBegun = start !== null;
     return this.#hasBegun;
   }
 
-  /** Reads one page of every group. */
-  async *next(scope: Scope): AsyncGenerator<FeedItem> {
-    this.#listen();
+  /** Reads one page of every group that has not reached its target. */
+  async *next(round: FeedRound): AsyncGenerator<FeedItem> {
+    // A group that waits needs the others to read on, even if they have reached their targets.
+    const readsAll = this.#waits;
     this.behind = false;
     this.#waits = false;
     this.#advanced = false;
-    if (!this.#hasBegun && !(await this.#begin())) return;
-    for (const group of [...this.#ending(), ...this.#services.map.groups]) yield* this.#page(group, scope);
-    if (this.#waits && this.#advanced) this.behind = true;
+    if (!(await this.begin())) return;
+    const { ending } = this.#position;
+    let hasTurn = false;
+    for (const group of [...ending, ...this.#services.map.groups]) {
+      const target = readsAll || ending.includes(group) ? Infinity : round.target(group);
+      if (this.#position.indexIn(group) >= target) continue;
+      if (!hasTurn && round.turn !== undefined) await round.turn();
+      hasTurn = true;
+      const quiet = round.quietUntil?.(group, this.#position.indexIn(group)) ?? null;
+      if (quiet !== null && !this.#mustWait(group, quiet)) this.#advance(group, quiet);
+      if (this.#position.indexIn(group) < target) yield* this.#page(group, round.query, target);
+    }
+    if (this.#waits && (this.#advanced || !readsAll)) this.behind = true;
   }
 
-  async *#page(group: string, scope: Scope): AsyncGenerator<FeedItem> {
-    // A group that the stream has not seen starts at index 0: all its changes are news.
-    const from = this.#positions.get(group) ?? NOTHING;
-    const query = { type: 'changes', afterIndex: from.index, scope, ...this.#query } as const;
-    const answer = await this.#ask(group, query);
-    // The group has just been retired: the next round reads the rest from its archive.
-    if (answer === null) {
+  async *#page(group: string, query: FeedQuery, target: number): AsyncGenerator<FeedItem> {
+    const afterIndex = this.#position.indexIn(group);
+    const page = await readPage(this.#services, this.#call, group, { type: 'changes', afterIndex, ...query });
+    if (page === null) {
       this.behind = true;
       return;
     }
-    const { data, applied, archived, ownershipIndex = 0 } = answer;
+    const { data, applied, archived, ownershipIndex = 0 } = page;
     const held = archived ? null : await this.#moved.unexplainedFrom(group, ownershipIndex);
     if (data.kind === 'compacted') {
       yield { kind: 'compacted', group, oldest: data.oldest, applied };
       return;
     }
     const isHeld = ({ index }: LogPosition): boolean => held !== null && index >= held;
-    const isPast = ({ namespace }: { readonly namespace: string }, { position }: WatchCommand): boolean =>
-      this.#moved.isPast(namespace, group, position.index);
-    for (const command of data.commands) {
-      if (isHeld(command.position) || this.#mustWait(group, command.position)) return;
-      this.#advance(group, command.position);
-      const changes = this.#services.map.epoch === 0 ? command.changes : command.changes.filter((change) => !isPast(change, command));
-      if (changes.length > 0) yield { kind: 'change', group, command: changes === command.changes ? command : { ...command, changes } };
+    for (const found of data.commands) {
+      if (isHeld(found.position) || this.#mustWait(group, found.position)) return;
+      const command = this.unseen(group, found);
+      this.#advance(group, found.position);
+      if (command !== null) yield { kind: 'change', group, command };
     }
     if (isHeld(data.upTo) || this.#mustWait(group, data.upTo)) return;
-    if (data.upTo.index > from.index) this.#advance(group, data.upTo);
-    if (data.more) this.behind = true;
-    else if (archived) this.#ended.add(group);
+    if (data.upTo.index > this.#position.indexIn(group)) this.#advance(group, data.upTo);
+    if (data.more) this.behind ||= data.upTo.index < target;
+    else if (archived) this.#position = this.#position.after(group);
   }
 
-  async #ask(
-    group: string,
-    query: Query<'changes'>,
-  ): Promise<(Pick<ReadAnswer<'changes'>, 'data' | 'applied' | 'ownershipIndex'> & { readonly archived: boolean }) | null> {
-    const { engine, gate, reads, remote, map } = this.#services;
-    const archived = map.archived.some(({ id }) => id === group);
-    const [asked, question] = archived ? [DEFAULT_GROUP, { ...query, of: group }] : [group, query];
-    try {
-      const answer = remote.isHere(asked)
-        ? await gate.pass(question, engine.read(asked, question), this.#call)
-        : await reads.ofGroup(asked, question, this.#call);
-      return { ...answer, archived };
-    } catch (error) {
-      map.refresh();
-      if (!archived && map.archived.some(({ id }) => id === group)) return null;
-      throw error;
-    }
+  /** The part of a command that comes after this feed's position; null if there is none. */
+  unseen(group: string, command: WatchCommand): WatchCommand | null {
+    const { index } = command.position;
+    if (index <= this.#position.indexIn(group)) return null;
+    if (this.#services.map.epoch === 0) return command;
+    return onlyChanges(command, ({ namespace }) => !this.#moved.isPast(namespace, group, index));
   }
 
   #advance(group: string, to: LogPosition): void {
-    this.#positions.set(group, to);
+    this.#position = this.#position.at(group, to);
     this.#advanced = true;
   }
 
   #indexOf(group: string): number {
-    return Math.max(this.#positions.get(group)?.index ?? 0, this.#reached.get(group) ?? 0);
+    return Math.max(this.#position.indexIn(group), this.#reached?.get(group) ?? 0);
   }
 
   /**
@@ -200,8 +178,8 @@ export class ChangeFeed {
   #mustWait(group: string, { index }: LogPosition): boolean {
     const { map } = this.#services;
     if (map.epoch === 0) return false;
-    const at = this.#positions.get(group)?.index ?? 0;
-    const open = [...map.groups, ...this.#ending()];
+    const at = this.#position.indexIn(group);
+    const open = [...map.groups, ...this.#position.ending];
     const starts = map.registry.ledger
       .filter(({ to, toStartIndex }) => to === group && index >= toStartIndex && at < toStartIndex)
       .filter(({ from, fromFinalIndex }) => open.includes(from) && this.#indexOf(from) < fromFinalIndex)
@@ -211,7 +189,7 @@ export class ChangeFeed {
     // The group can still report that it has no changes before the move. The other group may be waiting for just that, if a range moved
     // there and back.
     if (reached > this.#indexOf(group)) {
-      this.#reached.set(group, reached);
+      (this.#reached ??= new Map()).set(group, reached);
       this.#advanced = true;
     }
     this.#waits = true;
@@ -220,25 +198,21 @@ export class ChangeFeed {
 
   /** Skips changes that a group no longer has, and continues from now. */
   skip(group: string, to: LogPosition): void {
-    if (this.#services.map.archived.some(({ id }) => id === group)) this.#ended.add(group);
-    else this.#positions.set(group, to);
+    const isRetired = this.#services.map.archived.some(({ id }) => id === group);
+    this.#position = isRetired ? this.#position.after(group) : this.#position.at(group, to);
   }
 
-  #listen(): void {
-    const { engine, map, remote } = this.#services;
-    for (const group of map.groups) {
-      if (this.#listening.has(group) || !remote.isHere(group)) continue;
-      this.#listening.set(
-        group,
-        engine.onApplied(group, () => this.#alarm.wake()),
-      );
-    }
+  /** Continues after a position up to which the stream got its changes from the dispatcher. */
+  advanceTo(position: StreamPosition): void {
+    this.#position = this.#position.merged(position);
   }
+}
 
-  close(): void {
-    for (const end of this.#listening.values()) end();
-    this.#listening.clear();
-  }
+/** The command with those of its changes that fit: the same object if all do, and null if none does. */
+export function onlyChanges(command: WatchCommand, fits: (change: WatchCommand['changes'][number]) => boolean): WatchCommand | null {
+  const changes = command.changes.filter(fits);
+  if (changes.length === 0) return null;
+  return changes.length === command.changes.length ? command : { ...command, changes };
 }
 
 /**
@@ -248,7 +222,7 @@ export class ChangeFeed {
  * @param now applied positions that the stream's first read saw
  */
 export function startPositions(
-  { map }: Pick<Services, 'map'>,
+  { map }: Pick<Routing, 'map'>,
   since: Token,
   now: readonly { readonly group: string; readonly applied: LogPosition }[],
 ): ReadonlyMap<string, StartPosition> {
@@ -264,21 +238,8 @@ export function startPositions(
     const isNew = since.length > 0 && BigInt(created) > epoch;
     if (highest !== undefined)
       positions.set(group, { term: Number(highest.term), index: Number(highest.index), askedFrom: Number(highest.index) });
-    else if (everything || isNew) positions.set(group, { ...NOTHING, askedFrom: everything ? 0 : null });
+    else if (everything || isNew) positions.set(group, { ...LOG_START, askedFrom: everything ? 0 : null });
     else if (applied !== null) positions.set(group, { ...applied, askedFrom: null });
   }
   return positions;
-}
-
-/** The event that tells a consumer of a gap: the changes after its position are no longer kept. */
-export function compactedEvent(
-  services: Services,
-  feed: ChangeFeed,
-  { group, oldest }: { readonly group: string; readonly oldest: LogPosition },
-): StreamEvent {
-  const { engine } = services;
-  const token = [...feed.positions].map(([other, position]) =>
-    formatFullVersion(historyOf(engine, other), other, other === group ? oldest : position),
-  );
-  return { event: 'compacted', data: { oldest: formatVersion(group, oldest), token: token.join(',') } };
 }

@@ -4,7 +4,7 @@
  */
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Call } from '../call.ts';
-import type { Services } from '../context.ts';
+import type { Routing } from '../routing/routing.ts';
 
 /** Position at which a stream starts in a group. */
 export interface StartPosition extends LogPosition {
@@ -16,17 +16,17 @@ export interface StartPosition extends LogPosition {
 }
 
 export class MovedChanges {
-  readonly #services: Services;
+  readonly #services: Routing;
   readonly #call: Call;
-  readonly #start: Map<string, StartPosition>;
+  #start: ReadonlyMap<string, StartPosition>;
   /** Per group, the latest change of its moves that the registry here is known to reflect. */
-  readonly #explained = new Map<string, number>();
+  #explained: Map<string, number> | null = null;
 
   /** @param call call for reads that accept any state of a replica */
-  constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>) {
+  constructor(services: Routing, call: Call, start: ReadonlyMap<string, StartPosition>) {
     this.#services = services;
     this.#call = call;
-    this.#start = new Map(start);
+    this.#start = start;
   }
 
   /**
@@ -58,7 +58,7 @@ export class MovedChanges {
       const askedFrom = toStartIndex - 1;
       if ((before?.askedFrom ?? Infinity) >= fromFinalIndex || (after?.askedFrom ?? Infinity) <= askedFrom) continue;
       const isEarly = after !== undefined && after.index <= askedFrom;
-      this.#start.set(to, { ...(isEarly ? after : this.#positionAt(to, askedFrom)), askedFrom });
+      this.#start = new Map(this.#start).set(to, { ...(isEarly ? after : this.#positionAt(to, askedFrom)), askedFrom });
       return true;
     }
     return false;
@@ -77,7 +77,7 @@ export class MovedChanges {
    * @param ownershipIndex index at which the group's moves last changed, in the state that the changes were read from
    */
   async unexplainedFrom(group: string, ownershipIndex: number): Promise<number | null> {
-    if (ownershipIndex <= (this.#explained.get(group) ?? 0)) return null;
+    if (ownershipIndex <= (this.#explained?.get(group) ?? 0)) return null;
     const { engine, map, reads, remote } = this.#services;
     const query = { type: 'moves' } as const;
     const { data, ownershipIndex: at = 0 } = remote.isHere(group)
@@ -90,7 +90,7 @@ export class MovedChanges {
     if (unknown().length > 0) map.refresh();
     const [...indexes] = unknown();
     if (indexes.length > 0) return Math.min(...indexes);
-    this.#explained.set(group, at);
+    (this.#explained ??= new Map()).set(group, at);
     return null;
   }
 

@@ -1,19 +1,14 @@
 import { expect, test } from 'vitest';
 import { formatToken } from '../../../lib/contract/token.ts';
 import { Readers } from './readers.ts';
-import type { StreamEvent } from './stream-event.ts';
 
-async function* events(...ids: readonly string[]): AsyncGenerator<StreamEvent> {
-  for (const id of ids) yield { event: 'change', id, data: null };
-}
-
-test('a reader is counted once, by what its furthest stream was told, and forgotten some time after it has gone', async () => {
+test('a reader is counted once, by what its furthest stream was told, and forgotten some time after it has gone', () => {
   let now = 0;
   const readers = new Readers({ tickMs: () => now, nowMs: () => now }, 'n');
-  const first = readers.follow('shop/1', { namespace: 'shop', subtree: false }, events('1:4', '1:7'));
-  const second = readers.follow('shop/1', { namespace: null, subtree: true }, events('1:5'));
-  await first.next();
-  await second.next();
+  const first = readers.follow('shop/1', { namespace: 'shop', subtree: false });
+  const second = readers.follow('shop/1', { namespace: null, subtree: true });
+  first.told('1:4');
+  second.told('1:5');
   readers.report('shop/1', 'shop', '1:3');
   const known = (namespace: string): unknown =>
     readers.of(namespace).map(({ name, told, has }) => [name, formatToken(told), formatToken(has)]);
@@ -24,10 +19,10 @@ test('a reader is counted once, by what its furthest stream was told, and forgot
   ]);
   const before = readers.revision;
   expect(readers.revision).toBe(before);
-  await first.next();
+  first.told('1:7');
   expect(readers.revision).not.toBe(before);
-  await first.return(undefined);
-  await second.return(undefined);
+  first.end();
+  second.end();
   now = 29_999;
   expect(known('shop')).toHaveLength(1);
   now = 30_001;

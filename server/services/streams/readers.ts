@@ -1,12 +1,12 @@
 /** Readers that follow namespaces on this node: by their open streams and their own reports. Kept in memory, never in the log. */
 import { isWithin } from '../../../lib/contract/names.ts';
-import { candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
+import { ROOT_NAMESPACE, candidatesOf, pathOf, rangeWithin } from '../../../lib/contract/paths.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { formatToken, mergeTokens, parseToken, TokenError } from '../../../lib/contract/token.ts';
 import type { Token } from '../../../lib/contract/token.ts';
 import type { ReportReaderRequest } from '../../../lib/contract/schemas/readers.ts';
 import type { Sources } from '../settings.ts';
-import type { StreamEvent } from './stream-event.ts';
+import { topicsOfFilter, topicsOfNamespace } from './audiences.ts';
 
 /** How long a reader stays in the list after its stream has ended, so that a rolling update does not look like a fault. */
 const GONE_MS = 30_000;
@@ -39,9 +39,12 @@ export interface Confirmation {
 
 /** One reader and what it follows. */
 interface Row {
+  readonly id: string;
   readonly name: string;
   readonly follows: Scope | PathSubject;
   open: number;
+  /** Open streams whose tokens `told` may not contain yet. */
+  streams: Set<Following> | null;
   told: Token;
   has: Token;
   reports: Confirmation[];
@@ -53,6 +56,14 @@ interface Row {
   /** Last answer to a blocking query: its index, and the state that it was read from; null if there was none. */
   answered: { readonly index: number; readonly state: Token } | null;
   seenAtMs: number;
+}
+
+/** An open stream. Its token is only parsed when somebody asks for the list, or when it ends. */
+export interface Following {
+  readonly token: string | null;
+  /** Records that everything up to a token was sent. */
+  told(token: string): void;
+  end(): void;
 }
 
 /** Functions with which a running blocking query reports on its reader. */
@@ -72,15 +83,44 @@ export interface KnownReader {
   readonly reports: readonly Confirmation[];
   readonly reportedAtMs: number | null;
   readonly connected: boolean;
+  /** Number of its Consul blocking queries, at least 1 if it makes any; 0 for a watcher. */
+  readonly pollers?: number | undefined;
   /** Whether it has reported that it does not use the key. */
   readonly unaffected: boolean;
 }
 
 export class Readers {
+  static readonly #Stream = class implements Following {
+    token: string | null = null;
+    readonly #readers: Readers;
+    readonly #row: Row;
+
+    constructor(readers: Readers, row: Row) {
+      this.#readers = readers;
+      this.#row = row;
+    }
+
+    told(token: string): void {
+      if (token !== this.token) this.#readers.#changes++;
+      this.token = token;
+    }
+
+    end(): void {
+      const row = this.#row;
+      row.told = toldOf(row.told, [this]);
+      row.streams?.delete(this);
+      this.#readers.#changes++;
+      this.#readers.#close(row);
+    }
+  };
+
   readonly #tickMs: () => number;
   readonly #nowMs: () => number;
   readonly #start: string;
   readonly #rows = new Map<string, Row>();
+  readonly #byTopic = new Map<string, Set<Row>>();
+  /** Rows without an open stream or query, the one that was seen longest ago first. */
+  readonly #gone = new Set<Row>();
   #changes = 0;
 
   /** @param start random text that distinguishes this process from earlier ones */
@@ -96,22 +136,13 @@ export class Readers {
     return `${this.#start}.${this.#changes}`;
   }
 
-  /** Passes the events of a stream on, and records how far its reader has been told. */
-  async *follow(name: string, { namespace, subtree, prefix = '' }: Scope, events: AsyncIterable<StreamEvent>): AsyncGenerator<StreamEvent> {
-    const row = this.#row(name, { namespace, subtree, prefix });
-    row.open++;
+  /** Records that a stream has begun. */
+  follow(name: string, { namespace, subtree, prefix = '' }: Scope): Following {
+    const row = this.#open(name, { namespace, subtree, prefix });
+    const stream = new Readers.#Stream(this, row);
+    (row.streams ??= new Set()).add(stream);
     this.#changes++;
-    try {
-      for await (const event of events) {
-        // The position is recorded before the event is sent, because the consumer asks for the next event only when something happens.
-        if (event.id !== undefined) this.#advance(row, 'told', parseToken(event.id));
-        yield event;
-      }
-    } finally {
-      row.open--;
-      this.#changes++;
-      row.seenAtMs = this.#tickMs();
-    }
+    return stream;
   }
 
   /**
@@ -137,8 +168,7 @@ export class Readers {
    * @param index index in the query. If the last answer had the same index, the reader has received it
    */
   poll(name: string, { path, isPrefix }: PathSubject, index: number): Polling {
-    const row = this.#row(name, { path, isPrefix });
-    row.open++;
+    const row = this.#open(name, { path, isPrefix });
     if (row.answered?.index === index) this.#advance(row, 'has', row.answered.state);
     return {
       has: (state) => this.#advance(row, 'has', state),
@@ -146,29 +176,47 @@ export class Readers {
         row.answered = { index: next, state };
         this.#advance(row, 'told', state);
       },
-      end: () => {
-        row.open--;
-        row.seenAtMs = this.#tickMs();
-      },
+      end: () => this.#close(row),
     };
   }
 
   /** Readers that follow a namespace, or one entry of it, each once. */
   of(namespace: string, key: string | null = null): readonly KnownReader[] {
     this.#forget();
-    return mergeReaders(
-      [...this.#rows.values()].filter(({ follows }) => concerns(follows, namespace, key)).map((row) => readerOf(row, key)),
-    );
+    const topics = [...topicsOfNamespace(namespace), `${BELOW}${namespace === ROOT_NAMESPACE ? '/' : `${namespace}/`}`];
+    const rows = new Set(topics.flatMap((topic) => [...(this.#byTopic.get(topic) ?? [])]));
+    return mergeReaders([...rows].filter(({ follows }) => concerns(follows, namespace, key)).map((row) => readerOf(row, key)));
+  }
+
+  #open(name: string, follows: Row['follows']): Row {
+    const row = this.#row(name, follows);
+    row.open++;
+    this.#gone.delete(row);
+    return row;
+  }
+
+  #close(row: Row): void {
+    row.open--;
+    this.#see(row);
+  }
+
+  #see(row: Row): void {
+    row.seenAtMs = this.#tickMs();
+    this.#gone.delete(row);
+    if (row.open === 0) this.#gone.add(row);
   }
 
   #row(name: string, follows: Row['follows']): Row {
     const id = JSON.stringify([name, follows]);
     let row = this.#rows.get(id);
     if (row === undefined) {
+      this.#forget();
       row = {
+        id,
         name,
         follows,
         open: 0,
+        streams: null,
         told: [],
         has: [],
         reports: [],
@@ -179,9 +227,10 @@ export class Readers {
         seenAtMs: 0,
       };
       this.#rows.set(id, row);
+      for (const topic of topicsOf(follows)) this.#byTopic.set(topic, (this.#byTopic.get(topic) ?? new Set<Row>()).add(row));
       this.#changes++;
     }
-    row.seenAtMs = this.#tickMs();
+    this.#see(row);
     return row;
   }
 
@@ -197,12 +246,33 @@ export class Readers {
 
   #forget(): void {
     const nowMs = this.#tickMs();
-    for (const [id, row] of this.#rows) {
-      if (row.open > 0 || (nowMs - row.seenAtMs < GONE_MS && this.#rows.size <= ROWS_MAX)) continue;
-      this.#rows.delete(id);
+    for (const row of this.#gone) {
+      if (nowMs - row.seenAtMs < GONE_MS && this.#rows.size <= ROWS_MAX) break;
+      this.#gone.delete(row);
+      this.#rows.delete(row.id);
+      for (const topic of topicsOf(row.follows)) {
+        const rows = this.#byTopic.get(topic);
+        if (rows?.delete(row) === true && rows.size === 0) this.#byTopic.delete(topic);
+      }
       this.#changes++;
     }
   }
+}
+
+/** Marks the topic of the paths that begin with a folder. */
+const BELOW = '>';
+
+/** Topics under which a row is found. A path may be in any namespace above it, and a prefix also covers those below its folder. */
+function topicsOf(follows: Row['follows']): readonly string[] {
+  if (!('path' in follows)) return topicsOfFilter({ namespacePrefix: follows.namespace, subtree: follows.subtree, scope: null });
+  const folder = follows.path.slice(0, Math.max(0, follows.path.lastIndexOf('/')));
+  const above = topicsOfNamespace(folder).filter((topic) => topic.endsWith('/'));
+  return [...(follows.isPrefix ? [`${folder}/`] : []), ...above.map((topic) => BELOW + topic)];
+}
+
+function toldOf(told: Token, streams: Iterable<Following>): Token {
+  const tokens = new Set(Array.from(streams, ({ token }) => token));
+  return [...tokens].reduce((all, token) => (token === null ? all : merge(all, parseToken(token))), told);
 }
 
 /** In reports, `*` also matches slashes. */
@@ -212,11 +282,14 @@ function bounded(patterns: readonly string[] | undefined): readonly string[] | n
     : patterns.map((pattern) => pattern.replaceAll(/\*+/g, '**'));
 }
 
-function readerOf({ name, told, has, reports, reportedAtMs, open, keys, pinned }: Row, key: string | null): KnownReader {
+function readerOf(row: Row, key: string | null): KnownReader {
+  const { name, has, reports, reportedAtMs, open, keys, pinned } = row;
+  const told = toldOf(row.told, row.streams ?? []);
+  const pollers = 'path' in row.follows ? Math.max(1, open) : 0;
   const matches = (patterns: readonly string[] | null): boolean =>
     key === null || patterns === null || patterns.some((pattern) => matchesPattern(pattern, key));
   const used = pinned !== null && matches(pinned.keys) ? pinned.state : has;
-  return { name, told, has: used, reports, reportedAtMs, connected: open > 0, unaffected: !matches(keys) };
+  return { name, told, has: used, reports, reportedAtMs, connected: open > 0, pollers, unaffected: !matches(keys) };
 }
 
 /** Whether a reader follows an entry or, if `key` is null, anything in a namespace. */
@@ -247,7 +320,8 @@ function mergeReader(a: KnownReader, b: KnownReader): KnownReader {
   const reports = [...a.reports, ...b.reports].toSorted((x, y) => x.atMs - y.atMs);
   reports.splice(2, reports.length - REPORTS_MAX);
   const connected = a.connected || b.connected;
-  return { name, told: merge(a.told, b.told), has: merge(a.has, b.has), reports, reportedAtMs, connected, unaffected };
+  const pollers = Math.max(a.pollers ?? 0, b.pollers ?? 0);
+  return { name, told: merge(a.told, b.told), has: merge(a.has, b.has), reports, reportedAtMs, connected, pollers, unaffected };
 }
 
 /** Merges readers of the same name, on whatever nodes and streams they are. */

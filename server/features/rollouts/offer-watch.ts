@@ -1,0 +1,148 @@
+/**
+ * Finds the instances on this node whose offer has changed, and wakes only their streams. A command that is no plain write costs one look at
+ * the active rollouts of its group. A plain write costs nothing, unless its namespace has a rollout.
+ */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { isActive } from '../../../lib/contract/rollouts.ts';
+import type { GroupClient } from '../../jobs/group-client.ts';
+import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
+import type { Routing } from '../../services/routing/routing.ts';
+import type { Dispatcher, Round } from '../../services/streams/dispatcher.ts';
+import type { Selection, Selections } from './selections.ts';
+
+/** Time after which a selection is read again that was unknown, or may have changed while it was being sent. */
+const RECHECK_MS = 100;
+
+/** The stream of an instance. */
+export interface Offered {
+  readonly namespace: string;
+  /** Wakes the stream if the selection differs from what it has sent. */
+  notice(selection: Selection): void;
+}
+
+export class OfferWatch {
+  readonly #routing: Routing;
+  readonly #dispatcher: Dispatcher;
+  readonly #selections: Selections;
+  readonly #ports: GroupClient;
+  readonly #streams = new Map<string, Set<Offered>>();
+  /** Namespaces in which a stream may have an offer, with the state that all their streams were last compared with. */
+  readonly #rolling = new Map<string, string>();
+  /** Per group, the index up to which no rollout has started unnoticed. */
+  readonly #searched = new Map<string, number>();
+  /** Namespaces whose selection has to be read, with the streams to compare even if it has not changed. */
+  readonly #due = new Map<string, Set<Offered>>();
+  #unlisten: (() => void) | null = null;
+  #timer: NodeJS.Timeout | null = null;
+  #looking: 'no' | 'yes' | 'again' = 'no';
+
+  constructor(routing: Routing, dispatcher: Dispatcher, selections: Selections, ports: GroupClient) {
+    this.#routing = routing;
+    this.#dispatcher = dispatcher;
+    this.#selections = selections;
+    this.#ports = ports;
+  }
+
+  add(stream: Offered): void {
+    this.#streams.set(stream.namespace, (this.#streams.get(stream.namespace) ?? new Set<Offered>()).add(stream));
+    this.#unlisten ??= this.#dispatcher.listen((round) => this.#onRound(round));
+  }
+
+  delete(stream: Offered): void {
+    const streams = this.#streams.get(stream.namespace);
+    this.#due.get(stream.namespace)?.delete(stream);
+    if (streams?.delete(stream) !== true || streams.size > 0) return;
+    for (const map of [this.#streams, this.#rolling, this.#due]) map.delete(stream.namespace);
+    if (this.#streams.size > 0) return;
+    this.#unlisten?.();
+    this.#unlisten = null;
+  }
+
+  /** Compares a stream with the selection again in a moment. */
+  recheck(stream: Offered): void {
+    this.#mark(stream.namespace)?.add(stream);
+    this.#lookLater();
+  }
+
+  #mark(namespace: string): Set<Offered> | undefined {
+    if (this.#streams.has(namespace) && !this.#due.has(namespace)) this.#due.set(namespace, new Set());
+    return this.#due.get(namespace);
+  }
+
+  #onRound({ commands, hasGap }: Round): void {
+    if (hasGap) for (const namespace of this.#rolling.keys()) this.#mark(namespace);
+    for (const { changes } of this.#rolling.size === 0 ? [] : commands) {
+      for (const { namespace } of changes) if (this.#rolling.has(namespace)) this.#mark(namespace);
+    }
+    if (this.#due.size > 0 || this.#unsearched().length > 0) void this.#look();
+  }
+
+  /** Groups in which a rollout may have started or changed, with the index of that. */
+  #unsearched(): readonly { readonly group: string; readonly index: number }[] {
+    const { engine, map, remote } = this.#routing;
+    return map.groups
+      .map((group) => ({
+        group,
+        index: remote.isHere(group) ? engine.view(group).commonIndex : (this.#dispatcher.position?.indexIn(group) ?? 0),
+      }))
+      .filter(({ group, index }) => index !== this.#searched.get(group));
+  }
+
+  #lookLater(): void {
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null;
+      if (this.#streams.size > 0) void this.#look();
+    }, RECHECK_MS).unref();
+  }
+
+  async #look(): Promise<void> {
+    if (this.#looking !== 'no') {
+      this.#looking = 'again';
+      return;
+    }
+    try {
+      do {
+        this.#looking = 'yes';
+        await Promise.allSettled(this.#unsearched().map(async ({ group, index }) => this.#search(group, index)));
+        const due = [...this.#due];
+        this.#due.clear();
+        await Promise.all(due.map(async ([namespace, streams]) => this.#compare(namespace, streams)));
+      } while ((this.#looking as string) === 'again');
+      if (this.#due.size > 0 || this.#unsearched().length > 0) this.#lookLater();
+    } catch {
+      // This node has no readable state, which ends its streams.
+    } finally {
+      this.#looking = 'no';
+    }
+  }
+
+  async #search(group: string, index: number): Promise<void> {
+    const { engine, remote } = this.#routing;
+    const query = { type: 'activeRollouts' } as const;
+    // A node of the previous release would not know the query.
+    if (remote.isHere(group) || engine.view(CLUSTER_GROUP).level >= REVIEW_LEVEL) {
+      const read = remote.isHere(group) ? engine.read(group, query) : await this.#ports.read(group, query, index);
+      if (read === null) return;
+      for (const namespace of [...read.data.map((row) => row.namespace), ...this.#rolling.keys()]) this.#mark(namespace);
+    }
+    this.#searched.set(group, index);
+  }
+
+  async #compare(namespace: string, asking: ReadonlySet<Offered>): Promise<void> {
+    const selection = await this.#selections.current(namespace, this.#dispatcher.position?.groups).catch(() => null);
+    const streams = this.#streams.get(namespace);
+    if (streams === undefined) return;
+    if (selection === null) {
+      const due = this.#mark(namespace);
+      for (const stream of asking) due?.add(stream);
+      return;
+    }
+    const head = selection.rollout?.head;
+    // With other rules, an instance may get a candidate that was restricted before.
+    const state = isActive(head?.state) ? `${head?.id} ${head?.sequence} ${this.#routing.rules.epoch()}` : undefined;
+    const hasChanged = state !== this.#rolling.get(namespace);
+    if (state === undefined) this.#rolling.delete(namespace);
+    else this.#rolling.set(namespace, state);
+    for (const stream of hasChanged ? streams : asking) stream.notice(selection);
+  }
+}

@@ -1,0 +1,39 @@
+/** Bookmarks of all streams. They cost no query, and those of one position are encoded once. */
+import type { Routing } from '../routing/routing.ts';
+import type { Filter } from './audiences.ts';
+import { bookmarkEvent } from './change-events.ts';
+import { type Frames, framesOf } from './stream-event.ts';
+import type { StreamPosition } from './stream-position.ts';
+
+export const BOOKMARK_MS = 5_000;
+
+export class Bookmarks {
+  readonly #routing: Routing;
+  /** Per group, a commit index that the replica has to apply, and since when it is known. */
+  readonly #owed = new Map<string, { readonly index: number; readonly sinceMs: number }>();
+  #last: { readonly position: StreamPosition; readonly stale: boolean; readonly frames: Frames } | null = null;
+
+  constructor(routing: Routing) {
+    this.#routing = routing;
+  }
+
+  of(position: StreamPosition, { namespacePrefix, subtree }: Filter): Frames {
+    const { map } = this.#routing;
+    const groups = namespacePrefix === null || subtree !== false ? map.groups : [map.place(namespacePrefix)];
+    const stale = groups.filter((group) => this.#isStale(group)).length > 0;
+    if (this.#last?.position !== position || this.#last.stale !== stale)
+      this.#last = { position, stale, frames: framesOf(bookmarkEvent(position, stale)) };
+    return this.#last.frames;
+  }
+
+  /** Whether the replica here has lost its leader, or has not applied what was committed a bookmark ago. */
+  #isStale(group: string): boolean {
+    const { engine, remote, waits } = this.#routing;
+    if (!remote.isHere(group)) return false;
+    const { stale, appliedIndex, commitIndex } = engine.view(group);
+    const owed = this.#owed.get(group);
+    if (owed !== undefined && appliedIndex < owed.index) return stale || waits.nowMs() - owed.sinceMs >= BOOKMARK_MS;
+    if (commitIndex > appliedIndex) this.#owed.set(group, { index: commitIndex, sinceMs: waits.nowMs() });
+    return stale;
+  }
+}

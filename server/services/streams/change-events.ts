@@ -1,0 +1,36 @@
+/** The events of a stream of changes. */
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { WatchEvent } from '../../../lib/contract/schemas/audit.ts';
+import { formatFullVersion, formatVersion } from '../../../lib/contract/token.ts';
+import { historyOf } from '../../consistency/token-check.ts';
+import type { Engine } from '../../engine/types.ts';
+import type { WatchCommand } from '../../state/watch-types.ts';
+import type { Rules } from '../rules/rules.ts';
+import type { StreamEvent } from './stream-event.ts';
+import type { StreamPosition } from './stream-position.ts';
+
+/** @param after position of the stream after the command */
+export function changeEvent(rules: Rules, group: string, command: WatchCommand, after: StreamPosition): StreamEvent {
+  const { position, changes, actor, message, hlc } = command;
+  rules.epoch();
+  const isPaced = changes.some(({ namespace, key }) => rules.pacing(namespace, key === null ? undefined : [key]) !== null);
+  const data: WatchEvent = {
+    version: formatVersion(group, position),
+    changes: [...changes],
+    actor,
+    message,
+    hlc,
+    ...(isPaced ? { paced: true } : {}),
+  };
+  return { event: 'change', id: after.token, data };
+}
+
+export function bookmarkEvent({ token, version }: StreamPosition, stale = false): StreamEvent {
+  return { event: 'bookmark', id: token, data: { version, ...(stale ? { stale } : {}) } };
+}
+
+/** The event that tells a consumer of a gap: the changes after its position are no longer kept. */
+export function compactedEvent(engine: Engine, position: StreamPosition, group: string, oldest: LogPosition): StreamEvent {
+  const token = [...position.at(group, oldest).groups].map(([one, at]) => formatFullVersion(historyOf(engine, one), one, at));
+  return { event: 'compacted', data: { oldest: formatVersion(group, oldest), token: token.join(',') } };
+}

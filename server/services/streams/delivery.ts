@@ -1,0 +1,111 @@
+/** What one audience gets of a batch of commands. It is encoded once; only the gate for restricted values looks at each caller. */
+import type { Query } from '../../state/types.ts';
+import type { WatchCommand } from '../../state/watch-types.ts';
+import type { Call } from '../call.ts';
+import { ServiceError } from '../errors.ts';
+import type { Routing } from '../routing/routing.ts';
+import { type Filter, shows } from './audiences.ts';
+import { changeEvent } from './change-events.ts';
+import { type ChangeFeed, onlyChanges } from './change-feed.ts';
+import { type Frames, framesOf } from './stream-event.ts';
+import { LOG_START, type StreamPosition } from './stream-position.ts';
+
+/** A command that the dispatcher has read. */
+export interface Dispatched {
+  readonly group: string;
+  /** Without values. */
+  readonly command: WatchCommand;
+  /** Position of the dispatcher after the command. */
+  readonly after: StreamPosition;
+  /** The command with all its values, unchecked, if somebody wants them and they could be read. `guard` is that of their read. */
+  values?: { readonly command: WatchCommand; readonly guard: number };
+}
+
+type Shown = Omit<Dispatched, 'values'>;
+
+export class Delivery {
+  readonly #routing: Routing;
+  readonly #query: Query<'changes'>;
+  readonly #encoded: Map<WatchCommand, Frames>;
+  /** Null if values are missing. */
+  readonly #shown: readonly Shown[] | null;
+  readonly #guard: number;
+  /** By the changes whose values are left out. */
+  readonly #frames = new Map<string, Frames>();
+  /** The frames for everybody, and the restrictions that were found to cover none of their values. */
+  #open: { readonly restrictions: unknown; readonly frames: Frames } | null = null;
+
+  /** @param encoded events of the batch, which all its audiences share */
+  constructor(routing: Routing, filter: Filter, items: readonly Dispatched[], encoded: Map<WatchCommand, Frames>) {
+    this.#routing = routing;
+    this.#query = { type: 'changes', afterIndex: 0, rowsMax: 0, bytesMax: 0, ...filter };
+    this.#encoded = encoded;
+    this.#guard = items.reduce((max, { values }) => Math.max(max, values?.guard ?? 0), 0);
+    const shown = items.flatMap(({ group, command: bare, after, values }) => {
+      const whole = filter.values ? values?.command : bare;
+      const command = whole === undefined ? null : onlyChanges(whole, (change) => shows(filter, change));
+      return command === null ? [] : { group, command, after };
+    });
+    this.#shown = shown.length === items.length ? shown : null;
+  }
+
+  /**
+   * The events for a caller. Null if its stream has to read them from the state: values are missing, or the gate has to wait or refuses.
+   *
+   * @param ahead feed of a stream that has read some of the batch already
+   */
+  framesFor(call: Call, ahead: ChangeFeed | null): Frames | null {
+    if (this.#shown === null) return null;
+    if (ahead !== null) return this.#unseenBy(ahead, this.#shown, call);
+    const { rules } = this.#routing;
+    rules.epoch();
+    if (this.#open?.restrictions === rules.restrictions) return this.#open.frames;
+    const passed = this.#pass(this.#shown, call);
+    if (passed === null) return null;
+    const hidden = passed.flatMap(({ command }) => command.changes.map(({ restricted }) => (restricted === true ? 1 : 0))).join('');
+    const frames = this.#frames.get(hidden) ?? this.#encode(passed);
+    this.#frames.set(hidden, frames);
+    if (passed === this.#shown) this.#open = { restrictions: rules.restrictions, frames };
+    return frames;
+  }
+
+  #unseenBy(feed: ChangeFeed, shown: readonly Shown[], call: Call): Frames | null {
+    const unseen = shown.flatMap(({ group, command: whole, after }) => {
+      const command = feed.unseen(group, whole);
+      return command === null ? [] : { group, command, after: feed.position.merged(after) };
+    });
+    const passed = this.#pass(unseen, call);
+    return passed === null
+      ? null
+      : framesOf(...passed.map(({ group, command, after }) => changeEvent(this.#routing.rules, group, command, after)));
+  }
+
+  /** Returns the same list if it has no restricted value. */
+  #pass(shown: readonly Shown[], call: Call): readonly Shown[] | null {
+    if (!this.#query.values) return shown;
+    const data = { kind: 'ok', commands: shown.map(({ command }) => command), upTo: LOG_START, more: false } as const;
+    const result = { data, guard: this.#guard };
+    try {
+      const passed = this.#routing.gate.now(this.#query, result, call);
+      if (passed === null) return null;
+      if (passed === result) return shown;
+      return shown.flatMap(({ group, after }, at) => {
+        const command = passed.data.commands[at];
+        return command === undefined ? [] : { group, command, after };
+      });
+    } catch (error) {
+      if (error instanceof ServiceError) return null;
+      throw error;
+    }
+  }
+
+  #encode(shown: readonly Shown[]): Frames {
+    const parts = shown.map(({ group, command, after }) => {
+      const frames = this.#encoded.get(command) ?? framesOf(changeEvent(this.#routing.rules, group, command, after));
+      this.#encoded.set(command, frames);
+      return frames;
+    });
+    const last = parts.at(-1);
+    return last !== undefined && parts.length === 1 ? last : { bytes: Buffer.concat(parts.map(({ bytes }) => bytes)), id: last?.id };
+  }
+}

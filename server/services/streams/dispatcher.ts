@@ -1,0 +1,331 @@
+/**
+ * Reads each applied change once for the whole node, and hands it to the streams that it concerns. A stream joins when it has caught up, and
+ * from then on shares the dispatcher's position, so it costs nothing until a change or its bookmark is due. Whatever the dispatcher cannot
+ * do at once for a stream, the stream does itself: it is released at a known position, reads the state, and joins again.
+ *
+ * One loop does all that sends to a stream or releases it. Between its steps, every member has got everything up to `position`.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { LogPosition } from '../../../lib/contract/model.ts';
+import type { WatchCommand } from '../../state/watch-types.ts';
+import type { Call } from '../call.ts';
+import type { Routing } from '../routing/routing.ts';
+import { type Audience, Audiences, type Filter } from './audiences.ts';
+import { BOOKMARK_MS, Bookmarks } from './bookmarks.ts';
+import { ChangeFeed, type FeedQuery, readPage, startPositions } from './change-feed.ts';
+import { Delivery, type Dispatched } from './delivery.ts';
+import { RecentChanges } from './recent-changes.ts';
+import { Alarm, type Frames } from './stream-event.ts';
+import type { StreamPosition } from './stream-position.ts';
+import { Turns } from './turns.ts';
+
+/** Interval at which groups without a replica on this node are asked for changes. */
+const REMOTE_POLL_MS = 250;
+/** Bookmarks that become due within this time are sent together. */
+const TICK_MS = 100;
+/** Most time until the engine reports an index that was read from the state. */
+const PUBLISH_MS = 1_000;
+/** Work between two iterations of the event loop, about a millisecond: a write to one stream counts 1, and 1 more per `WORK_BYTES`. */
+const [SLICE_WORK, WORK_BYTES] = [64, 8 * 1024];
+const EVERYTHING: FeedQuery = { namespacePrefix: null, keyPrefix: '', scope: null, values: false, rowsMax: 1_000, bytesMax: 256 * 1024 };
+
+/** The node's own call. It sees everything, so what it reads reaches a client only through that client's filter and the gate. */
+const NODE_CALL: Call = {
+  principal: {
+    keyId: '',
+    name: 'system',
+    grants: [{ role: 'admin', scope: null }],
+    role: 'admin',
+    scope: null,
+    via: 'bearer',
+    expiresAtMs: null,
+  },
+  requestId: 'dispatcher',
+  consistency: { token: [], mode: 'eventual', maxWaitMs: null, onTimeout: 'fail', node: null },
+  gone: () => new AbortController().signal,
+  relayed: false,
+  restricted: 'unchecked',
+};
+
+/** A stream that has joined. Each method gets the position up to which it has got everything. */
+export interface Member {
+  /** @returns the number of bytes that were sent; null to be released instead */
+  deliver(delivery: Delivery, position: StreamPosition): number | null;
+  /** Checks the caller's access, and sends a bookmark if one is due. @returns null to be released */
+  check(isBookmarkDue: boolean, position: StreamPosition): number | null;
+  /** The stream gets nothing more until it joins again. @param failure why the dispatcher cannot continue */
+  released(position: StreamPosition, failure?: Error): void;
+}
+
+/** A step of the dispatcher, for those who only need to be woken. */
+export interface Round {
+  readonly before: StreamPosition;
+  readonly after: StreamPosition;
+  readonly commands: readonly WatchCommand[];
+  /** Whether changes may have been missed: the dispatcher has just started, has skipped expired changes, or has failed. */
+  readonly hasGap: boolean;
+  readonly haveRulesChanged: boolean;
+}
+
+export class Dispatcher {
+  readonly turns: Turns;
+  readonly bookmarks: Bookmarks;
+  readonly #routing: Routing;
+  readonly #stopping: AbortSignal;
+  readonly #alarm = new Alarm();
+  readonly #audiences = new Audiences<Member>();
+  /** In the order in which their bookmarks are due. */
+  readonly #members = new Map<Member, { readonly audience: Audience<Member>; dueMs: number }>();
+  readonly #woken = new Set<Member>();
+  readonly #listeners = new Set<(round: Round) => void>();
+  #started: Promise<void> | null = null;
+  #state: { position: StreamPosition; recent: RecentChanges } | null = null;
+  #wantedAtMs = 0;
+  #rulesEpoch = 0;
+  #work = 0;
+
+  constructor(routing: Routing, stopping: AbortSignal) {
+    this.#routing = routing;
+    this.#stopping = stopping;
+    this.turns = new Turns(() => routing.waits.nowMs());
+    this.bookmarks = new Bookmarks(routing);
+  }
+
+  /** Position at which a stream can join; null while the dispatcher does not run. */
+  get position(): StreamPosition | null {
+    return this.#state?.position ?? null;
+  }
+
+  /**
+   * Starts the dispatcher unless it runs. It misses no change after that, and stops a while after its last member and listener have left.
+   *
+   * @throws ServiceError if a group cannot be read
+   */
+  async ready(): Promise<void> {
+    this.#wantedAtMs = this.#routing.waits.nowMs();
+    this.#started ??= this.#start().catch((error: unknown) => {
+      this.#started = null;
+      throw error;
+    });
+    await this.#started;
+  }
+
+  /** Makes a stream a member, unless it is behind. It may be ahead. */
+  join(member: Member, filter: Filter, position: StreamPosition): boolean {
+    if (this.#state === null || !position.covers(this.#state.position)) return false;
+    this.#members.set(member, { audience: this.#audiences.add(filter, member), dueMs: this.#routing.waits.nowMs() + BOOKMARK_MS });
+    // The first member needs a timer for its bookmark.
+    if (this.#members.size === 1) this.#alarm.wake();
+    return true;
+  }
+
+  /** Removes a stream that has ended. */
+  leave(member: Member): void {
+    const known = this.#members.get(member);
+    if (known !== undefined) this.#audiences.delete(known.audience, member);
+    this.#members.delete(member);
+    this.#woken.delete(member);
+  }
+
+  /** Releases a member after the present step. */
+  wake(member: Member): void {
+    if (!this.#members.has(member)) return;
+    this.#woken.add(member);
+    this.#alarm.wake();
+  }
+
+  /** Calls `listener` after every step, once the members have its changes, until the returned function is called. */
+  listen(listener: (round: Round) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** As `FeedRound.quietUntil`. */
+  quietUntil(filter: Filter, group: string, afterIndex: number): LogPosition | null {
+    const position = this.#state?.position.groups.get(group);
+    if (position === undefined || position.index <= afterIndex) return null;
+    // The dispatcher may have started after a move, and left out changes from before it.
+    if (this.#routing.map.registry.ledger.some(({ from, fromFinalIndex }) => from === group && fromFinalIndex > afterIndex)) return null;
+    return this.#state?.recent.isQuiet(filter, group, afterIndex) === true ? position : null;
+  }
+
+  async #start(): Promise<void> {
+    const { map, reads, rules } = this.#routing;
+    const { groups } = map;
+    const reading = await Promise.allSettled(groups.map(async (group) => reads.ofGroup(group, { type: 'keyById', id: '' }, NODE_CALL)));
+    map.refresh();
+    // A group may have been retired meanwhile.
+    const failed = reading.find((read, at) => read.status === 'rejected' && map.groups.includes(groups[at] ?? ''));
+    if (failed?.status === 'rejected') throw failed.reason;
+    const now = reading.flatMap((read) => (read.status === 'fulfilled' ? [read.value] : []));
+    const feed = new ChangeFeed(this.#routing, NODE_CALL, startPositions(this.#routing, [], now));
+    this.#rulesEpoch = rules.epoch();
+    void this.#run(feed, this.#restartAt(feed.position));
+  }
+
+  #restartAt(position: StreamPosition): { position: StreamPosition; recent: RecentChanges } {
+    this.#state = { position, recent: new RecentChanges(position) };
+    this.#tell({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
+    return this.#state;
+  }
+
+  #tell(round: Round): void {
+    for (const listener of this.#listeners) listener(round);
+  }
+
+  async #run(feed: ChangeFeed, start: { position: StreamPosition; recent: RecentChanges }): Promise<void> {
+    const { engine, map, remote, waits } = this.#routing;
+    const listening = new Map<string, () => void>();
+    let state = start;
+    let pollAtMs = 0;
+    let failure: Error | undefined;
+    try {
+      while (!this.#stopping.aborted && this.#isWanted()) {
+        map.refresh();
+        const here = map.groups.filter((group) => remote.isHere(group));
+        for (const group of here)
+          if (!listening.has(group))
+            listening.set(
+              group,
+              engine.onApplied(group, () => this.#alarm.wake()),
+            );
+        const polls = feed.behind || waits.nowMs() >= pollAtMs;
+        const target = (group: string): number => (here.includes(group) ? engine.view(group).appliedIndex : polls ? Infinity : 0);
+        const items: Dispatched[] = [];
+        let hasGap = false;
+        for await (const item of feed.next({ query: EVERYTHING, target })) {
+          if (item.kind === 'change') items.push({ group: item.group, command: item.command, after: feed.position });
+          else feed.skip(item.group, item.applied);
+          hasGap ||= item.kind === 'compacted';
+        }
+        if (polls) pollAtMs = waits.nowMs() + REMOTE_POLL_MS;
+        if (hasGap) {
+          const { position } = state;
+          state = this.#restartAt(feed.position);
+          await this.#each([...this.#members.keys()], position, () => null);
+        } else await this.#step(state, items, feed.position, here);
+        const wakeAtMs = Math.min(this.#nextTickMs(), here.length < map.groups.length ? pollAtMs : Infinity);
+        if (feed.behind) await nextTurn();
+        else await this.#alarm.sleep(Math.max(1, wakeAtMs - waits.nowMs()), this.#stopping);
+      }
+    } catch (error) {
+      failure = error instanceof Error ? error : new Error(String(error));
+    }
+    for (const end of listening.values()) end();
+    [this.#state, this.#started] = [null, null];
+    // A failure can leave members at different positions, so it ends their streams. Clients resume from their last events.
+    const { position } = state;
+    for (const member of this.#members.keys()) this.#release(member, position, failure);
+    this.#tell({ before: position, after: position, commands: [], hasGap: true, haveRulesChanged: false });
+  }
+
+  #isWanted(): boolean {
+    const nowMs = this.#routing.waits.nowMs();
+    if (this.#members.size > 0 || this.#listeners.size > 0) this.#wantedAtMs = nowMs;
+    return nowMs - this.#wantedAtMs < BOOKMARK_MS;
+  }
+
+  #nextTickMs(): number {
+    const [first] = this.#members.values();
+    return first === undefined ? this.#routing.waits.nowMs() + BOOKMARK_MS : Math.ceil(first.dueMs / TICK_MS) * TICK_MS;
+  }
+
+  async #step(
+    state: { position: StreamPosition; readonly recent: RecentChanges },
+    items: readonly Dispatched[],
+    end: StreamPosition,
+    here: readonly string[],
+  ): Promise<void> {
+    const { engine, rules, waits } = this.#routing;
+    const before = state.position;
+    // Caches of keys and rules go by the index that the engine reports, which can be a moment behind the state.
+    for (const group of here) {
+      const { index = 0 } = end.groups.get(group) ?? {};
+      if (engine.view(group).appliedIndex < index) await engine.waitApplied(group, index, { timeoutMs: PUBLISH_MS });
+    }
+    const haveRulesChanged = rules.epoch() !== this.#rulesEpoch;
+    this.#rulesEpoch = rules.epoch();
+    if (haveRulesChanged) await this.#each(this.#members.keys(), before, (member) => member.check(false, before));
+    for (let rest = items; rest.length > 0;) {
+      const batch = rest.slice(0, await this.#readValues(rest));
+      rest = rest.slice(batch.length);
+      await this.#deliver(state, batch);
+    }
+    state.position = end;
+    this.#tell({ before, after: end, commands: items.map(({ command }) => command), hasGap: false, haveRulesChanged });
+    if (this.#woken.size > 0) await this.#each([...this.#woken], end, () => null);
+    const due: Member[] = [];
+    const nowMs = waits.nowMs();
+    for (const [member, known] of this.#members) {
+      if (known.dueMs > nowMs) break;
+      due.push(member);
+      known.dueMs = nowMs + BOOKMARK_MS;
+      this.#members.delete(member);
+      this.#members.set(member, known);
+    }
+    if (due.length > 0) await this.#each(due, end, (member) => member.check(true, end));
+  }
+
+  /** Reads one page per group of the values that members want. @returns how many of the items can be delivered with them */
+  async #readValues(items: readonly Dispatched[]): Promise<number> {
+    const wanted = items.filter(({ command }) => [...this.#audiences.of(command.changes)].some(({ filter }) => filter.values));
+    let count = items.length;
+    for (const group of new Set(wanted.map((item) => item.group))) {
+      const missing = wanted.filter((item) => item.group === group && item.values === undefined);
+      if (missing[0] === undefined) continue;
+      const scope = [...new Set(missing.flatMap(({ command }) => command.changes.map(({ namespace }) => namespace)))];
+      const query = { ...EVERYTHING, type: 'changes', afterIndex: missing[0].command.position.index - 1, scope, values: true } as const;
+      // Only the streams that want a value which cannot be read are affected. They find the reason when they read it themselves.
+      const page = await readPage(this.#routing, NODE_CALL, group, query).catch(() => null);
+      if (page?.data.kind !== 'ok') continue;
+      const found = new Map(page.data.commands.map((command) => [command.position.index, command]));
+      for (const item of missing) {
+        const command = found.get(item.command.position.index);
+        if (command?.changes.length === item.command.changes.length) item.values = { command, guard: page.guard ?? 0 };
+      }
+      const { more, upTo } = page.data;
+      const beyond = more ? missing.find(({ command }) => command.position.index > upTo.index) : undefined;
+      if (beyond !== undefined) count = Math.min(count, items.indexOf(beyond));
+    }
+    return Math.max(1, count);
+  }
+
+  /** Sends a batch with one write per stream. Streams that join meanwhile do so after it. */
+  async #deliver(state: { position: StreamPosition; readonly recent: RecentChanges }, batch: readonly Dispatched[]): Promise<void> {
+    const before = state.position;
+    const seen = new Map<Audience<Member>, { readonly items: Dispatched[]; readonly members: readonly Member[] }>();
+    for (const item of batch) {
+      state.position = item.after;
+      state.recent.record(item.group, item.command);
+      for (const audience of this.#audiences.of(item.command.changes)) {
+        const known = seen.get(audience) ?? { items: [], members: [...audience.members] };
+        seen.set(audience, known);
+        known.items.push(item);
+      }
+    }
+    const encoded = new Map<WatchCommand, Frames>();
+    for (const [{ filter }, { items, members }] of seen) {
+      const delivery = new Delivery(this.#routing, filter, items, encoded);
+      await this.#each(members, before, (member) => member.deliver(delivery, before));
+    }
+    for (const item of batch) delete item.values;
+  }
+
+  /** Visits members in slices, so that requests are served in between, and releases those for which `visit` returns null. */
+  async #each(members: Iterable<Member>, position: StreamPosition, visit: (member: Member) => number | null): Promise<void> {
+    for (const member of members) {
+      if (!this.#members.has(member)) continue;
+      const bytes = visit(member);
+      if (bytes === null) this.#release(member, position);
+      this.#work += 1 + (bytes ?? 0) / WORK_BYTES;
+      if (this.#work < SLICE_WORK) continue;
+      this.#work = 0;
+      await nextTurn();
+    }
+  }
+
+  #release(member: Member, position: StreamPosition, failure?: Error): void {
+    this.leave(member);
+    member.released(position, failure);
+  }
+}

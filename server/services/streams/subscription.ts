@@ -1,0 +1,187 @@
+/** One stream of changes. It catches up from the state, gets its events from the dispatcher, and catches up again whenever it is released. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { WatchCommand } from '../../state/watch-types.ts';
+import type { Call } from '../call.ts';
+import type { Services } from '../context.ts';
+import { Access } from '../reauthorize.ts';
+import type { Filter } from './audiences.ts';
+import { changeEvent, compactedEvent } from './change-events.ts';
+import { ChangeFeed, type FeedRound } from './change-feed.ts';
+import type { Delivery } from './delivery.ts';
+import type { Member } from './dispatcher.ts';
+import type { StartPosition } from './moved-changes.ts';
+import { type EventSink, type Frames, type StreamEvent, framesOf } from './stream-event.ts';
+import type { StreamPosition } from './stream-position.ts';
+
+const PAGE = { rowsMax: 200, bytesMax: 256 * 1024 } as const;
+/** Pause of a stream that waits for this node's registry, or for a replica that is behind. */
+const RETRY_MS = 100;
+
+/** Events that are ordered with the changes. They are asked for whenever the stream catches up, which `Subscription.wake` causes. */
+export interface OrderedEvents {
+  /** Called before changes are read. @returns the index of a group that the stream has to reach before `events` */
+  read(position: StreamPosition): Promise<{ readonly group: string; readonly index: number } | null>;
+  /** Called for each command that is read after that. */
+  passed(command: WatchCommand): void;
+  events(position: StreamPosition): Promise<readonly StreamEvent[]>;
+}
+
+export interface SubscriptionOptions {
+  readonly filter: Omit<Filter, 'scope'>;
+  /** A watch gets bookmarks, and ends at a gap. The console continues after one. */
+  readonly kind: 'watch' | 'console';
+  /** Gets the token of what is sent. */
+  readonly reader?: { told(token: string): void } | undefined;
+}
+
+export class Subscription implements Member {
+  readonly feed: ChangeFeed;
+  readonly #services: Services;
+  readonly #call: Call;
+  readonly #sink: EventSink;
+  readonly #options: SubscriptionOptions;
+  readonly #access: Access;
+  #filter: Filter;
+  /** Whether the feed may have read changes that the dispatcher has yet to deliver. */
+  #isAhead = false;
+  #isWoken = false;
+  #resume: ((failure?: Error) => void) | null = null;
+
+  constructor(services: Services, call: Call, start: ReadonlyMap<string, StartPosition>, sink: EventSink, options: SubscriptionOptions) {
+    this.feed = new ChangeFeed(services, call, start);
+    this.#services = services;
+    this.#call = call;
+    this.#sink = sink;
+    this.#options = options;
+    this.#access = new Access(services, call.principal);
+    this.#filter = { ...options.filter, scope: call.principal.scope };
+    sink.onClose(() => {
+      services.dispatcher.leave(this);
+      this.#resume?.();
+    });
+  }
+
+  /** Waits until the feed's token may be sent, or the stream has ended. */
+  async untilToken(): Promise<void> {
+    while (!this.#sink.isClosed && !(await this.feed.hasToken())) await sleep(RETRY_MS);
+  }
+
+  /** Sends an event if the caller still has access, and waits until the client can take more. */
+  async send(event: StreamEvent): Promise<void> {
+    this.#authorize();
+    this.#write(framesOf(event));
+    if (this.#sink.isBusy) await this.#sink.flushed();
+  }
+
+  /** Sends changes until the client leaves, loses access, or the history no longer reaches back. */
+  async run(ordered: OrderedEvents | null = null): Promise<void> {
+    for (let isFirst = true; !this.#sink.isClosed; isFirst = false) {
+      const failure = await this.#follow(isFirst, ordered);
+      if (failure !== undefined) throw failure;
+    }
+  }
+
+  /** Has the stream ask its `OrderedEvents` again. */
+  wake(): void {
+    this.#isWoken = true;
+    this.#services.dispatcher.wake(this);
+  }
+
+  /** Catches up and joins. Resolves when the stream is released. */
+  async #follow(isFirst: boolean, ordered: OrderedEvents | null): Promise<Error | undefined> {
+    const { dispatcher } = this.#services;
+    for (let toEnd = isFirst; ;) {
+      await dispatcher.ready();
+      await this.#sink.flushed();
+      this.#authorize();
+      if (this.#sink.isClosed) return undefined;
+      const [from, shared] = [this.feed.position, dispatcher.position];
+      this.#isWoken = false;
+      const wanted = (await ordered?.read(shared === null ? from : from.merged(shared))) ?? null;
+      await this.#readPages(ordered, (group) =>
+        toEnd ? Infinity : Math.max(dispatcher.position?.indexIn(group) ?? 0, wanted?.group === group ? wanted.index : 0),
+      );
+      if (this.feed.behind) continue;
+      const hasBegun = await this.feed.begin();
+      for (const event of hasBegun ? ((await ordered?.events(this.feed.position)) ?? []) : []) await this.send(event);
+      // Clients take the second bookmark as the sign that they have caught up.
+      if (toEnd && hasBegun && this.#options.kind === 'watch' && this.#authorize() !== 'ended')
+        this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter));
+      toEnd &&= !hasBegun;
+      if (this.#authorize() !== 'same' || this.#isWoken) continue;
+      if (hasBegun && dispatcher.join(this, this.#filter, this.feed.position)) return this.#untilReleased();
+      if (this.feed.position === from && dispatcher.position === shared) await sleep(RETRY_MS);
+    }
+  }
+
+  #untilReleased(): Promise<Error | undefined> {
+    this.#isAhead = true;
+    return new Promise((resolve) => {
+      this.#resume = resolve;
+    });
+  }
+
+  async #readPages(ordered: OrderedEvents | null, target: FeedRound['target']): Promise<void> {
+    const { dispatcher, engine, rules } = this.#services;
+    const { feed } = this;
+    const filter = this.#filter;
+    const round: FeedRound = {
+      query: { ...filter, ...PAGE },
+      target,
+      quietUntil: (group, afterIndex) => dispatcher.quietUntil(filter, group, afterIndex),
+      turn: async () => dispatcher.turns.take(),
+    };
+    for await (const item of feed.next(round)) {
+      if (item.kind === 'change') {
+        ordered?.passed(item.command);
+        await this.send(changeEvent(rules, item.group, item.command, feed.position));
+      } else {
+        await this.send(compactedEvent(engine, feed.position, item.group, item.oldest));
+        if (this.#options.kind === 'watch') this.#sink.close();
+        else feed.skip(item.group, item.applied);
+      }
+      if (this.#sink.isClosed) return;
+    }
+  }
+
+  deliver(delivery: Delivery, position: StreamPosition): number | null {
+    if (this.#sink.isBusy || this.#authorize() !== 'same') return null;
+    this.#isAhead &&= !position.covers(this.feed.position);
+    const frames = delivery.framesFor(this.#call, this.#isAhead ? this.feed : null);
+    return frames === null ? null : this.#write(frames);
+  }
+
+  check(isBookmarkDue: boolean, position: StreamPosition): number | null {
+    if (this.#authorize() !== 'same') return null;
+    if (!isBookmarkDue || this.#options.kind !== 'watch' || this.#sink.isBusy) return 0;
+    this.#isAhead &&= !position.covers(this.feed.position);
+    return this.#write(
+      this.#services.dispatcher.bookmarks.of(this.#isAhead ? this.feed.position.merged(position) : position, this.#filter),
+    );
+  }
+
+  released(position: StreamPosition, failure?: Error): void {
+    this.feed.advanceTo(position);
+    this.#resume?.(failure);
+  }
+
+  /** Ends the stream if the caller has lost any permission, and follows its scope if that has grown. */
+  #authorize(): 'same' | 'wider' | 'ended' {
+    const caller = this.#sink.isClosed ? null : this.#access.current();
+    if (caller === null) {
+      this.#sink.close();
+      return 'ended';
+    }
+    const [{ scope }, before] = [caller, this.#filter.scope];
+    if (scope === before || (scope?.length === before?.length && scope?.every((one, at) => one === before?.[at]) === true)) return 'same';
+    this.#filter = { ...this.#filter, scope };
+    return 'wider';
+  }
+
+  #write(frames: Frames): number {
+    if (this.#sink.isClosed || frames.bytes.length === 0) return 0;
+    if (frames.id !== undefined) this.#options.reader?.told(frames.id);
+    this.#sink.write(frames);
+    return frames.bytes.length;
+  }
+}
