@@ -121,11 +121,12 @@ function fleetSections({ subscribers, namespaces, footprint, idle, deliveries, d
   return sections;
 }
 
-function deathText({ ms, attempts, lists, missing, outdated, elections, cpuUs, reads }: NodeDeath): string {
+function deathText({ ms, attempts, refusals, lists, missing, outdated, elections, cpuUs, reads }: NodeDeath): string {
   const text = ({ count, failed, p50Ms, p99Ms, maxMs }: Reads): string =>
     `${count}, ${failed} failed; ms p50 / p99 / most: ${[p50Ms, p99Ms, maxMs].map(figure).join(' / ')}`;
   return [
     `  the last resumed after ${figure(ms)} ms; ${attempts} connection attempts; ${figure(cpuUs)} µs of the survivors' CPU time each`,
+    ...Object.entries(refusals).map(([code, count]) => `  ${count} refused with ${code}`),
     `  ${lists} listed again, ${missing} did not resume, ${outdated} lack a write; ${elections} elections`,
     `  reads meanwhile on established connections: ${text(reads.established)}`,
     `  on new connections: ${text(reads.fresh)}`,

@@ -2,23 +2,29 @@
 import { randomUUID } from 'node:crypto';
 import { connect } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createClient, type View } from '../../lib/client/index.ts';
+import { createClient } from '../../lib/client/index.ts';
 import { httpFetch } from '../../lib/client/node/http-fetch.ts';
 import type { Fetch } from '../../lib/client/fetch.ts';
 import { INSTANCE_HEADER } from '../../lib/contract/rollouts.ts';
 import { must } from '../../lib/kernel/assert.ts';
 import { GrpcConnection } from '../load/grpc-connection.ts';
-import { requestText } from '../load/plan.ts';
+import { type RequestTemplate, requestText } from '../load/plan.ts';
+import { VALUE } from '../payload.ts';
 import { watchCall } from '../subjects/etcd-calls.ts';
+import { ResumingWatch } from './resuming-watch.ts';
 import { clockMs, type Fleet, KEY, type Operations, type Service } from './subscribers.ts';
 
 const OPENING = 100;
+/** One in so many views is the real client. */
+const REAL_EVERY = 100;
 const DELIVERY_MS_MAX = 120_000;
 
 const closers: (() => void)[] = [];
-const views: View[] = [];
-const resumedViews = new Set<View>();
+const views: { readonly namespace: string; readonly value: () => string | undefined }[] = [];
+/** Names of the views that have lost a stream, and of those among them that have caught up again. */
+const [lost, resumed] = [new Set<string>(), new Set<string>()];
 const counts = { ended: 0, delivered: 0, lists: 0, attempts: 0 };
+let refusals: Record<string, number> = {};
 let expected: string | null = null;
 let lastMs = 0;
 
@@ -41,16 +47,19 @@ function receiver(): (chunk: string) => void {
   };
 }
 
-async function openWatch({ ports: [port = 0], areInstances }: Fleet, { namespace, credential }: Service, name: string): Promise<void> {
+function watchRequest({ areInstances }: Fleet, { namespace, credential }: Service, name: string): RequestTemplate {
   const instance = areInstances ? { [INSTANCE_HEADER]: randomUUID() } : {};
   const headers = { Authorization: `Bearer ${credential}`, Accept: 'text/event-stream', 'X-Confman-Client': name, ...instance };
-  const path = `/api/v1/watch?namespace=${encodeURIComponent(namespace)}&subtree=false&values=true`;
+  return { method: 'GET', path: `/api/v1/watch?namespace=${encodeURIComponent(namespace)}&subtree=false&values=true`, headers };
+}
+
+async function openWatch(fleet: Fleet, service: Service, name: string): Promise<void> {
+  const [port = 0] = fleet.ports;
   const socket = connect({ host: '127.0.0.1', port }).setEncoding('latin1');
-  socket.write(requestText({ method: 'GET', path, headers }, port));
+  socket.write(requestText(watchRequest(fleet, service, name), port));
   const head = await new Promise<string>((resolve, reject) => void socket.once('data', resolve).on('error', reject));
   if (!head.startsWith('HTTP/1.1 200')) throw new Error(`a watch was refused: ${head}`);
-  const receive = receiver();
-  socket.on('data', (chunk: string) => (chunk.endsWith('0\r\n\r\n') ? socket.destroy() : receive(chunk)));
+  socket.on('data', receiver());
   const onClose = (): void => void (counts.ended += 1);
   socket.on('close', onClose);
   closers.push(() => socket.off('close', onClose).resetAndDestroy());
@@ -77,45 +86,58 @@ async function openEtcdWatch({ ports: [port = 0] }: Fleet, { namespace }: Servic
   });
 }
 
-/** Each stream has its own connection. Other requests share a few, so that 10,000 clients fit into the limit of open files. */
-const sharedFetch = httpFetch().fetch;
+function noteStatus(name: string, isStale: boolean): void {
+  if (isStale) {
+    lost.add(name);
+    resumed.delete(name);
+  } else if (lost.has(name) && !resumed.has(name)) {
+    resumed.add(name);
+    lastMs = clockMs();
+  }
+}
 
-async function openView({ ports, areInstances }: Fleet, { namespace, credential }: Service, name: string): Promise<void> {
-  let isStreaming = (): void => undefined;
-  const streaming = new Promise<void>((resolve) => void (isStreaming = resolve));
+async function openRealView({ ports, areInstances }: Fleet, { namespace, credential }: Service, name: string): Promise<void> {
+  const http = httpFetch();
   const fetch: Fetch = async (url, init) => {
     if (init.lasting === true) counts.attempts += 1;
     else if (url.includes('/config')) counts.lists += 1;
-    const response = await sharedFetch(url, init);
-    if (init.lasting === true && response.status === 200) isStreaming();
-    return response;
+    return http.fetch(url, init);
   };
   const endpoints = ports.map((port) => `http://127.0.0.1:${port}`);
   const client = createClient({ endpoints, key: credential, fetch, headers: { 'x-confman-client': name } });
   const view = await client.subscribe(namespace, areInstances ? { apply: () => undefined } : {});
-  view.onStatus(() => {
-    if (view.stale) return void resumedViews.delete(view);
-    resumedViews.add(view);
-    lastMs = clockMs();
+  view.onStatus(() => noteStatus(name, view.stale));
+  views.push({ namespace, value: () => view.entry(KEY)?.value });
+}
+
+async function openLightView(fleet: Fleet, service: Service, name: string): Promise<void> {
+  await new Promise<void>((resolve) => {
+    const watch = new ResumingWatch(fleet.ports, watchRequest(fleet, service, name), {
+      onAttempt: () => void (counts.attempts += 1),
+      onRefusal: (code) => void (refusals[code] = (refusals[code] ?? 0) + 1),
+      onList: () => void (counts.lists += 1),
+      onStatus: (isStale) => {
+        noteStatus(name, isStale);
+        resolve();
+      },
+    });
+    views.push({ namespace: service.namespace, value: () => watch.value ?? VALUE });
   });
-  views.push(view);
-  closers.push(() => view.close());
-  await streaming;
 }
 
 const operations: Operations = {
   open: async (fleet, count) => {
-    const open = { watch: openWatch, etcd: openEtcdWatch, view: openView }[fleet.kind];
     let next = closers.length;
     const opener = async (): Promise<void> => {
       while (next < count) {
+        const open = { watch: openWatch, etcd: openEtcdWatch, view: next % REAL_EVERY === 0 ? openRealView : openLightView }[fleet.kind];
         next += 1;
         await open(fleet, must(fleet.services[next % fleet.services.length], 'a fleet has services'), `subscriber-${next}`);
       }
     };
     await Promise.all(Array.from({ length: OPENING }, opener));
-    resumedViews.clear();
-    [counts.lists, counts.attempts] = [0, 0];
+    for (const names of [lost, resumed]) names.clear();
+    [counts.lists, counts.attempts, refusals] = [0, 0, {}];
   },
   expect: async (value) => {
     [expected, counts.delivered] = [value, 0];
@@ -125,18 +147,18 @@ const operations: Operations = {
     throw new Error(`a change has reached only ${counts.delivered} of ${closers.length} subscribers`);
   },
   resumed: async (timeoutMs) => {
-    await until(() => resumedViews.size === views.length, timeoutMs);
-    return { lastMs, missing: views.length - resumedViews.size, lists: counts.lists, attempts: counts.attempts };
+    await until(() => resumed.size === views.length, timeoutMs);
+    return { lastMs, missing: views.length - resumed.size, lists: counts.lists, attempts: counts.attempts, refusals };
   },
   outdated: async (values, timeoutMs) => {
-    const count = (): number => views.filter((view) => view.entry(KEY)?.value !== values[view.namespace]).length;
+    const count = (): number => views.filter((view) => view.value() !== values[view.namespace]).length;
     await until(() => count() === 0, timeoutMs);
     return count();
   },
   close: async () => {
     if (counts.ended > 0) throw new Error(`${counts.ended} streams have ended early`);
     for (const close of closers.splice(0)) close();
-    [views.length, expected] = [0, null];
+    expected = null;
   },
 };
 

@@ -8,7 +8,7 @@ export interface Service {
 }
 
 export interface Fleet {
-  /** `watch` and `etcd` are bare streams. `view` is a live view of the real client. */
+  /** `watch` and `etcd` are bare streams. A `view` resumes when its stream breaks. */
   readonly kind: 'watch' | 'etcd' | 'view';
   /** All subscribers begin at the first port. Views fail over to the others. */
   readonly ports: readonly number[];
@@ -25,6 +25,8 @@ export interface Resumed {
   readonly missing: number;
   readonly lists: number;
   readonly attempts: number;
+  /** Number of refused attempts, by error code. */
+  readonly refusals: Readonly<Record<string, number>>;
 }
 
 /** What the process does on request. */
@@ -39,7 +41,7 @@ export interface Operations {
   resumed(timeoutMs: number): Promise<Resumed>;
   /** Returns the number of views that do not reach these values of `KEY`, by namespace, within the time allowed. */
   outdated(values: Readonly<Record<string, string>>, timeoutMs: number): Promise<number>;
-  /** @throws Error if a stream has ended before */
+  /** Closes the bare streams. @throws Error if one has ended before */
   close(): Promise<void>;
 }
 

@@ -76,6 +76,16 @@ describe('endpoints', () => {
     expect(endpoints.current()).toBe('b');
   });
 
+  test('picks evenly among those that have not failed lately', () => {
+    const picked = [0, 0.49, 0.5, 0.99].map((pick) => {
+      const endpoints = new Endpoints(['a', 'b', 'c', 'd'], () => 0);
+      endpoints.failed('c');
+      endpoints.failed('a', pick);
+      return endpoints.current();
+    });
+    expect(picked).toEqual(['b', 'b', 'd', 'd']);
+  });
+
   test('has nowhere to go with a single endpoint', () => {
     const endpoints = new Endpoints(['a'], () => 0);
     endpoints.failed('a');

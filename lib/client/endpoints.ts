@@ -24,25 +24,21 @@ export class Endpoints {
   }
 
   /**
-   * Records that an endpoint has failed, and chooses another one: the next one without a recent failure, or else the one with the oldest
-   * failure.
+   * Records that an endpoint has failed, and chooses another one: one without a recent failure, or else the one with the oldest failure.
+   *
+   * @param pick from 0 to below 1, chooses among those without a recent failure; 0 is the next in the list. Streams pass a random number,
+   *   so that the subscribers of a failed node spread over all others
    */
-  failed(url: string): void {
+  failed(url: string, pick = 0): void {
     const now = this.#now();
     this.#failedAtMs.set(url, now);
     // Another call may have chosen the next endpoint already.
     if (url !== this.current()) return;
-    let best = this.#current;
-    for (let step = 1; step <= this.#urls.length; step++) {
-      const at = (this.#current + step) % this.#urls.length;
-      const failedAt = this.#failedAt(at);
-      if (failedAt <= now - coolDownMs) {
-        best = at;
-        break;
-      }
-      if (failedAt < this.#failedAt(best)) best = at;
-    }
-    this.#current = best;
+    const order = this.#urls.map((_, step) => (this.#current + 1 + step) % this.#urls.length);
+    const healthy = order.filter((at) => this.#failedAt(at) <= now - coolDownMs);
+    this.#current =
+      healthy[Math.floor(pick * healthy.length)] ??
+      order.reduce((best, at) => (this.#failedAt(at) < this.#failedAt(best) ? at : best), this.#current);
   }
 
   succeeded(url: string): void {

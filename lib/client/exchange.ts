@@ -140,14 +140,14 @@ export class Exchange {
       this.#endpoints.succeeded(endpoint);
       return { ...opened, endpoint };
     } catch (error) {
-      if (error instanceof ConfmanError && blamesEndpoint(error)) this.#endpoints.failed(endpoint);
+      if (error instanceof ConfmanError && blamesEndpoint(error)) this.streamFailed(endpoint);
       throw error;
     }
   }
 
-  /** Records that a stream broke, so that the next one is opened at another endpoint. */
+  /** Records that a stream broke, so that the next one is opened at another endpoint, chosen at random. */
   streamFailed(endpoint: string): void {
-    this.#endpoints.failed(endpoint);
+    this.#endpoints.failed(endpoint, this.environment.random());
   }
 
   async #write(request: WriteRequest, deadline: Deadline): Promise<RawAnswer> {

@@ -60,6 +60,14 @@ describe('watch', () => {
     await expect(collect(client(), { signal: AbortSignal.abort() }, 1)).rejects.toMatchObject({ code: 'aborted' });
   });
 
+  test('resumes at a random one of the other nodes', async () => {
+    server.script(() => stream([change(5)], 'cut'));
+    other.script(() => stream([change(6)], 'stay'));
+    const endpoints = [server.url, `${other.url}/second`, `${other.url}/third`];
+    await collect(client({ endpoints, environment: { ...systemEnvironment, random: () => 0.5 } }), {}, 2);
+    expect(other.asked.map(({ path }) => path.split('/')[1])).toEqual(['third']);
+  });
+
   test('goes on after the last event over broken streams and other nodes, without gap or repetition', async () => {
     server.script(() => stream([change(5), change(6)], 'cut'));
     // The other node repeats change 6, which must not be yielded again.
