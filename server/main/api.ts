@@ -5,9 +5,9 @@ import type { Engine } from '../engine/types.ts';
 import { createApi } from '../features/create-api.ts';
 import type { ApiSettings } from '../http/runtime.ts';
 import { certificateExpiries } from './certificate-expiries.ts';
+import { connectionsWithin, openFilesMax, streamsWithin } from './open-files.ts';
 
 const SESSION_MS = 12 * 3600 * 1000;
-const STREAMS_MAX = 10_000;
 /** The thread that does not serve the public API reads little, and gets this share of `read-cache-size`. */
 const SIDE_CACHE_SHARE = 1 / 16;
 
@@ -22,7 +22,7 @@ function apiSettings(settings: NodeSettings, isMainThread: boolean): ApiSettings
     blockingQueriesMax: settings.blockingQueriesMax,
     readyLagEntriesMax: settings.readyLagEntriesMax,
     writeDeadlineMs: settings.writeDeadlineMs,
-    streamsMax: STREAMS_MAX,
+    streamsMax: streamsWithin(connectionsWithin(openFilesMax())),
     advertiseUrl: settings.advertiseUrl,
     allowedOrigins: settings.publicUrls,
     trustedIssuersFile: settings.trustedIssuersFile,

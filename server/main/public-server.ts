@@ -20,6 +20,8 @@ export interface PublicServerOptions {
   readonly onRefused: () => void;
 }
 
+const STREAM_PATH = /^\/api\/v1\/(watch|events)(\?|$)/;
+
 /** Whether a path belongs to the API. All other paths are pages. */
 function isApiPath(url: string): boolean {
   return url.startsWith('/api/') || url === '/api' || url.startsWith('/v1/') || /^\/(health|metrics)([/?]|$)/.test(url);
@@ -55,6 +57,7 @@ export class PublicServer {
       const forWeb = forPage || (throughNext && web.open && isApiPath(url));
       if (strictTransport !== null) response.setHeader('strict-transport-security', strictTransport);
       if (web !== null && forWeb && isReadable(url)) web.handle(request, response);
+      else if (method === 'GET' && STREAM_PATH.test(url)) batches.addStream(request.socket, () => api.routing(request, response));
       else batches.add(request.socket, () => api.routing(request, response));
     };
     const options = { ...HTTP_SERVER_OPTIONS, keepAliveTimeout: settings.keepAliveMs };
@@ -71,7 +74,8 @@ export class PublicServer {
     const { host, port } = this.#settings.listen;
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject);
-      this.#server.listen(port, host, () => {
+      // The subscribers of a failed node overflow the default queue of 511 connections. The system may set a lower limit.
+      this.#server.listen({ port, host, backlog: this.#server.maxConnections }, () => {
         this.#server.removeListener('error', reject);
         resolve();
       });

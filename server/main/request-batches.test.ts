@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { setImmediate as iteration } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { ACCEPTS_MAX, RequestBatches } from './request-batches.ts';
+import { ACCEPTS_MAX, RequestBatches, STREAM_STARTS_MAX } from './request-batches.ts';
 
 const CONNECTION = new PassThrough();
 
@@ -31,4 +31,29 @@ test('an endless stream of connections does not starve requests', async () => {
     await iteration();
   }
   expect(served).toBe(2 * ACCEPTS_MAX);
+});
+
+test('a burst of streams starts in order, a few in each iteration, and a request does not wait for it', async () => {
+  const batches = new RequestBatches();
+  const served: (number | 'request')[] = [];
+  const streams = Array.from({ length: 3 * STREAM_STARTS_MAX }, (_, n) => n);
+  batches.addStream(new PassThrough().destroy(), () => served.push(-1));
+  for (const n of streams) batches.addStream(CONNECTION, () => served.push(n));
+  await iteration();
+  expect(served).toEqual(streams.slice(0, STREAM_STARTS_MAX));
+  batches.add(CONNECTION, () => served.push('request'));
+  await iteration();
+  await iteration();
+  expect(served).toEqual(streams.toSpliced(STREAM_STARTS_MAX, 0, -1).map((n) => (n === -1 ? 'request' : n)));
+});
+
+test('an endless stream of connections does not starve event streams', async () => {
+  const batches = new RequestBatches();
+  let served = 0;
+  for (let connections = 0; connections < ACCEPTS_MAX; connections += 1) {
+    batches.accepted();
+    batches.addStream(CONNECTION, () => (served += 1));
+    await iteration();
+  }
+  expect(served).toBe(STREAM_STARTS_MAX);
 });

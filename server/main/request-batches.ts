@@ -5,6 +5,8 @@
  * It also keeps a busy server from starving new connections. libuv accepts one connection per iteration, so a burst of them would wait for
  * one batch each. A batch is therefore postponed while connections keep arriving.
  *
+ * Event streams start last, a few with each batch. When a node dies, all its subscribers arrive at once, and must not hold up other requests.
+ *
  * A client may half-close behind its request, upon which Node.js ends the connection. The response has to be written before that is read.
  */
 import type { Readable } from 'node:stream';
@@ -12,9 +14,14 @@ import { TLSSocket } from 'node:tls';
 
 /** Most connections that are accepted while a batch waits. */
 export const ACCEPTS_MAX = 256;
+/** Most event streams that start with one batch. */
+export const STREAM_STARTS_MAX = 16;
 
 export class RequestBatches {
   #batch: (() => void)[] = [];
+  /** Requests for event streams, oldest first. */
+  readonly #streams = new Set<{ readonly connection: Readable; readonly serve: () => void }>();
+  #isScheduled = false;
   /** Number of connections since the last batch. */
   #accepted = 0;
   /** Connections of the requests that were added in this iteration. */
@@ -39,7 +46,31 @@ export class RequestBatches {
       return serve();
     }
     this.#added.push(connection);
-    if (this.#batch.push(serve) === 1) this.#afterIteration(0);
+    this.#batch.push(serve);
+    this.#schedule();
+  }
+
+  /** Serves a request for an event stream when its turn comes, unless its client has left by then. */
+  addStream(connection: Readable, serve: () => void): void {
+    this.#streams.add({ connection, serve });
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#afterIteration(0);
+  }
+
+  #startStreams(): void {
+    let started = 0;
+    for (const stream of this.#streams) {
+      if (started === STREAM_STARTS_MAX) return this.#schedule();
+      this.#streams.delete(stream);
+      if (stream.connection.destroyed) continue;
+      started += 1;
+      stream.serve();
+    }
   }
 
   #afterIteration(acceptedBefore: number): void {
@@ -54,7 +85,9 @@ export class RequestBatches {
       const batch = this.#batch;
       this.#batch = [];
       this.#accepted = 0;
+      this.#isScheduled = false;
       for (const serve of batch) serve();
+      this.#startStreams();
     });
   }
 }
