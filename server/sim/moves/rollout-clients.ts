@@ -2,7 +2,7 @@
  * Rollouts while their namespace moves. Two drivers run the real decisions on the state of any replica, and race with each other, with
  * rejections and with writes.
  */
-import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { completePlan, isActive } from '../../../lib/contract/rollouts.ts';
 import { assert, must } from '../../../lib/kernel/assert.ts';
 import { ReplicaUnavailableError } from '../../engine/types.ts';
@@ -19,7 +19,7 @@ const key = 'rolled';
 const THINK_MS = 60;
 /** Time that passes for the drivers with each observation. */
 const TICK_MS = 2000;
-const plan = completePlan({ stages: [1, 100], bake: '1s' });
+const plan = completePlan({ stages: [1, 100], bake: '1s', maxUnavailable: '100%' });
 const connected = ['a', 'b', 'c'].map((name) => ({ instance: name, name, caller: 'app', callerId: 'app', service: 'app' }));
 const LIST = { type: 'changeRequests', namespace, scope: null, among: 'all', before: null, rowsMax: 10_000 } as const;
 const WRITE: CommandBody = {
@@ -64,12 +64,16 @@ export class RolloutClients {
     const { engine, map } = node;
     const group = map.place(namespace);
     const read =
-      engine.view(group).level < REVIEW_LEVEL ? null : engine.read(group, { type: 'rollout', namespace, number: null, known: null }).data;
+      engine.view(group).level < SERVICES_LEVEL ? null : engine.read(group, { type: 'rollout', namespace, number: null, known: null }).data;
     if (read === null) return;
     const { rollout } = read;
     const revision = engine.read(group, { type: 'entryHeads', namespace, keys: [key] }).data[0]?.revision ?? 0;
     if (rollout !== null && isActive(rollout.head.state)) {
       assert(rollout.changes[0]?.revision === revision, () => `rollout ${rollout.head.id} masks revision ${revision}`);
+      assert(
+        rollout.instances.every(({ service }) => service === 'app'),
+        () => `rollout ${rollout.head.id} has lost a service`,
+      );
       this.#drive(node, driver, rollout);
     } else if (driver === 0) {
       const [newest] = engine.read(group, { ...LIST, rowsMax: 1 }).data.rows;
@@ -125,7 +129,7 @@ export class RolloutClients {
 
   #send({ engine, map }: Gateway, body: CommandBody): void {
     const group = map.place(namespace);
-    if (engine.view(group).level < REVIEW_LEVEL) return;
+    if (engine.view(group).level < SERVICES_LEVEL) return;
     const command = { actor: { keyId: 'rollout', name: 'rollout' }, requestId: 'rollout', idempotency: null, body };
     void engine.propose(group, command, { timeoutMs: 1_000, forward: 'always', frees: false, after: null }).then((outcome) => {
       const isAccepted = outcome.kind === 'applied' && outcome.applied.result?.kind === 'request';
