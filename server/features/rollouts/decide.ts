@@ -5,8 +5,6 @@ import { type Decision, type Observation, type Timers, type Tracked, firstOf, st
 import { deserted, progress, shareOf } from './progress.ts';
 import { type Service, hasServices, tally } from './tally.ts';
 
-export type { Connected } from './observation.ts';
-
 const LIFETIME_MS = 7 * 86_400_000;
 /** A longer gap between two observations is an outage, after which all timers start over. */
 const GAP_MS = 10_000;

@@ -199,7 +199,7 @@ export class Instances {
       const names = new Set(connected.map(({ name }) => name));
       const others = this.#readers
         .of(namespace)
-        .map(({ name }) => [name, 0] as const)
+        .map(({ name, pollers = 0 }) => [name, pollers] as const)
         .filter(([name, consul]) => consul > 0 || !names.has(name));
       this.#forget();
       const disconnected = [...this.#disconnected].filter((one) => one.namespace === namespace).map((one) => one.instance);

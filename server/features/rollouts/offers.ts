@@ -7,7 +7,7 @@ import type { StreamPosition } from '../../services/streams/stream-position.ts';
 import type { OrderedEvents, Subscription } from '../../services/streams/subscription.ts';
 import type { Offered } from './offer-watch.ts';
 import type { StreamEvent } from '../../services/streams/stream-event.ts';
-import type { Connected } from './decide.ts';
+import type { Connected } from './observation.ts';
 import { type Selection, isSelected, type KnownRollout } from './selections.ts';
 import type { Call } from '../../services/call.ts';
 import { ServiceError } from '../../services/errors.ts';

@@ -14,7 +14,7 @@ import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import type { Readers } from '../../services/streams/readers.ts';
 import type { EventSink, EventStream } from '../../services/streams/stream-event.ts';
 import { Subscription } from '../../services/streams/subscription.ts';
-import type { Connected } from '../rollouts/decide.ts';
+import type { Connected } from '../rollouts/observation.ts';
 import { Offers } from '../rollouts/offers.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
 
