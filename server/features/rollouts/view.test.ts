@@ -103,3 +103,23 @@ test('keeps the candidate while it is disconnected, and drops it with the list a
   line.open = true;
   await eventually(() => expect(applied).toEqual(['0', '1', '3']));
 });
+
+test('rejects with the cause when it is closed after a failed check', async () => {
+  const { r, view } = await started({ service: 'cart', healthy: () => false });
+  const failure = { source: 'health-function' };
+  await r.until({ state: 'running', instances: [{ service: 'cart', status: 'applying', failure }] });
+  view.close();
+  await r.until({ state: 'rolled-back', instances: [{ status: 'rejected', reason: 'unhealthy', failure }] });
+});
+
+test('gets a fix rolled out while it is on fallback', async () => {
+  const r = await prepared();
+  const view = await open(r, { fallback: true, apply: ({ entries }) => expect(entries.has('b') && entries.get('a')?.value).not.toBe('0') });
+  await r.n.bed.api.put(`${r.n.path}/config/b`, { value: 'needs a=1' });
+  await eventually(() => expect([view.fallback, view.entry('b')]).toEqual([{ source: 'apply' }, undefined]));
+  await eventually(async () => expect(await r.start()).toBe('open'));
+  await r.until({ counts: { accepted: 1 } });
+  await r.control('advance');
+  await r.until({ state: 'published' });
+  await eventually(() => expect([view.stale, view.lastKnownGood?.entries.get('b')?.value]).toEqual([false, 'needs a=1']));
+});
