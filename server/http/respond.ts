@@ -19,7 +19,7 @@ const VARY = 'Accept, Authorization, X-Api-Key, Cookie, X-Confman-Min-Version, X
 const NO_STORE = 'private, no-store';
 
 interface TextBody {
-  readonly text: string;
+  readonly text: string | Buffer;
   /** Length in UTF-8, if it is known. */
   readonly bytes?: number;
 }

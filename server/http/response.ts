@@ -15,7 +15,7 @@ export interface WroteFacts {
 }
 
 export type Body =
-  | { readonly kind: 'text'; readonly text: string; readonly contentType: string; readonly bytes?: number }
+  | { readonly kind: 'text'; readonly text: string | Buffer; readonly contentType: string; readonly bytes?: number }
   | { readonly kind: 'events'; readonly events: EventStream }
   | { readonly kind: 'lines'; readonly lines: AsyncIterable<unknown> }
   /** Content of a file. The answer has its size in `Content-Length`. */

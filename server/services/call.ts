@@ -64,7 +64,8 @@ export interface SharedFindings {
 
 /** The JSON body of the response to a cached result. */
 export interface Rendered {
-  readonly text: string;
+  /** A buffer is shared by all callers, and must not be changed. */
+  readonly text: string | Buffer;
   /** Length in UTF-8. */
   readonly bytes: number;
   readonly findings: SharedFindings;

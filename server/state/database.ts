@@ -43,7 +43,7 @@ const CHECKPOINTER: Pragmas = [['synchronous', 'NORMAL', 1], ['wal_autocheckpoin
 /**
  * Settings for copies. SQLite counts writing the new file as a write, so `query_only` cannot be set. The file is opened for reading only.
  */
-const COPIER: Pragmas = [['cache_size', '-16384', -16_384], ['busy_timeout', '5000', 5000], ...COMMON];
+const COPIER: Pragmas = [['cache_size', '-8192', -8192], ['busy_timeout', '5000', 5000], ...COMMON];
 
 const READER: Pragmas = [['query_only', 'ON', 1], ...COPIER];
 
@@ -105,7 +105,7 @@ export function connectIndex(
 ): { readonly sqlite: Connection['sqlite']; readonly mark: number } {
   const sqlite = new Database(path);
   try {
-    for (const pragma of ['journal_mode = WAL', `synchronous = ${synchronous}`, 'cache_size = -16384', 'temp_store = MEMORY'])
+    for (const pragma of ['journal_mode = WAL', `synchronous = ${synchronous}`, 'cache_size = -8192', 'temp_store = MEMORY'])
       sqlite.pragma(pragma);
     return { sqlite, mark: sqlite.pragma('user_version', { simple: true }) as number };
   } catch (error) {

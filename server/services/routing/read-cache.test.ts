@@ -97,8 +97,10 @@ const step = fc.record({
   reads: fc.oneof(fc.constant([]), fc.subarray([...QUERIES])),
 });
 
-const essence = ({ applied, data, moved, ownershipIndex }: ReadAnswer<QueryName>): unknown =>
-  JSON.parse(JSON.stringify([applied, data, moved, ownershipIndex]));
+/** The fields of a cached result come in another order. */
+const sortedFields = (data: unknown): unknown => data && Object.fromEntries(Object.entries(data).toSorted(([a], [b]) => (a < b ? -1 : 1)));
+const essence = ({ applied, data, moved, ownershipIndex }: ReadAnswer<QueryName>): string =>
+  JSON.stringify([applied, sortedFields(data), moved, ownershipIndex]);
 
 test('a cached read equals the uncached read at the position that it reports, which is at least the published one', async () => {
   let hits = 0;
@@ -109,7 +111,7 @@ test('a cached read equals the uncached read at the position that it reports, wh
       const replica = new Replica();
       const cache = new ReadCache(replica, bytesMax);
       let newest = replica.reader;
-      const model = new Map<number, readonly unknown[]>();
+      const model = new Map<number, readonly string[]>();
       const record = (): unknown =>
         model.set(
           replica.log.index,
@@ -136,6 +138,7 @@ test('a cached read equals the uncached read at the position that it reports, wh
         const { index } = (await answer).applied;
         expect([essence(await answer), index >= least]).toEqual([model.get(index)?.[QUERIES.indexOf(query)], true]);
       }
+      expect(cache.usage().bytes).toBeLessThanOrEqual(bytesMax);
       hits += results.length - replica.misses;
     },
   );
@@ -185,7 +188,7 @@ test('a full cache admits a list on its second miss', async () => {
   const replica = new Replica();
   const cache = new ReadCache(replica, 20_000);
   replica.run(write('a', [put('x', '1')]));
-  for (let n = 0; n < 70; n += 1) cache.read(replica.view, entry('c', `cold-${n}`));
+  for (let n = 0; n < 90; n += 1) cache.read(replica.view, entry('c', `cold-${n}`));
   replica.misses = 0;
   for (let n = 0; n < 5; n += 1) {
     const answer = cache.scan(replica.view, list('a'));
@@ -256,4 +259,31 @@ test.each([
   replica.run(write('a', [put('x', value)]));
   for (let n = 0; n < 2; n += 1) expect(cache.read(replica.view, entry('a', 'x')).data?.value).toBe(value);
   expect([replica.misses, cache.usage().bytes]).toEqual([2, 0]);
+});
+
+test('large results that replace small ones make the cache give up the blocks of those', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, 400_000);
+  const [small, large] = ['s'.repeat(10_000), 'l'.repeat(40_000)];
+  const fill = (name: string, count: number, value: string): void => {
+    for (let n = 0; n < count; n += 1) {
+      replica.run(write(name, [put(`k${n}`, value)]));
+      for (let again = 0; again < 2; again += 1) expect(cache.read(replica.view, entry(name, `k${n}`)).data?.value).toBe(value);
+    }
+  };
+  fill('a', 30, small);
+  fill('kept', 1, small);
+  replica.run({ type: 'delete-namespace', namespace: 'a' });
+  fill('c', 3, large);
+  expect(cache.usage().items).toBe(4);
+  fill('d', 1, large);
+  expect(cache.usage()).toMatchObject({ items: 4, hits: 35 });
+  fill('a', 1, small);
+});
+
+test('a small heap limits the number of items', () => {
+  const replica = new Replica();
+  const cache = new ReadCache(replica, 1e6, 40_960);
+  for (let n = 0; n < 100; n += 1) cache.read(replica.view, entry('a', `absent-${n}`));
+  expect(cache.usage().items).toBe(10);
 });

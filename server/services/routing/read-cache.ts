@@ -5,19 +5,27 @@
  * Each lookup first catches up with the applied index. It invalidates the entries and namespaces that the new audit events name. A move,
  * a snapshot, and any doubt invalidate the whole group.
  */
-import { LRUCache } from 'lru-cache';
+import { getHeapStatistics } from 'node:v8';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Engine, GroupView } from '../../engine/types.ts';
 import type { ReadCacheUsage } from '../../metrics/api-metrics.ts';
 import type { AnswerOf, EntryRow, Query, QueryName, ReadAnswer } from '../../state/types.ts';
 import type { Rendered, SharedFindings } from '../call.ts';
 import { entryJson, listJson, parseEntry, parseList } from './cached-rows.ts';
+import { type Linked, RecencyList } from './recency-list.ts';
 import { type Chain, TextStore, storedBytes } from './text-store.ts';
 
 /** Largest share of the cache that one result may take. */
 const ITEM_SHARE = 1 / 8;
-/** Estimated heap memory of an item and its places in the indexes, besides its name. */
-const ITEM_BYTES = 320;
+/** Estimated heap memory of an item and of a shelf, besides their names. */
+const ITEM_BYTES = 280;
+const SHELF_BYTES = 280;
+/** The cache holds one item for this many bytes of the thread's heap limit, so that small items cannot exhaust a small heap. */
+const HEAP_BYTES_PER_ITEM = 4096;
+/** A text of this length gets a buffer of its own, which hits share. Copies of it would cost more than sending it. */
+const SHARED_BYTES_MIN = 16 * 1024;
+/** Share by which free blocks may take the cache's memory beyond its size. They pile up if large results replace small ones. */
+const IDLE_SHARE = 1 / 8;
 /** Estimated length of a row's JSON, besides its value. */
 const ROW_BYTES = 300;
 /** A lookup invalidates this many changes one by one, or one for every `ITEMS_PER_TOUCHED` items. Beyond that, clearing costs less. */
@@ -38,7 +46,7 @@ interface Shelf {
   readonly items: Map<string, Item>;
 }
 
-interface Item extends SharedFindings, Pick<ReadAnswer<QueryName>, 'ownershipIndex' | 'guard'> {
+interface Item extends Linked<Item>, SharedFindings, Pick<ReadAnswer<QueryName>, 'ownershipIndex' | 'guard'> {
   readonly shelf: Shelf;
   readonly key: string;
   /** The query of a list, of which one per namespace is cached; empty for an entry. */
@@ -47,8 +55,10 @@ interface Item extends SharedFindings, Pick<ReadAnswer<QueryName>, 'ownershipInd
   readonly applied: LogPosition | null;
   /** Whether the entry, or the namespace of the list, exists. */
   readonly exists: boolean;
+  /** Memory that it counts for. */
+  readonly size: number;
   /** The body of the response; null for a placeholder and for an absent entry. */
-  json: Chain | null;
+  json: Chain | Buffer | null;
 }
 
 type Place = Pick<Shelf, 'group' | 'namespace'> & Pick<Item, 'key' | 'variant'>;
@@ -71,25 +81,25 @@ function detached(text: string): string {
 export class ReadCache {
   readonly #engine: Source;
   readonly #bytesMax: number;
+  readonly #itemsMax: number;
   readonly #shelves = new Map<string, Map<string, Shelf>>();
-  /** All items by their last use. Deleting one here also removes it from its shelf and frees its text. */
-  readonly #recent: LRUCache<Item, true>;
+  readonly #recent = new RecencyList<Item>();
   readonly #checked = new Map<string, Checked>();
   #texts: TextStore | null = null;
+  #bytes = 0;
   #refused = 0;
   #hits = 0;
   #misses = 0;
 
   /** @param bytesMax 0 turns the cache off */
-  constructor(engine: Source, bytesMax: number) {
+  constructor(engine: Source, bytesMax: number, heapBytes: number = getHeapStatistics().heap_size_limit) {
     this.#engine = engine;
     this.#bytesMax = bytesMax;
-    this.#recent = new LRUCache({ maxSize: Math.max(1, bytesMax), dispose: (_, item) => this.#release(item) });
+    this.#itemsMax = Math.ceil(heapBytes / HEAP_BYTES_PER_ITEM);
   }
 
   usage(): ReadCacheUsage {
-    const { size: items, calculatedSize: bytes } = this.#recent;
-    return { hits: this.#hits, misses: this.#misses, items, bytes, bytesMax: this.#bytesMax };
+    return { hits: this.#hits, misses: this.#misses, items: this.#recent.size, bytes: this.#bytes, bytesMax: this.#bytesMax };
   }
 
   /** As `Engine.read`. @param view the group's view, taken in this turn */
@@ -123,9 +133,9 @@ export class ReadCache {
     const pending = found?.applied === null ? found : this.#add(place, null, false, 0);
     const answer = await this.#engine.scan(group, query);
     const { data } = answer as ReadAnswer<'entries'>;
+    if (data.more || this.#find(group, namespace, '') !== pending) return answer;
     // The placeholder of an earlier miss shows that the list is in demand.
-    if (data.more || pending === null || !this.#recent.has(pending) || !this.#admits(view, answer, data.rows, pending === found))
-      return answer;
+    if (!this.#admits(view, answer, data.rows, pending === found)) return answer;
     return this.#store(place, answer, data.namespaceExists, listJson(group, data.rows));
   }
 
@@ -137,19 +147,24 @@ export class ReadCache {
     return this.#shelves.get(group)?.get(namespace)?.items.get(key);
   }
 
-  /** The text is copied at once, because the item may be gone by the time the response is sent. */
+  /** A text in blocks is copied at once, because they may be reused before the response is sent. */
   #hit<N extends QueryName>(item: Item, readAt: LogPosition, checked: Checked): CachedAnswer<N> {
     this.#hits += 1;
-    this.#recent.get(item);
+    this.#recent.remove(item);
+    this.#recent.add(item);
     const { json, ownershipIndex } = item;
     const position = readAt.index < checked.index ? checked.position : null;
     const applied = position ?? readAt;
-    if (json === null || this.#texts === null) return { applied, data: null as AnswerOf<N>, ownershipIndex, guard: item.guard };
-    const text = this.#texts.read(json);
+    if (json === null) return { applied, data: null as AnswerOf<N>, ownershipIndex, guard: item.guard };
+    const [text, bytes] = Buffer.isBuffer(json) ? [json, json.length] : [this.#blocks().read(json), json.bytes];
     const { group } = item.shelf;
     const data = (item.variant === '' ? parseEntry(group, text) : parseList(group, text, item.exists)) as AnswerOf<N>;
     const guard = position === null ? item.guard : checked.guard;
-    return { applied, data, ownershipIndex, guard, rendered: { text, bytes: json.bytes, findings: item } };
+    return { applied, data, ownershipIndex, guard, rendered: { text, bytes, findings: item } };
+  }
+
+  #hasRoom(size: number): boolean {
+    return this.#bytes + size <= this.#bytesMax && this.#recent.size < this.#itemsMax;
   }
 
   #admits(view: View, answer: ReadAnswer<QueryName>, rows: readonly EntryRow[], isHot: boolean): boolean {
@@ -157,7 +172,7 @@ export class ReadCache {
     if (answer.moved === true || answer.applied.index < view.appliedIndex) return false;
     // An estimate, because a result that is refused need not be rendered.
     const size = rows.reduce((sum, { value = '' }) => sum + ROW_BYTES + value.length, ITEM_BYTES + ROW_BYTES);
-    if (isHot || this.#recent.calculatedSize + size <= this.#bytesMax) return true;
+    if (isHot || this.#hasRoom(size)) return true;
     this.#refused = (this.#refused + 1) % ADMIT_EVERY;
     return this.#refused === 0;
   }
@@ -166,7 +181,8 @@ export class ReadCache {
     const bytes = text === null ? 0 : Buffer.byteLength(text);
     const item = this.#add(place, answer, exists, bytes);
     if (text === null) return answer;
-    if (item !== null) item.json = (this.#texts ??= new TextStore(this.#bytesMax)).add(text, bytes);
+    if (item !== null) item.json = bytes < SHARED_BYTES_MIN ? this.#blocks().add(text, bytes) : Buffer.from(text);
+    if (this.#bytes + (this.#texts?.idleBytes ?? 0) > this.#bytesMax * (1 + IDLE_SHARE)) this.#dropBlocks();
     const { applied, data, ownershipIndex, guard } = answer;
     return { applied, data, ownershipIndex, guard, rendered: { text, bytes, findings: item ?? { unrestrictedBy: null } } };
   }
@@ -176,29 +192,61 @@ export class ReadCache {
     const size = ITEM_BYTES + 2 * (namespace.length + key.length + variant.length) + storedBytes(bytes);
     if (size > this.#bytesMax * ITEM_SHARE) return null;
     this.#drop(group, namespace, key);
+    while (this.#recent.oldest !== null && !this.#hasRoom(size + SHELF_BYTES)) this.#remove(this.#recent.oldest);
     const shelves = this.#shelves.get(group) ?? new Map<string, Shelf>();
     const shelf = shelves.get(namespace) ?? { group, namespace: detached(namespace), items: new Map() };
     const { applied = null, ownershipIndex, guard } = answer ?? {};
-    const item: Item = { shelf, key: detached(key), variant, applied, ownershipIndex, guard, exists, json: null, unrestrictedBy: null };
+    const item: Item = {
+      shelf,
+      key: detached(key),
+      variant,
+      applied,
+      ownershipIndex,
+      guard,
+      exists,
+      size,
+      json: null,
+      unrestrictedBy: null,
+      older: null,
+      newer: null,
+    };
+    this.#bytes += size + (shelf.items.size === 0 ? SHELF_BYTES : 0);
     shelf.items.set(item.key, item);
     this.#shelves.set(group, shelves.set(shelf.namespace, shelf));
-    this.#recent.set(item, true, { size });
+    this.#recent.add(item);
     return item;
   }
 
-  #release({ shelf, key, json }: Item): void {
-    if (json !== null) this.#texts?.remove(json);
+  #blocks(): TextStore {
+    return (this.#texts ??= new TextStore(this.#bytesMax));
+  }
+
+  /** Returns the memory of the blocks to the system, which is only possible for all of them at once. */
+  #dropBlocks(): void {
+    for (let item = this.#recent.oldest; item !== null;) {
+      const { newer, json } = item;
+      if (json !== null && !Buffer.isBuffer(json)) this.#remove(item);
+      item = newer;
+    }
+    this.#texts = null;
+  }
+
+  #remove(item: Item): void {
+    const { shelf, key, json, size } = item;
+    this.#recent.remove(item);
+    if (json !== null && !Buffer.isBuffer(json)) this.#blocks().remove(json);
     shelf.items.delete(key);
+    this.#bytes -= size + (shelf.items.size === 0 ? SHELF_BYTES : 0);
     if (shelf.items.size === 0) this.#shelves.get(shelf.group)?.delete(shelf.namespace);
   }
 
   #drop(group: string, namespace: string, key: string): void {
     const item = this.#find(group, namespace, key);
-    if (item !== undefined) this.#recent.delete(item);
+    if (item !== undefined) this.#remove(item);
   }
 
   #dropShelf(shelf: Shelf | undefined): void {
-    for (const item of shelf?.items.values() ?? []) this.#recent.delete(item);
+    for (const item of shelf?.items.values() ?? []) this.#remove(item);
   }
 
   #catchUp({ group, appliedIndex: index }: View): Checked {

@@ -28,10 +28,16 @@ export class TextStore {
   #free = NONE;
   /** Number of blocks that have ever been used. */
   #touched = 0;
+  #used = 0;
 
   constructor(bytesMax: number) {
     this.#next = new Int32Array(blocksOf(bytesMax));
     this.#data = Buffer.allocUnsafeSlow(this.#next.length * BLOCK_BYTES);
+  }
+
+  /** Memory of the blocks that were used and are free now. */
+  get idleBytes(): number {
+    return (this.#touched - this.#used) * BLOCK_BYTES;
   }
 
   /** The caller keeps the sum of `storedBytes` within the size of the store. @param bytes length of `text` in UTF-8 */
@@ -43,6 +49,7 @@ export class TextStore {
       else this.#next[last] = block;
       last = block;
     }
+    this.#used += blocksOf(bytes);
     const chain = { first, bytes };
     let source: Buffer | undefined;
     this.#eachRun(chain, (start, end, at) => {
@@ -53,10 +60,13 @@ export class TextStore {
   }
 
   read(chain: Chain): string {
+    let text = '';
     const runs: Buffer[] = [];
-    this.#eachRun(chain, (start, end) => runs.push(this.#data.subarray(start, end)));
-    const [only] = runs;
-    return (only?.length === chain.bytes ? only : Buffer.concat(runs, chain.bytes)).toString();
+    this.#eachRun(chain, (start, end) => {
+      if (end - start === chain.bytes) text = this.#data.toString('utf8', start, end);
+      else runs.push(this.#data.subarray(start, end));
+    });
+    return runs.length === 0 ? text : Buffer.concat(runs, chain.bytes).toString();
   }
 
   /** Erases the text. Its chain must not be used again. */
@@ -70,6 +80,7 @@ export class TextStore {
     // The blocks keep their order, so that the next text of this size is contiguous too.
     this.#next[last] = this.#free;
     this.#free = chain.first;
+    this.#used -= blocksOf(chain.bytes);
   }
 
   #take(): number {
