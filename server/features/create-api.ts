@@ -46,6 +46,7 @@ import { SignInLinks } from '../auth/sign-in-links.ts';
 import { PasswordSignIn } from './identity/password-sign-in.ts';
 import { Instances, CENSUS_METHOD } from './rollouts/instances.ts';
 import { OfferWatch } from './rollouts/offer-watch.ts';
+import { RestartNode } from './rollouts/permits/node.ts';
 import { Selections } from './rollouts/selections.ts';
 import { activeStates } from './rollouts/status.ts';
 import { valueGate } from './restricted/gate.ts';
@@ -158,12 +159,15 @@ function runtimeOf(
   const readers = new Readers(sources, Buffer.from(sources.randomBytes(6)).toString('hex'));
   const dispatcher = new Dispatcher(access, stopping);
   const selections = new Selections(access, access.groupClient(stopping));
+  const instances = new Instances(engine, readers, tickMs);
+  const restarts = new RestartNode({ ...access, sources, instances }, settings.streamsMax, stopping, () => readers.touch());
   const services: RolloutServices = {
     ...access,
     checkWrite,
     encryption: COMMAND_ENCRYPTION,
     readAudit,
-    instances: new Instances(engine, readers, tickMs),
+    instances,
+    restarts,
     dispatcher,
     selections,
     offerWatch: new OfferWatch(access, dispatcher, selections, access.groupClient(stopping)),
@@ -180,6 +184,7 @@ function runtimeOf(
     waiters: () => access.waits.count,
     blockingQueries: () => pathWaits.count,
     rollouts: () => activeStates(services),
+    restarts: () => restarts.totals(),
     readCache: () => access.replicas.cacheUsage(),
     belowFloor: () => access.replicas.acceptedBelowFloor,
     certificateExpiries: options.certificateExpiries ?? (() => new Map()),
@@ -210,7 +215,7 @@ function runtimeOf(
     headers,
     logger: options.logger,
     relayed: new Map(),
-    nodeMethods: new Map([[CENSUS_METHOD, (body) => services.instances.respond(body)]]),
+    nodeMethods: new Map([[CENSUS_METHOD, (body) => services.instances.respond(body)], ...restarts.methods]),
     rollouts: stagedPublisher(services),
     stopping,
     takeStream: streamLimit(settings.streamsMax),

@@ -40,6 +40,7 @@ export function startJobs(services: RolloutServices, log: JobLog, stopping: Abor
   const jobs: Readonly<Record<string, Job>> = {
     'webhooks-failed': webhooks,
     'rollout-failed': new RolloutJob(services, stopping, failed('rollout-failed')),
+    'permits-failed': services.restarts.job,
     'moves-failed': shards,
     'rewrite-failed': new EncryptionJob(engine, ports),
     'auto-publish-failed': new AutoPublishJob(services, stagedPublisher(services), stopping),

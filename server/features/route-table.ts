@@ -20,6 +20,7 @@ import { webhookRoutes } from './webhooks/routes.ts';
 import { encryptionRoutes } from './encryption/routes.ts';
 import { labRoutes } from './lab/routes.ts';
 import { apiReferenceRoutes, type ApiReferenceRuntime } from './api-reference/routes.ts';
+import { restartRoutes } from './rollouts/permits/routes.ts';
 import { rolloutRoutes } from './rollouts/routes.ts';
 import type { RolloutRuntime } from './rollouts/runtime.ts';
 import type { IdentityRuntime } from './identity/runtime.ts';
@@ -36,6 +37,7 @@ export function routeTable(lab: boolean): readonly ApiRoute<FeatureRuntime>[] {
     ...policyRoutes,
     ...changeRequestRoutes,
     ...rolloutRoutes,
+    ...restartRoutes,
     ...requestLifecycleRoutes,
     ...auditRoutes,
     ...streamRoutes,

@@ -31,6 +31,7 @@ const FORWARDED_HEADERS = [
   'x-confman-clock',
   'x-confman-restricted',
   'x-confman-instance',
+  'x-confman-service',
 ];
 
 /** Headers of the answer that belong to the other connection. */

@@ -6,6 +6,7 @@ const none = () => 0;
 test('the first answer has the delays of the event loop already, though nothing was measured before', async () => {
   const text = await new ApiMetrics({
     rollouts: () => [],
+    restarts: () => ({ holds: 0, counts: {} }),
     waiters: none,
     blockingQueries: none,
     readCache: () => ({ hits: 0, misses: 0, items: 0, bytes: 0, bytesMax: 0 }),

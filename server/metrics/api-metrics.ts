@@ -32,6 +32,8 @@ export interface MetricSources {
   /** The state of each active rollout. */
   readonly rollouts: () => readonly string[];
   readonly readCache: () => ReadCacheUsage;
+  /** The holds of the cluster, and this node's instances by their condition. */
+  readonly restarts: () => { readonly holds: number; readonly counts: Readonly<Record<string, number>> };
   readonly belowFloor: () => number;
   /** When certificates run out, in seconds since 1970, by the setting that names their file. */
   readonly certificateExpiries: () => ReadonlyMap<string, number>;
@@ -80,6 +82,7 @@ export class ApiMetrics {
   #families(): readonly MetricFamily[] {
     const sources = this.#sources;
     const rollouts = sources.rollouts();
+    const { holds, counts } = sources.restarts();
     return [
       this.#requests.family({
         name: 'confman_http_request_duration_seconds',
@@ -93,6 +96,18 @@ export class ApiMetrics {
           labels: { state },
           value: rollouts.filter((one) => one === state).length,
         })),
+      },
+      {
+        name: 'confman_restart_holds',
+        type: 'gauge',
+        help: 'Holds in the cluster: an instance has failed with new values, and the rest of its service is held back',
+        values: [{ value: holds }],
+      },
+      {
+        name: 'confman_instances_behind',
+        type: 'gauge',
+        help: 'Instances on this node that run on last known good values, are held back, or wait for a restart permit',
+        values: Object.entries(counts).map(([condition, value]) => ({ labels: { condition }, value })),
       },
       {
         name: 'confman_read_waiters',

@@ -58,7 +58,7 @@ const STREAMS: Readonly<Record<string, readonly [query: string, last: string]>> 
 };
 
 /** Routes that read no entries and no proposed changes. */
-const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader
+const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader requestPermit getRestarts releaseRestarts
   reviewChangeRequest dismissReview commentOnChangeRequest controlRollout acknowledgeEmergency
   closeChangeRequest reopenChangeRequest cancelAutoPublish
   getClusterPolicy putClusterPolicy deleteClusterPolicy historyClusterPolicy

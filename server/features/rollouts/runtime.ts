@@ -1,6 +1,7 @@
 /** The objects that rollouts add to the services and to the runtime. */
 import type { Instances } from './instances.ts';
 import type { OfferWatch } from './offer-watch.ts';
+import type { RestartNode } from './permits/node.ts';
 import type { Selections } from './selections.ts';
 import type { Services } from '../../services/context.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
@@ -9,6 +10,7 @@ import { routeWith } from '../../http/route.ts';
 export interface RolloutServices extends Services {
   readonly instances: Instances;
   readonly selections: Selections;
+  readonly restarts: RestartNode;
   readonly offerWatch: OfferWatch;
 }
 

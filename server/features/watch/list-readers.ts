@@ -8,6 +8,7 @@ import { encodePrincipal } from '../../auth/principal.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { entryHistory } from '../entries/entry-history.ts';
+import type { Restarts } from '../../../lib/contract/schemas/restarts.ts';
 import { getEntry } from '../entries/get-entry.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
@@ -28,13 +29,17 @@ export interface ReadersInput {
   /** Namespace whose readers are wanted; null if only the revision is. */
   readonly namespace: string | null;
   readonly key: string | null;
+  /** Finds the instances that do not run the current values. */
+  readonly restarts?: ((namespace: string) => Promise<Pick<Restarts, 'instances'>>) | undefined;
 }
 
-export async function listReaders(services: Services, readers: Readers, call: Call, { namespace, key }: ReadersInput): Promise<ReaderList> {
+export async function listReaders(services: Services, readers: Readers, call: Call, input: ReadersInput): Promise<ReaderList> {
+  const { namespace, key } = input;
   if (namespace === null) requireRight(call.principal, 'read');
   else checkNames(call, namespace, key);
   const others = call.relayed ? [] : services.engine.members().filter(({ node }) => node !== services.engine.nodeId);
-  const [entry, ...answers] = await Promise.all([
+  const [restarts, entry, ...answers] = await Promise.all([
+    namespace === null || call.relayed ? null : input.restarts?.(namespace),
     namespace === null || key === null || call.relayed ? null : getEntry(services, withRestricted(call, 'omit'), { namespace, key }),
     ...others.map(async ({ node }) => ({ node, list: await ask(services, call, node, { namespace, key }) })),
   ]);
@@ -45,9 +50,13 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
   const all = mergeReaders([...here, ...there]);
   const affected = all.filter(({ unaffected }) => !unaffected);
   const latest = current ?? (namespace === null || call.relayed ? null : await latestChange(services, call, namespace));
-  const rows = latest === null ? all.map(toRelayedRow) : await compare(services, call, latest, affected);
+  // Of several conditions under one name, the first counts.
+  const conditions = new Map(restarts?.instances.toReversed().map(({ name, condition, failure }) => [name, { condition, failure }]));
+  const compared = latest === null ? all.map(toRelayedRow) : await compare(services, call, latest, affected);
+  const rows = compared.map((row): ReaderRow => ({ ...row, ...conditions.get(row.name) }));
   const count = (state: ReaderRow['state']): number => rows.filter((row) => row.state === state).length;
-  const order = (row: ReaderRow): number => (row.stalled ? -1 : ['behind', 'told', 'has'].indexOf(row.state ?? 'has'));
+  const order = (row: ReaderRow): number =>
+    row.stalled || row.condition === 'fallback' ? -1 : ['behind', 'told', 'has'].indexOf(row.state ?? 'has');
   return {
     namespace,
     key,

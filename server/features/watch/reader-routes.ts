@@ -6,10 +6,12 @@ import { requireNamespace } from '../../services/guards.ts';
 import { listReaders } from './list-readers.ts';
 import { plainAnswer } from '../../http/response.ts';
 import { header } from '../../http/request-context.ts';
-import { route } from '../../http/route.ts';
 import type { Call } from '../../services/call.ts';
 import type { ApiRequest } from '../../http/exchange.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
+import { SERVICE_HEADER } from '../../../lib/contract/instances.ts';
+import { Permit, PermitRequest } from '../../../lib/contract/schemas/restarts.ts';
+import { requestPermit } from '../rollouts/permits/service.ts';
 import { instanceOf } from '../rollouts/instances.ts';
 import { reportRollout } from '../rollouts/control.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
@@ -21,7 +23,7 @@ export function readerName(request: ApiRequest, call: Call): string {
 }
 
 export const readerRoutes = [
-  route<schemas.ReadersQuery>({
+  rolloutRoute<schemas.ReadersQuery>({
     id: 'listReaders',
     method: 'GET',
     path: '/api/v1/readers',
@@ -37,7 +39,11 @@ export const readerRoutes = [
         throw new ServiceError('invalid-parameter', detail, { errors: [{ parameter: 'namespace', detail }] });
       }
       return plainAnswer(
-        await listReaders(api.services, api.readers, call, { namespace: query.namespace ?? null, key: query.key ?? null }),
+        await listReaders(api.services, api.readers, call, {
+          namespace: query.namespace ?? null,
+          key: query.key ?? null,
+          restarts: async (namespace) => api.services.restarts.gather({ namespace, scope: null }),
+        }),
       );
     },
   }),
@@ -71,7 +77,29 @@ export const readerRoutes = [
         if (!(error instanceof TokenError)) throw error;
         throw new ServiceError('invalid-version-token', `version: ${error.message}`, {}, { cause: error });
       }
+      api.services.restarts.fallbacks.report(namespace, name, body.fallback);
       return plainAnswer({ name });
+    },
+  }),
+  rolloutRoute<Record<string, never>, PermitRequest>({
+    id: 'requestPermit',
+    method: 'POST',
+    path: '/api/v1/permits',
+    right: 'read',
+    kind: 'node',
+    summary: 'Request, renew or return a restart permit',
+    description: 'For instances. With the status `waiting` or `held`, the response comes when that changes, or after 20 s.',
+    body: PermitRequest,
+    headers: {
+      'X-Confman-Instance': 'Random id of the instance',
+      'X-Confman-Service': 'Its service; by default the name of its API key',
+      'X-Confman-Client': 'Its name; by default that of its API key',
+    },
+    answers: { 200: { description: 'The state of the permit', schema: Permit } },
+    handle: async ({ api, call, body, request }) => {
+      const declared = { service: header(request.raw, SERVICE_HEADER) };
+      const instance = instanceOf(call.principal, header(request.raw, INSTANCE_HEADER), readerName(request, call), declared);
+      return plainAnswer(await requestPermit(api.services, call, instance, body));
     },
   }),
 ];

@@ -69,6 +69,9 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await refused(api.cancelAutoPublish(namespace, request, {}));
   await api.reopenChangeRequest(namespace, request, {});
   await api.previewRollout(namespace);
+  await api.getRestarts({ namespace });
+  await api.releaseRestarts(namespace, {});
+  await refused(api.requestPermit({ sequence: 1, status: 'requested', values: 'v', namespaces: [{ namespace }] }));
   await refused(api.getRollout(namespace, request));
   await refused(api.controlRollout(namespace, request, { id: '1.1', action: 'pause' }));
   await api.publishChangeRequest(namespace, request, { iteration });

@@ -130,6 +130,11 @@ export class Readers {
     this.#start = start;
   }
 
+  /** Changes the revision, for what the list shows from other sources. */
+  touch(): void {
+    this.#changes++;
+  }
+
   /** Text that changes whenever the list may have changed. */
   get revision(): string {
     this.#forget();

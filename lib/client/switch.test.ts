@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { digestOf, pacedParts } from './switch.ts';
+import type { Snapshot } from './view/state.ts';
+
+/** @param revisions by key; each revision is also the value */
+function published(revisions: Readonly<Record<string, number>>, pacedChanges = 0, namespace = 'shop'): Snapshot {
+  const entries = new Map(Object.entries(revisions).map(([key, revision]) => [key, { key, revision, value: String(revision) }]));
+  return { namespace, entries, pacedChanges } as unknown as Snapshot;
+}
+
+const BASE = published({ a: 1, b: 1 });
+const CANDIDATE: Snapshot = { ...published({ a: 2, b: 1 }), rollout: { id: 'r', published: BASE } };
+
+test.each([
+  ['a write that is not paced', BASE, published({ a: 2, b: 1 }), []],
+  ['a paced write', BASE, published({ a: 2 }, 1), [{ keys: ['a', 'b'] }]],
+  ['a candidate', BASE, CANDIDATE, [{ candidate: 'r' }]],
+  ['a rollback', CANDIDATE, BASE, [{ leaves: 'r' }]],
+  ['a publication', CANDIDATE, published({ a: 2, b: 1 }, 1), []],
+  ['a paced write over a candidate', CANDIDATE, published({ a: 3, b: 1 }, 1), [{ keys: ['a'], leaves: 'r' }]],
+])('what %s asks for', (_, from, to, parts) => {
+  expect(pacedParts({ from: [from], to: [to] })).toEqual(parts.map((part) => ({ namespace: 'shop', ...part })));
+});
+
+test('the digest changes with every used key of every namespace, and with nothing else', () => {
+  const digest = (...to: Snapshot[]): string => digestOf({ from: [], to, uses: (_, key) => key !== 'unused' });
+  expect(digest(published({ b: 1, unused: 7, a: 1 }))).toBe(digest(BASE));
+  const others = [[BASE], [published({ a: 1, b: 2 })], [published({ a: 2, b: 1 })], [CANDIDATE], [BASE, published({ a: 1 }, 0, 'shared')]];
+  expect(new Set(others.map((to) => digest(...to))).size).toBe(others.length);
+});

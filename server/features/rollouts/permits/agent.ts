@@ -1,0 +1,180 @@
+/** A node's side of permits. It keeps the requests of instances open, and passes them to the coordinator in batches. */
+import type { PermitState } from '../../../../lib/contract/restarts.ts';
+import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
+import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import { onAbort } from '../../../../lib/kernel/on-abort.ts';
+import { ServiceError } from '../../../services/errors.ts';
+import { type Ask, type Batch, type BatchResponse, isAsking } from './messages.ts';
+
+/** Pause between two batches while instances wait, and while requests keep arriving. */
+const POLL_MS = 100;
+const BATCH_MS = 10;
+const BATCH_MAX = 1000;
+/** Time without a coordinator after which waiting instances are sent to another node. */
+const CONTACT_MS = 5000;
+/** Interval at which the limits of waiting instances are looked up again. */
+const REVIEW_MS = 500;
+
+export interface AgentPorts {
+  /** Unique among all nodes and their restarts. */
+  readonly id: string;
+  /** @returns null if the coordinator has not responded */
+  readonly send: (batch: Batch) => Promise<BatchResponse | null>;
+  readonly tickMs: () => number;
+  readonly stopping: AbortSignal;
+  readonly openMax: number;
+  /** Called when an instance has begun or stopped to wait. */
+  readonly onChange: () => void;
+}
+
+export interface OpenRequest {
+  readonly ask: Ask;
+  readonly waitMs: number;
+  readonly gone: AbortSignal;
+  /** Namespaces in which the instance still runs a candidate that was withdrawn. */
+  readonly returning: readonly string[];
+  /** Requests with the same `subject` have the same claims. */
+  readonly subject: string;
+  readonly claims: () => Promise<Ask['claims']>;
+}
+
+interface Pending extends OpenRequest {
+  /** Null until the present coordinator has responded. */
+  state: PermitState | null;
+  readonly settle: (state: PermitState | null) => void;
+}
+
+const isWaiting = ({ status }: Ask): boolean => status === 'waiting' || status === 'held';
+
+export class PermitAgent {
+  readonly #ports: AgentPorts;
+  readonly #pending = new Map<number, Pending>();
+  readonly #unsent = new Map<number, Ask>();
+  #lastId = 0;
+  #epoch = '';
+  #isRunning = false;
+  #wake: (() => void) | null = null;
+
+  constructor(ports: AgentPorts) {
+    this.#ports = ports;
+  }
+
+  /** The open requests of instances that know that they wait, or are held back. */
+  get waiting(): readonly OpenRequest[] {
+    return [...this.#pending.values()].filter(({ ask }) => isWaiting(ask));
+  }
+
+  /** Resolves when the state differs from the one that the instance knows, or after `waitMs`. @throws ServiceError without a coordinator */
+  async request(request: OpenRequest): Promise<PermitState> {
+    const { openMax, stopping } = this.#ports;
+    const { ask } = request;
+    // Renewals and reports end at once, and are never refused.
+    if (isWaiting(ask) && this.#pending.size >= openMax)
+      throw new ServiceError('too-busy', `${openMax} instances already wait for a permit on this node`, { retryAfterMs: 5000 });
+    const state = await this.#open(request);
+    if (state !== null) return state;
+    if (isAsking(ask.status)) this.cancel(ask);
+    // The instance may exit before there is a leader again.
+    if (ask.status === 'failed' && this.#pending.size < openMax) void this.#open({ ...request, waitMs: SILENT_MS, gone: stopping });
+    throw new ServiceError('no-leader', 'this node has no contact with the leader, which grants permits', {
+      leader: null,
+      retryAfterMs: 500,
+    });
+  }
+
+  async #open(request: OpenRequest): Promise<PermitState | null> {
+    const { stopping, onChange } = this.#ports;
+    const { ask, waitMs, gone } = request;
+    const waits = isWaiting(ask);
+    const id = ++this.#lastId;
+    const releases: (() => void)[] = [];
+    const state = await new Promise<PermitState | null>((settle) => {
+      const pending: Pending = { ...request, state: null, settle };
+      const timer = setTimeout(() => settle(isAsking(ask.status) ? pending.state : null), waitMs);
+      releases.push(() => clearTimeout(timer), ...[gone, stopping].map((signal) => onAbort(signal, () => settle(null))));
+      this.#pending.set(id, pending);
+      this.#queue(id, ask);
+      if (waits) onChange();
+    });
+    for (const release of releases) release();
+    this.#pending.delete(id);
+    this.#unsent.delete(id);
+    if (waits) onChange();
+    return state;
+  }
+
+  /** Withdraws an instance, without waiting. If that gets lost, its lease expires. */
+  cancel(ask: Ask): void {
+    if (this.#unsent.size < this.#ports.openMax + BATCH_MAX)
+      this.#queue(++this.#lastId, { ...ask, status: 'cancelled', failure: undefined });
+  }
+
+  #queue(id: number, ask: Ask): void {
+    this.#unsent.set(id, ask);
+    this.#wake?.();
+    if (!this.#isRunning) void this.#run();
+  }
+
+  async #run(): Promise<void> {
+    const { tickMs, stopping } = this.#ports;
+    this.#isRunning = true;
+    for (let contactMs = tickMs(), reviewMs = contactMs; this.#pending.size + this.#unsent.size > 0 && !stopping.aborted;) {
+      const hasContact = await this.#exchange();
+      if (hasContact) contactMs = tickMs();
+      else if (tickMs() - contactMs >= CONTACT_MS) for (const { ask, settle } of this.#pending.values()) if (isWaiting(ask)) settle(null);
+      if (tickMs() - reviewMs >= REVIEW_MS) {
+        reviewMs = tickMs();
+        void this.#review();
+      }
+      await new Promise((resolve) => void setTimeout(resolve, hasContact ? BATCH_MS : POLL_MS));
+      if (this.#unsent.size === 0) await this.#idle();
+    }
+    this.#isRunning = false;
+  }
+
+  async #idle(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, POLL_MS);
+      this.#wake = () => resolve(void clearTimeout(timer));
+    });
+    this.#wake = null;
+  }
+
+  /** @returns whether the coordinator has responded */
+  async #exchange(): Promise<boolean> {
+    const asks = [...this.#unsent].slice(0, BATCH_MAX);
+    for (const [id] of asks) this.#unsent.delete(id);
+    const response = await this.#ports.send({ agent: this.#ports.id, asks });
+    // A lost response may have had verdicts for any request.
+    if (response?.epoch !== this.#epoch) {
+      for (const [id, pending] of this.#pending) {
+        pending.state = null;
+        this.#unsent.set(id, pending.ask);
+      }
+    }
+    if (response === null) return false;
+    this.#epoch = response.epoch;
+    for (const [id, state] of response.verdicts) {
+      const pending = this.#pending.get(id);
+      if (pending === undefined) continue;
+      pending.state = state;
+      if (pending.ask.status === 'failed' && state === 'waiting') this.#unsent.set(id, pending.ask);
+      else if (state !== pending.ask.status) pending.settle(state);
+    }
+    return true;
+  }
+
+  /** Makes instances ask again whose limits have changed, as by an immediate rollback. */
+  async #review(): Promise<void> {
+    const bySubject = groupBy(
+      [...this.#pending.values()].filter(({ state, ask }) => state !== null && isAsking(ask.status)),
+      ({ subject }) => subject,
+    );
+    for (const all of bySubject.values()) {
+      const claims = await all[0]?.claims().catch(() => undefined);
+      const isSame = ({ ask }: Pending): boolean =>
+        claims?.length === ask.claims.length && claims.every(({ max }, at) => max === ask.claims[at]?.max);
+      if (claims !== undefined) for (const pending of all) if (!isSame(pending)) pending.settle(pending.state);
+    }
+  }
+}

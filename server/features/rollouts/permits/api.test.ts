@@ -1,0 +1,135 @@
+/** Permits through the API, on the node that does not coordinate. */
+import { expect, test, vi } from 'vitest';
+import type { NamespaceSwitch, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
+import { type RolloutFixture, rolloutFixture } from '../testing/rollout-fixture.ts';
+
+const prepared = rolloutFixture();
+const PACED = { rollout: { paceWrites: true } };
+const CRASH = { source: 'program', exitCode: 3 };
+let sequence = 0;
+
+interface More {
+  readonly part?: Omit<NamespaceSwitch, 'namespace'>;
+  readonly who?: string;
+  readonly values?: string;
+  readonly failure?: object;
+}
+
+/** @returns the state of the permit, or the error code */
+async function say(
+  bed: RolloutFixture,
+  instance: string,
+  status: string,
+  { part = { keys: ['a'] }, who, ...more }: More = {},
+): Promise<unknown> {
+  const body = { sequence: ++sequence, status, values: 'bad', namespaces: [{ namespace: bed.n.name, ...part }], ...more };
+  const headers = { ...bed.headers(instance, who), 'x-confman-service': 'web' };
+  const response = await bed.n.bed.apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/permits', headers, body });
+  const { state, code } = response.json<Record<string, unknown>>();
+  return state ?? code;
+}
+
+async function restarts({ n }: RolloutFixture, who = 'vic', query = `?namespace=${n.name}`): Promise<Restarts> {
+  return (await n.bed.api.get(`/api/v1/restarts${query}`, n.as(who))).json as Restarts;
+}
+
+async function held(): Promise<RolloutFixture> {
+  const bed = await prepared(PACED);
+  await expect.poll(async () => say(bed, 'instance-1', 'requested'), { timeout: 20_000 }).toBe('granted');
+  expect(await say(bed, 'instance-2', 'requested')).toBe('waiting');
+  const waiting = say(bed, 'instance-2', 'waiting');
+  expect(await say(bed, 'instance-1', 'failed', { failure: CRASH })).toBe('none');
+  expect(await waiting).toBe('held');
+  return bed;
+}
+
+async function audit({ n }: RolloutFixture, action: string): Promise<unknown> {
+  return (await n.bed.api.get(`/api/v1/audit?namespace=${n.name}&action=${action}`)).json['items'];
+}
+
+test('a write needs no permit unless a policy paces it', async () => {
+  const bed = await prepared();
+  expect([await say(bed, 'instance-1', 'requested'), await say(bed, 'instance-2', 'requested')]).toEqual(['none', 'none']);
+});
+
+test('a failure holds back the rest and raises an alert, until an editor releases them', async () => {
+  const bed = await held();
+  const { n } = bed;
+  const next = say(bed, 'instance-2', 'held');
+  const status = 'web is held back: instance-1 failed with the new values (the program exited with code 3)';
+  await expect
+    .poll(async () => restarts(bed))
+    .toMatchObject({
+      holds: [{ service: 'web', kind: 'write', failure: CRASH, status }],
+      counts: { held: 1, waiting: 0 },
+      instances: [{ name: 'instance-2', condition: 'held', kind: 'write' }],
+    });
+  expect(await audit(bed, 'restart.held')).toMatchObject([{ message: status }]);
+  expect((await n.bed.api.get('/metrics')).text).toMatch(/^confman_restart_holds 1$/m);
+
+  const release = async (who: string, body = {}): Promise<unknown> =>
+    (await n.bed.api.post(`${n.path}/restarts/release`, body, n.as(who))).json;
+  expect(await release('vic')).toMatchObject({ code: 'forbidden' });
+  expect(await release('bob', { service: 'worker' })).toEqual({ released: 0 });
+  expect(await release('bob')).toEqual({ released: 1 });
+  expect(await next).toBe('granted');
+  expect(await audit(bed, 'restart.released')).toMatchObject([
+    { actor: 'bob', message: 'all services may restart again: released by bob' },
+  ]);
+});
+
+test('a caller neither sees nor holds up a namespace that it may not read', async () => {
+  const bed = await held();
+  const { json } = await bed.n.bed.api.post('/api/v1/keys', { name: 'elsewhere', role: 'editor', scope: ['other'] });
+  const who = String(json['secret']);
+  expect(await say(bed, 'instance-3', 'switching', { who })).toBe('forbidden');
+  expect(await restarts(bed, who)).toMatchObject({ code: 'forbidden' });
+  expect([(await restarts(bed, who, '')).holds, (await restarts(bed, 'vic', '')).holds.length]).toEqual([[], 1]);
+  await bed.n.bed.api.post(`${bed.n.path}/restarts/release`, {});
+});
+
+test('a newer write ends a hold once nobody waits for the failed values', async () => {
+  const bed = await held();
+  await bed.n.bed.api.put(`${bed.n.path}/config/a`, { value: 'fixed' });
+  expect(await say(bed, 'instance-2', 'requested', { values: 'fixed' })).toBe('granted');
+  await say(bed, 'instance-2', 'cancelled', { values: 'fixed' });
+  await vi.waitFor(
+    async () => {
+      // Each call lets half a second pass.
+      await bed.until({});
+      expect((await restarts(bed)).holds).toEqual([]);
+    },
+    { timeout: 20_000, interval: 20 },
+  );
+  expect(await audit(bed, 'restart.released')).toMatchObject([{ message: 'web may restart again: the namespace has a newer write' }]);
+});
+
+test('an immediate rollback frees the instances that wait to return', async () => {
+  const bed = await prepared();
+  await bed.connect();
+  await bed.start();
+  const part = { leaves: (await bed.show()).id };
+  await bed.control('rollback');
+  await expect.poll(async () => say(bed, 'instance-1', 'requested', { part }), { timeout: 20_000 }).toBe('granted');
+  const waiting = say(bed, 'instance-2', 'waiting', { part });
+  await expect.poll(async () => (await restarts(bed)).returning).toBe(1);
+  await bed.control('rollback', 'bob', { immediate: true });
+  await waiting;
+  expect(await say(bed, 'instance-2', 'waiting', { part })).toBe('none');
+});
+
+test('an instance on last known good values is listed and counted until it has recovered', async () => {
+  const bed = await prepared();
+  const { name: namespace, bed: cluster } = bed.n;
+  const node = cluster.apis.apps[1]!;
+  const headers = bed.headers('instance-1');
+  const report = async (more: object): Promise<unknown> =>
+    node.inject({ method: 'POST', url: '/api/v1/readers', headers, body: { namespace, version: '0:0', ...more } });
+  await report({ fallback: CRASH });
+  const row = { name: 'instance-1', condition: 'fallback', failure: CRASH };
+  expect(await restarts(bed)).toMatchObject({ counts: { fallback: 1 }, instances: [row] });
+  expect((await cluster.api.get(`/api/v1/readers?namespace=${namespace}`)).json['readers']).toMatchObject([row]);
+  expect((await node.inject({ url: '/metrics', headers })).body).toContain('confman_instances_behind{condition="fallback"} 1');
+  await report({});
+  expect((await restarts(bed)).instances).toEqual([]);
+});

@@ -1,0 +1,43 @@
+/** Finds the limits under which a switch falls, from the policies and rollouts as this node has applied them. */
+import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { MAX_UNAVAILABLE_DEFAULT, type MaxUnavailable } from '../../../../lib/contract/instances.ts';
+import { type Plan, planMs } from '../../../../lib/contract/rollouts.ts';
+import type { NamespaceSwitch } from '../../../../lib/contract/schemas/restarts.ts';
+import type { Services } from '../../../services/context.ts';
+import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
+import type { Selections } from '../selections.ts';
+import type { Claim } from './messages.ts';
+
+type Sources = Pick<Services, 'engine' | 'rules'> & { readonly selections: Selections };
+
+/** The limit of direct writes to some keys; without keys, to any. */
+export function writeLimit({ rules }: Pick<Services, 'rules'>, namespace: string, keys: readonly string[] = []): MaxUnavailable | null {
+  return rules.pacing(namespace, keys.length > 0 ? keys : ['', ...rules.folders(namespace)]);
+}
+
+/** The plan that paces a rollout and its rollback; null if none does. */
+async function planOf({ rules, selections }: Sources, namespace: string, id: string, isLeft: boolean): Promise<Plan | null> {
+  const head = (await selections.current(namespace))?.rollout?.head;
+  // This node may lag, or the next rollout may have started.
+  if (head?.id !== id) return { maxUnavailable: MAX_UNAVAILABLE_DEFAULT, ...rules.rollout(namespace).plan };
+  return isLeft && head.immediate === true ? null : head.plan;
+}
+
+async function claimOf(sources: Sources, { namespace, keys, candidate, leaves }: NamespaceSwitch): Promise<readonly Claim[]> {
+  const ofRollout = async (id: string, kind: Claim['kind']): Promise<readonly Claim[]> => {
+    const plan = await planOf(sources, namespace, id, kind === 'rollback');
+    return plan?.maxUnavailable === undefined ? [] : [{ namespace, kind, max: plan.maxUnavailable, timeoutMs: planMs(plan.timeout) }];
+  };
+  if (candidate !== undefined) return ofRollout(candidate, 'candidate');
+  const rollback = leaves === undefined ? null : await ofRollout(leaves, 'rollback');
+  const max = keys === undefined ? null : writeLimit(sources, namespace, keys);
+  // An immediate rollback does not wait for a write that comes with it.
+  if (max === null || rollback?.length === 0) return rollback ?? [];
+  return [{ namespace, kind: 'write', max, timeoutMs: planMs(sources.rules.rollout(namespace, keys).plan.timeout) }];
+}
+
+/** Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator. */
+export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[]): Promise<readonly Claim[]> {
+  if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
+  return (await Promise.all(parts.map(async (part) => claimOf(sources, part)))).flat();
+}

@@ -1,0 +1,173 @@
+import { expect, test } from 'vitest';
+import type { PermitState, SwitchStatus } from '../../../../lib/contract/restarts.ts';
+import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
+import { Coordinator, GRACE_MS } from './coordinator.ts';
+import type { Ask, Claim } from './messages.ts';
+
+const claim = (kind: Claim['kind'], namespace = 'shop'): Claim => ({ namespace, kind, max: '25%', timeoutMs: 300_000 });
+const range = (length: number): readonly number[] => Array.from({ length }, (_, at) => at);
+
+/** Numbered instances of the service `web` that talk to one coordinator. */
+class Fleet {
+  readonly coordinator: Coordinator;
+  readonly states = new Map<number, PermitState>();
+  readonly #asks = new Map<number, Ask>();
+  readonly #claims: readonly Claim[];
+  #nowMs = 0;
+
+  constructor(kind: Claim['kind'], size: number, graceMs = 0) {
+    this.coordinator = new Coordinator(0, graceMs);
+    this.#claims = [claim(kind)];
+    this.coordinator.setSizes('shop', new Map([['web', size]]));
+    this.say(range(size), 'requested');
+  }
+
+  say(ids: readonly number[], status: SwitchStatus, more: Partial<Ask> = {}): void {
+    const asks = ids.map((id) => {
+      const first = {
+        instance: `i${id}`,
+        name: `web-${id}`,
+        callerId: 'k',
+        service: 'web',
+        values: 'new',
+        claims: this.#claims,
+        sequence: 0,
+      };
+      const before = this.#asks.get(id) ?? first;
+      const ask = { ...before, status, sequence: before.sequence + 1, ...more };
+      this.#asks.set(id, ask);
+      return [id, ask] as const;
+    });
+    for (const [id, state] of this.coordinator.exchange({ agent: 'n1', asks }, this.#nowMs)) this.states.set(id, state);
+  }
+
+  in(state: PermitState): readonly number[] {
+    this.say([], 'waiting');
+    return [...this.states].filter(([, one]) => one === state).map(([id]) => id);
+  }
+
+  /** Meanwhile the waiting instances keep asking, and the `renewing` ones renew. */
+  pass(ms: number, renewing: readonly number[] = []): void {
+    for (const endMs = this.#nowMs + ms; this.#nowMs < endMs;) {
+      this.coordinator.tick((this.#nowMs += 1000));
+      this.say(renewing, 'switching');
+      this.say([...this.in('waiting'), ...this.in('held')], 'waiting');
+    }
+  }
+
+  store(): void {
+    this.coordinator.setHolds(this.coordinator.holds.map(({ hold }) => ({ ...hold, changedMs: 1 })));
+  }
+
+  get causes(): readonly string[] {
+    return this.coordinator.holds.map(({ hold }) => `${hold.name} ${hold.cause}`);
+  }
+}
+
+test('a rollback takes a quarter of a service at a time, and a failing instance counts without waiting', () => {
+  const fleet = new Fleet('rollback', 10);
+  expect(fleet.in('granted')).toEqual([0, 1]);
+  fleet.say([9], 'switching');
+  fleet.say([0], 'healthy');
+  expect(fleet.in('granted')).toEqual([1, 9]);
+  fleet.say([1, 9], 'healthy');
+  expect(fleet.in('granted')).toEqual([2, 3]);
+});
+
+test('a write goes to one instance of each service before the others follow', () => {
+  const fleet = new Fleet('write', 12);
+  fleet.say([20, 21], 'requested', { service: 'worker' });
+  expect(fleet.in('granted')).toEqual([0, 20]);
+  fleet.say([0], 'healthy');
+  expect(fleet.in('granted')).toEqual([1, 2, 3, 20]);
+});
+
+test('a failure holds back the rest, and is acknowledged once that is stored', () => {
+  const fleet = new Fleet('write', 4);
+  fleet.say([0], 'failed', { sequence: 5 });
+  expect([fleet.states.get(0), fleet.in('held')]).toEqual(['waiting', [1, 2, 3]]);
+  fleet.store();
+  fleet.say([0], 'failed', { sequence: 5 });
+  expect(fleet.states.get(0)).toBe('none');
+
+  fleet.coordinator.setHolds([]);
+  fleet.say([0], 'failed', { sequence: 5 });
+  expect([fleet.causes, fleet.in('granted'), fleet.in('waiting')]).toEqual([[], [1], [2, 3]]);
+});
+
+test.each(['write', 'candidate'] as const)('a hold does not stop a fix that comes as a %s', (kind) => {
+  const fleet = new Fleet('write', 4);
+  fleet.say([0], 'failed');
+  fleet.say([1], 'requested', { values: 'fixed', claims: [claim(kind)] });
+  expect([fleet.in('granted'), fleet.in('held')]).toEqual([[1], [2, 3]]);
+});
+
+test('a holder that vanishes holds back the rest, until it turns out to be healthy', () => {
+  const fleet = new Fleet('write', 4);
+  fleet.say([0], 'switching');
+  fleet.pass(SILENT_MS);
+  expect([fleet.causes, fleet.in('held')]).toEqual([['web-0 silent'], [1, 2, 3]]);
+  fleet.say([0], 'healthy');
+  expect(fleet.coordinator.holds[0]?.outcome).toBe('recovered');
+});
+
+test('a permit that was never used, or was for a candidate, expires without a hold', () => {
+  const [unused, candidate] = [new Fleet('write', 4), new Fleet('candidate', 4)];
+  candidate.say([0], 'switching');
+  for (const fleet of [unused, candidate]) {
+    fleet.pass(SILENT_MS);
+    expect([fleet.causes, fleet.states.get(1)]).toEqual([[], 'granted']);
+  }
+});
+
+test('an instance cannot keep its permit for ever', () => {
+  const fleet = new Fleet('write', 4);
+  fleet.pass(303_000, [0]);
+  expect(fleet.causes).toEqual(['web-0 timeout']);
+  fleet.store();
+  fleet.coordinator.setHolds([]);
+  fleet.pass(1000, [0]);
+  expect(fleet.states.get(1)).toBe('granted');
+});
+
+test('a rollback stops only if no instance has returned in good health', () => {
+  const [proven, unproven] = [new Fleet('rollback', 8), new Fleet('rollback', 8)];
+  proven.say([1], 'healthy');
+  for (const fleet of [proven, unproven]) fleet.say([0], 'failed');
+  expect([proven.causes, unproven.causes]).toEqual([[], ['web-0 failed']]);
+});
+
+test('a new coordinator lets the holders renew before it grants anything', () => {
+  const fleet = new Fleet('rollback', 8, GRACE_MS);
+  fleet.pass(GRACE_MS - 1000, [7]);
+  expect(fleet.in('granted')).toEqual([7]);
+  fleet.pass(1000, [7]);
+  expect(fleet.in('granted')).toEqual([0, 7]);
+});
+
+test('a suspended coordinator blames nobody for the silence', () => {
+  const fleet = new Fleet('write', 4);
+  fleet.say([0], 'switching');
+  fleet.coordinator.tick(2 * SILENT_MS);
+  expect([fleet.causes, fleet.in('granted')]).toEqual([[], [0]]);
+});
+
+test('an instance that waits in one namespace takes no place in another', () => {
+  const fleet = new Fleet('rollback', 1);
+  const [shop, shared] = [claim('rollback'), claim('rollback', 'shared')];
+  fleet.say([1], 'requested', { claims: [shared, shop] });
+  fleet.say([2], 'requested', { claims: [shared] });
+  expect(fleet.in('granted')).toEqual([0, 2]);
+  fleet.say([0], 'healthy');
+  expect(fleet.in('granted')).toEqual([2]);
+  fleet.say([2], 'healthy');
+  expect(fleet.in('granted')).toEqual([1]);
+});
+
+test('a renewal that arrives after the release does not bring the permit back', () => {
+  const fleet = new Fleet('write', 1);
+  fleet.say([0], 'healthy', { sequence: 9 });
+  fleet.say([0], 'switching', { sequence: 8 });
+  fleet.pass(SILENT_MS);
+  expect([fleet.causes, fleet.coordinator.namespaces.size]).toEqual([[], 0]);
+});

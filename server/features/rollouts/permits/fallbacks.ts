@@ -1,0 +1,40 @@
+/** The readers that have told this node that they run on last known good values. They repeat that, so it is kept in memory. */
+import type { Failure } from '../../../../lib/contract/instances.ts';
+import { SILENT_MS } from '../../../../lib/contract/rollouts.ts';
+import type { InstanceCondition } from '../../../../lib/contract/schemas/restarts.ts';
+
+const ROWS_MAX = 20_000;
+
+export class Fallbacks {
+  readonly #tickMs: () => number;
+  readonly #onChange: () => void;
+  /** The oldest report first. */
+  readonly #rows = new Map<string, { readonly row: InstanceCondition; readonly atMs: number }>();
+
+  constructor(tickMs: () => number, onChange: () => void) {
+    this.#tickMs = tickMs;
+    this.#onChange = onChange;
+  }
+
+  get all(): readonly InstanceCondition[] {
+    this.#forget();
+    return [...this.#rows.values()].map(({ row }) => row);
+  }
+
+  /** @param failure undefined if the reader runs the values that it was given */
+  report(namespace: string, name: string, failure: Failure | undefined): void {
+    if (failure === undefined && this.#rows.size === 0) return;
+    const key = `${namespace} ${name}`;
+    if (this.#rows.delete(key) !== (failure !== undefined)) this.#onChange();
+    if (failure !== undefined) this.#rows.set(key, { row: { namespace, name, condition: 'fallback', failure }, atMs: this.#tickMs() });
+    this.#forget();
+  }
+
+  #forget(): void {
+    const oldestMs = this.#tickMs() - SILENT_MS;
+    for (const [key, { atMs }] of this.#rows) {
+      if (atMs > oldestMs && this.#rows.size <= ROWS_MAX) break;
+      this.#rows.delete(key);
+    }
+  }
+}

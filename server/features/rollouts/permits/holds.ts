@@ -1,0 +1,61 @@
+/** The holds that a coordinator knows: those in the replicated state, and those on their way there. Pure. */
+import type { Hold } from '../../../state/types.ts';
+import type { Ask } from './messages.ts';
+
+/** Most holds that one API key or workload can cause. */
+const PER_CALLER_MAX = 1000;
+
+export type NewHold = Omit<Hold, 'changedMs'>;
+
+export interface KnownHold {
+  readonly hold: NewHold;
+  /** Null until it is in the replicated state. It is enforced from the start. */
+  stored: Hold | null;
+  /** When an instance was last held back by it, or else when it became known. */
+  usedMs: number;
+  /** `recovered`: its values have worked after all. `replaced`: other values have. */
+  outcome: 'recovered' | 'replaced' | null;
+}
+
+const keyOf = (namespace: string, { service, values }: Pick<Hold, 'service' | 'values'>): string => `${namespace}\n${values}\n${service}`;
+
+export class Holds {
+  readonly #known = new Map<string, KnownHold>();
+
+  get all(): readonly KnownHold[] {
+    return [...this.#known.values()];
+  }
+
+  /** The holds that stop a switch. */
+  of(ask: Ask): readonly KnownHold[] {
+    return this.#known.size === 0 ? [] : ask.claims.flatMap(({ namespace }) => this.#known.get(keyOf(namespace, ask)) ?? []);
+  }
+
+  add(hold: NewHold, nowMs: number): void {
+    const key = keyOf(hold.namespace, hold);
+    if (this.#known.has(key) || this.all.filter((one) => one.hold.callerId === hold.callerId).length >= PER_CALLER_MAX) return;
+    this.#known.set(key, { hold, stored: null, usedMs: nowMs, outcome: null });
+  }
+
+  /** Takes over the replicated holds. @returns whether any has begun or ended */
+  sync(rows: readonly Hold[], nowMs: number): boolean {
+    const stored = new Map(rows.map((row) => [keyOf(row.namespace, row), row]));
+    const ended = [...this.#known].filter(([key, known]) => known.stored !== null && !stored.has(key));
+    for (const [key] of ended) this.#known.delete(key);
+    const before = this.#known.size;
+    for (const [key, row] of stored)
+      this.#known.set(key, { usedMs: nowMs, outcome: null, ...this.#known.get(key), hold: row, stored: row });
+    return ended.length > 0 || this.#known.size > before;
+  }
+
+  /** Notes that an instance is healthy with its new values. */
+  healthy({ instance, service, values, claims }: Ask): void {
+    for (const known of this.#known.values()) {
+      const { hold } = known;
+      const claim = hold.service === service ? claims.find(({ namespace }) => namespace === hold.namespace) : undefined;
+      if (claim === undefined) continue;
+      if (hold.values === values && (hold.instance === instance || hold.kind === 'rollback')) known.outcome = 'recovered';
+      else if (hold.values !== values && claim.kind === 'write') known.outcome ??= 'replaced';
+    }
+  }
+}

@@ -1,0 +1,164 @@
+/** Runs the coordinator on the leader of `default`: it supplies the holds and the sizes of services, and stores what it decides. */
+import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { groupBy } from '../../../../lib/kernel/group-by.ts';
+import type { GroupClient } from '../../../jobs/group-client.ts';
+import type { Services } from '../../../services/context.ts';
+import { systemCall } from '../../../services/routing/group-client.ts';
+import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
+import type { Hold } from '../../../state/types.ts';
+import type { Instances } from '../instances.ts';
+import { writeLimit } from './claims.ts';
+import { Coordinator, GRACE_MS } from './coordinator.ts';
+import type { KnownHold } from './holds.ts';
+import type { Batch, BatchResponse } from './messages.ts';
+
+const CENSUS_MS = 5000;
+/** Time for which nobody must have been held back before a hold ends by itself. An instance asks anew after every write. */
+const UNUSED_MS = 10_000;
+const CHECK_MS = 1000;
+const MARKS_MAX = 10_000;
+
+type Parts = Pick<Services, 'engine' | 'rules' | 'map' | 'sources' | 'groupClient'> & { readonly instances: Instances };
+
+/** What belongs to one term of the leader. */
+interface Term {
+  readonly term: number;
+  readonly coordinator: Coordinator;
+  /** `Hold.changedMs` by namespace and digest, read at the first request: by the time of a failure, its fix may have been written. */
+  readonly marks: Map<string, Promise<number | null | undefined>>;
+  /** Time before which a task is not started again; infinite while it runs. */
+  readonly dueMs: Map<string, number>;
+  commonIndex: number;
+}
+
+export class PermitJob {
+  readonly #parts: Parts;
+  readonly #ports: GroupClient;
+  readonly #stopping: AbortSignal;
+  #term: Term | null = null;
+  #failure: { readonly error: unknown } | null = null;
+
+  constructor(parts: Parts, stopping: AbortSignal) {
+    this.#parts = parts;
+    this.#ports = parts.groupClient(stopping);
+    this.#stopping = stopping;
+  }
+
+  leads(): boolean {
+    return this.#ports.leads();
+  }
+
+  /** @returns null unless this node is the coordinator */
+  exchange(batch: Batch): BatchResponse | null {
+    const { engine, sources } = this.#parts;
+    const term = this.#current();
+    if (term === null) return null;
+    for (const [, { values, claims }] of batch.asks)
+      for (const { namespace, kind } of claims) if (kind !== 'candidate') void this.#mark(term, namespace, values);
+    const verdicts = term.coordinator.exchange(batch, sources.tickMs());
+    this.#store(term);
+    return { epoch: `${engine.nodeId} ${term.term}`, verdicts };
+  }
+
+  /** @returns whether any instance switches */
+  async step(): Promise<boolean> {
+    const failure = this.#failure;
+    this.#failure = null;
+    if (failure !== null) throw failure.error;
+    const term = this.#current() ?? (await this.#begin());
+    if (term === null) return false;
+    const { coordinator, dueMs } = term;
+    const nowMs = this.#parts.sources.tickMs();
+    coordinator.tick(nowMs);
+    for (const [task, atMs] of dueMs) if (atMs <= nowMs) dueMs.delete(task);
+    const { namespaces, holds } = coordinator;
+    if (namespaces.size === 0) term.marks.clear();
+    for (const namespace of namespaces) this.#start(term, `count ${namespace}`, CENSUS_MS, async () => this.#count(term, namespace));
+    this.#store(term);
+    for (const known of holds)
+      if (known.stored !== null) this.#start(term, `end ${nameOf(known.hold)}`, CHECK_MS, async () => this.#end(known, nowMs));
+    return namespaces.size > 0;
+  }
+
+  #current(): Term | null {
+    const { engine } = this.#parts;
+    const { term, commonIndex, stale } = engine.view(CLUSTER_GROUP);
+    if (!this.leads() || this.#term?.term !== term) this.#term = null;
+    if (this.#term === null || stale) return null;
+    if (this.#term.commonIndex !== commonIndex) this.#term.coordinator.setHolds(engine.read(CLUSTER_GROUP, { type: 'holds' }).data);
+    this.#term.commonIndex = commonIndex;
+    return this.#term;
+  }
+
+  async #begin(): Promise<Term | null> {
+    const { engine, sources } = this.#parts;
+    const { term, level } = engine.view(CLUSTER_GROUP);
+    if (this.#term !== null || !this.leads() || level < SERVICES_LEVEL) return null;
+    // After this read, the replica has every hold of earlier leaders.
+    if ((await this.#ports.readLatest(CLUSTER_GROUP, { type: 'guard' })) === null) return null;
+    const coordinator = new Coordinator(sources.tickMs(), engine.termAt(CLUSTER_GROUP, 1) === term ? 0 : GRACE_MS);
+    this.#term = { term, coordinator, marks: new Map(), dueMs: new Map(), commonIndex: -1 };
+    return this.#current();
+  }
+
+  /** Runs a task in the background, so that a group without a quorum delays no other. */
+  #start({ dueMs }: Term, task: string, pauseMs: number, work: () => Promise<unknown>): void {
+    if (dueMs.has(task)) return;
+    dueMs.set(task, Infinity);
+    void work()
+      .catch((error: unknown) => void (this.#failure = { error }))
+      .then(() => dueMs.set(task, this.#parts.sources.tickMs() + pauseMs));
+  }
+
+  async #count({ coordinator }: Term, namespace: string): Promise<void> {
+    const { connected } = await this.#parts.instances.census(systemCall(this.#stopping), { namespace, id: null });
+    const services = groupBy(connected, ({ service }) => service);
+    coordinator.setSizes(namespace, new Map([...services].map(([service, all]) => [service, all.length])));
+  }
+
+  /** @returns undefined if the namespace cannot be read now */
+  async #changedMs(namespace: string): Promise<number | null | undefined> {
+    const { map } = this.#parts;
+    map.refresh();
+    const read = await this.#ports.readLatest(map.place(namespace), { type: 'namespace', namespace });
+    return read === null || read.moved === true ? undefined : (read.data?.changedMs ?? null);
+  }
+
+  async #mark({ marks }: Term, namespace: string, values: string): Promise<number | null | undefined> {
+    const key = `${namespace} ${values}`;
+    const mark = marks.get(key) ?? this.#changedMs(namespace).catch(() => undefined);
+    if (marks.size >= MARKS_MAX) marks.clear();
+    marks.set(key, mark);
+    return mark;
+  }
+
+  #store(term: Term): void {
+    for (const { hold, stored } of term.coordinator.holds) {
+      if (stored !== null) continue;
+      this.#start(term, `hold ${nameOf(hold)}`, 0, async () => {
+        const changedMs = (await this.#mark(term, hold.namespace, hold.values)) ?? (await this.#changedMs(hold.namespace)) ?? null;
+        await this.#ports.propose(CLUSTER_GROUP, { type: 'hold-restarts', hold: { ...hold, changedMs } });
+      });
+    }
+  }
+
+  async #end(known: KnownHold, nowMs: number): Promise<void> {
+    const { namespace, service, values } = known.hold;
+    const reason = await this.#reasonToEnd(known, nowMs - known.usedMs);
+    if (reason !== null)
+      await this.#ports.propose(CLUSTER_GROUP, { type: 'release-restarts', holds: { namespace, service, values }, reason });
+  }
+
+  async #reasonToEnd({ hold, stored, outcome }: KnownHold, unusedMs: number): Promise<string | null> {
+    if (outcome === 'recovered') return 'the values have worked after all';
+    if (outcome === 'replaced' && unusedMs >= CHECK_MS) return 'newer values have worked';
+    if (unusedMs < UNUSED_MS) return null;
+    if (hold.kind === 'rollback') return 'no instance waits to return';
+    if (writeLimit(this.#parts, hold.namespace) === null) return 'writes are no longer paced';
+    const changedMs = await this.#changedMs(hold.namespace);
+    return changedMs === undefined || changedMs === stored?.changedMs ? null : 'the namespace has a newer write';
+  }
+}
+
+const nameOf = ({ namespace, values, service }: Pick<Hold, 'namespace' | 'values' | 'service'>): string =>
+  `${namespace} ${values} ${service}`;

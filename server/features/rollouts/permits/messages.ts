@@ -1,0 +1,48 @@
+/** What nodes and the coordinator of permits tell each other. */
+import type { Failure, MaxUnavailable } from '../../../../lib/contract/instances.ts';
+import type { HoldKind, PermitState, SwitchStatus } from '../../../../lib/contract/restarts.ts';
+
+/** Methods of relayed requests. They are no HTTP methods, so only nodes can send them. */
+export const PERMITS_METHOD = 'PERMITS';
+export const RESTARTS_METHOD = 'RESTARTS';
+
+/** The limit under which an instance switches in one namespace. */
+export interface Claim {
+  readonly namespace: string;
+  readonly kind: HoldKind | 'candidate';
+  readonly max: MaxUnavailable;
+  /** Time that it has to become healthy. */
+  readonly timeoutMs: number;
+}
+
+/** One request of an instance, with the limits that its node has found for it. */
+export interface Ask {
+  readonly instance: string;
+  readonly name: string;
+  readonly callerId: string;
+  readonly service: string;
+  readonly sequence: number;
+  readonly status: SwitchStatus;
+  readonly values: string;
+  readonly claims: readonly Claim[];
+  readonly failure?: Failure | undefined;
+}
+
+/** The new requests of one node, each under a number of its choice. */
+export interface Batch {
+  readonly agent: string;
+  readonly asks: readonly (readonly [id: number, ask: Ask])[];
+}
+
+export type Verdict = readonly [id: number, state: PermitState];
+
+export interface BatchResponse {
+  /** Another epoch means another coordinator, which knows none of the earlier requests. */
+  readonly epoch: string;
+  /** For the new requests, and for earlier ones whose state has changed. */
+  readonly verdicts: readonly Verdict[];
+}
+
+export function isAsking(status: SwitchStatus): boolean {
+  return status === 'requested' || status === 'waiting' || status === 'held';
+}

@@ -1,0 +1,138 @@
+/** Everything that a node keeps for restarts, and the requests between nodes about them. */
+import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { CONDITIONS, type Condition } from '../../../../lib/contract/restarts.ts';
+import type { InstanceCondition, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
+import { covers } from '../../../../lib/contract/scope.ts';
+import { encodePrincipal } from '../../../auth/principal.ts';
+import type { RelayAnswer, RelayRequest } from '../../../engine/types.ts';
+import type { Services } from '../../../services/context.ts';
+import { systemCall } from '../../../services/routing/group-client.ts';
+import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
+import type { HoldRow, Scope } from '../../../state/types.ts';
+import { PermitAgent } from './agent.ts';
+import { Fallbacks } from './fallbacks.ts';
+import { PermitJob } from './job.ts';
+import { type Batch, type BatchResponse, PERMITS_METHOD, RESTARTS_METHOD } from './messages.ts';
+
+const RELAY_MS = 1000;
+export const LISTED_MAX = 1000;
+
+export interface Selector {
+  /** Null for all namespaces in the scope. */
+  readonly namespace: string | null;
+  readonly scope: Scope;
+}
+
+type Conditions = Pick<Restarts, 'counts' | 'returning' | 'instances'>;
+type NodeMethod = readonly [string, (body: RelayRequest['body']) => RelayAnswer];
+
+const selects = ({ namespace, scope }: Selector, name: string): boolean => (namespace === null ? covers(scope, name) : name === namespace);
+const countsOf = (count: (condition: Condition) => number): Restarts['counts'] => ({
+  fallback: count('fallback'),
+  held: count('held'),
+  waiting: count('waiting'),
+});
+
+function nodeMethod<T>(method: string, respond: (question: T) => object | null): NodeMethod {
+  return [
+    method,
+    (body) => {
+      const response = respond(JSON.parse(Buffer.from(body ?? []).toString()) as T);
+      return { status: response === null ? 503 : 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(response)) };
+    },
+  ];
+}
+
+export class RestartNode {
+  readonly agent: PermitAgent;
+  readonly job: PermitJob;
+  readonly fallbacks: Fallbacks;
+  readonly methods: readonly NodeMethod[];
+  readonly #engine: Services['engine'];
+  readonly #stopping: AbortSignal;
+
+  /** @param onChange called when the condition of an instance has changed */
+  constructor(parts: ConstructorParameters<typeof PermitJob>[0], openMax: number, stopping: AbortSignal, onChange: () => void) {
+    const { engine, sources } = parts;
+    const { tickMs } = sources;
+    const send = async (batch: Batch): Promise<BatchResponse | null> => {
+      const { leader } = engine.view(CLUSTER_GROUP);
+      return leader === null ? null : this.#ask<BatchResponse>(leader.node, PERMITS_METHOD, batch);
+    };
+    const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
+    this.#engine = engine;
+    this.#stopping = stopping;
+    this.agent = new PermitAgent({ id, send, tickMs, stopping, openMax, onChange });
+    this.job = new PermitJob(parts, stopping);
+    this.fallbacks = new Fallbacks(tickMs, onChange);
+    this.methods = [
+      nodeMethod(PERMITS_METHOD, (batch: Batch) => this.job.exchange(batch)),
+      nodeMethod(RESTARTS_METHOD, (selector: Selector) => this.local(selector)),
+    ];
+  }
+
+  /** The holds as this node has applied them. */
+  holds(selector: Selector): readonly HoldRow[] {
+    if (this.#engine.view(CLUSTER_GROUP).condition !== 'ok') return [];
+    return this.#engine.read(CLUSTER_GROUP, { type: 'holds' }).data.filter(({ namespace }) => selects(selector, namespace));
+  }
+
+  /** For metrics. */
+  totals(): { readonly holds: number; readonly counts: Restarts['counts'] } {
+    const all = { namespace: null, scope: null };
+    return { holds: this.holds(all).length, counts: this.local(all).counts };
+  }
+
+  /** The instances on this node that do not run the current values. */
+  local(selector: Selector): Conditions {
+    const waiting = this.agent.waiting.flatMap(({ ask: { name, status, claims }, returning }) =>
+      claims.map(({ namespace, kind }): InstanceCondition => {
+        const why = kind === 'candidate' ? {} : { kind: returning.includes(namespace) ? 'rollback' : kind };
+        return { namespace, name, condition: status === 'held' ? 'held' : 'waiting', ...why };
+      }),
+    );
+    const all = [...this.fallbacks.all, ...waiting].filter(({ namespace }) => selects(selector, namespace));
+    return {
+      counts: countsOf((condition) => all.filter((one) => one.condition === condition).length),
+      returning: all.filter(({ kind }) => kind === 'rollback').length,
+      instances: listed(all),
+    };
+  }
+
+  /** The same of all nodes. */
+  async gather(selector: Selector): Promise<Omit<Restarts, 'holds'>> {
+    const engine = this.#engine;
+    const others = engine.members().flatMap(({ node }) => (node === engine.nodeId ? [] : node));
+    // A node of an earlier release would not know the method.
+    const isKnown = engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL;
+    const responses = await Promise.all(
+      others.map(async (node) => (isKnown ? this.#ask<Conditions>(node, RESTARTS_METHOD, selector) : null)),
+    );
+    const parts = [this.local(selector), ...responses.filter((part) => part !== null)];
+    const all = parts.flatMap(({ instances }) => instances);
+    // A reader that has changed its node has reported its fallback to both.
+    const fallbacks = new Map(all.filter(({ condition }) => condition === 'fallback').map((one) => [`${one.namespace} ${one.name}`, one]));
+    const instances = [...fallbacks.values(), ...all.filter(({ condition }) => condition !== 'fallback')];
+    const counts = countsOf((condition) => parts.reduce((sum, part) => sum + part.counts[condition], 0));
+    return {
+      counts: { ...counts, fallback: counts.fallback - (all.length - instances.length) },
+      returning: parts.reduce((sum, { returning }) => sum + returning, 0),
+      instances: listed(instances),
+      missing: others.filter((_, at) => responses[at] === null),
+    };
+  }
+
+  async #ask<T>(node: string, method: string, question: object): Promise<T | null> {
+    const principal = encodePrincipal(systemCall(this.#stopping).principal);
+    const request = { method, url: '/', headers: {}, body: Buffer.from(JSON.stringify(question)), principal };
+    const outcome = await this.#engine.relay(node, request, { timeoutMs: RELAY_MS, signal: this.#stopping });
+    return outcome.kind === 'answered' && outcome.answer.status === 200
+      ? (JSON.parse(Buffer.from(outcome.answer.body).toString()) as T)
+      : null;
+  }
+}
+
+function listed(all: readonly InstanceCondition[]): InstanceCondition[] {
+  const order = ({ condition }: InstanceCondition): number => CONDITIONS.indexOf(condition);
+  return all.toSorted((a, b) => order(a) - order(b) || (a.name < b.name ? -1 : 1)).slice(0, LISTED_MAX);
+}

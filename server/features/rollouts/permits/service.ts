@@ -1,0 +1,79 @@
+/** Takes the requests of instances for permits, describes restarts to users, and releases holds. */
+import { SERVICES_LEVEL } from '../../../../lib/contract/command-levels.ts';
+import { PERMIT_POLL_MS, holdText } from '../../../../lib/contract/restarts.ts';
+import type { Permit, PermitRequest, Released, RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
+import type { Call, WriteCall, WriteResult } from '../../../services/call.ts';
+import { ServiceError } from '../../../services/errors.ts';
+import { requireNamespace, requireRight } from '../../../services/guards.ts';
+import { reachesLevel } from '../../../services/levels.ts';
+import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
+import { timeOf } from '../../../services/rows.ts';
+import { refusalOf } from '../../../services/write/refusals.ts';
+import { writeCommand } from '../../../services/write/write-command.ts';
+import type { HoldRow } from '../../../state/types.ts';
+import type { Connected } from '../observation.ts';
+import type { RolloutServices } from '../runtime.ts';
+import { claimsOf } from './claims.ts';
+import type { Ask } from './messages.ts';
+import { LISTED_MAX } from './node.ts';
+
+/** Time that the coordinator has for a request that does not wait. */
+const REPLY_MS = 2000;
+
+export async function requestPermit(
+  services: RolloutServices,
+  call: Call,
+  { instance, name, callerId, service }: Connected,
+  { namespaces, ...request }: PermitRequest,
+): Promise<Permit> {
+  const { agent } = services.restarts;
+  const { status } = request;
+  for (const { namespace } of namespaces) requireNamespace(call.principal, 'read', namespace);
+  const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces);
+  const ask: Ask = { ...request, instance, name, callerId, service, claims: await claims() };
+  if (ask.claims.length === 0) {
+    // The switch may have been paced when it began.
+    if (status !== 'requested' && services.engine.view(CLUSTER_GROUP).level >= SERVICES_LEVEL) agent.cancel(ask);
+    return { state: 'none' };
+  }
+  const waits = status === 'waiting' || status === 'held';
+  const waitMs = Math.max(REPLY_MS, waits ? Math.min(call.consistency.maxWaitMs ?? Infinity, PERMIT_POLL_MS) : 0);
+  const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
+  return { state: await agent.request({ ask, waitMs, gone: call.gone(), returning, subject: JSON.stringify(namespaces), claims }) };
+}
+
+function toHold(row: HoldRow): RestartHold {
+  const { namespace, service, kind, name, cause, failure, sinceMs } = row;
+  const status = holdText(row);
+  return { namespace, service, kind, instance: name, cause, ...(failure === null ? {} : { failure }), status, since: timeOf(sinceMs) };
+}
+
+/** @param namespace null for all that the caller may read */
+export async function getRestarts({ restarts }: RolloutServices, { principal }: Call, namespace: string | null): Promise<Restarts> {
+  if (namespace === null) requireRight(principal, 'read');
+  else requireNamespace(principal, 'read', namespace);
+  const selector = { namespace, scope: principal.scope };
+  const conditions = await restarts.gather(selector);
+  return { holds: restarts.holds(selector).slice(0, LISTED_MAX).map(toHold), ...conditions };
+}
+
+export async function releaseHolds(
+  services: RolloutServices,
+  call: WriteCall,
+  namespace: string,
+  service: string | null,
+): Promise<WriteResult<Released>> {
+  requireNamespace(call.principal, 'write', namespace);
+  if (!(await reachesLevel(services, call, CLUSTER_GROUP, SERVICES_LEVEL)))
+    throw new ServiceError('level-too-low', 'restarts are paced and held only once every member runs this version');
+  const body = {
+    type: 'release-restarts',
+    holds: { namespace, service, values: null },
+    reason: `released by ${call.principal.name}`,
+  } as const;
+  const written = await writeCommand(services, call, { namespace: null, body, frees: true });
+  const { data } = written;
+  if (data.kind === 'refused') throw await refusalOf(services, call, written, data, { namespace, keys: [] });
+  if (data.kind !== 'holds-released') throw new TypeError(`${body.type} resulted in ${data.kind}`);
+  return { ...written, data: { released: data.count } };
+}
