@@ -196,9 +196,10 @@ export class TestEngine implements Engine {
   async waitApplied(group: string, index: number, options: WaitOptions): Promise<WaitOutcome> {
     this.#waiters += 1;
     try {
-      const reached = await this.#changed.until(() => this.#stopping || this.#replica(group).state.applied().index >= index, options);
+      const isApplied = (): boolean => (this.#replicas.get(group)?.state.applied().index ?? -1) >= index;
+      await this.#changed.until(() => this.#stopping || !this.#replicas.has(group) || isApplied(), options);
       if (this.#stopping) return { kind: 'stopping' };
-      if (reached) return { kind: 'applied' };
+      if (isApplied()) return { kind: 'applied' };
       return { kind: options.signal?.aborted === true ? 'aborted' : 'timeout' };
     } finally {
       this.#waiters -= 1;

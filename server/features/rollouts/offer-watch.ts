@@ -33,7 +33,7 @@ export class OfferWatch {
   /** Namespaces whose selection has to be read, with the streams to compare even if it has not changed. */
   readonly #due = new Map<string, Set<Offered>>();
   #unlisten: (() => void) | null = null;
-  #timer: NodeJS.Timeout | null = null;
+  #looksLater = false;
   #looking: 'no' | 'yes' | 'again' = 'no';
 
   constructor(routing: Routing, dispatcher: Dispatcher, selections: Selections, ports: GroupClient) {
@@ -89,8 +89,10 @@ export class OfferWatch {
   }
 
   #lookLater(): void {
-    this.#timer ??= setTimeout(() => {
-      this.#timer = null;
+    if (this.#looksLater) return;
+    this.#looksLater = true;
+    setTimeout(() => {
+      this.#looksLater = false;
       if (this.#streams.size > 0) void this.#look();
     }, RECHECK_MS).unref();
   }

@@ -1,0 +1,160 @@
+/** What streams cost and how they affect each other, by counting queries and writes. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { afterEach, expect, test, vi } from 'vitest';
+import { entryPath } from '../../../lib/contract/api-paths.ts';
+import { SYSTEM_SOURCES } from '../../services/settings.ts';
+import { IdentityFixture } from '../identity/testing/identity-fixture.ts';
+import { ShardJob } from '../shards/testing/manual-mover.ts';
+import { apiFixture, ask } from '../testing/api-fixture.ts';
+import { StreamClient } from './testing/stream-client.ts';
+
+const start = apiFixture();
+const clients: StreamClient[] = [];
+afterEach(() => {
+  for (const client of clients.splice(0)) client.destroy();
+});
+
+async function until(condition: () => boolean): Promise<void> {
+  await expect.poll(condition, { timeout: 20_000, interval: 5 }).toBe(true);
+}
+
+/** Two nodes whose clocks stand still until the test advances them. Writes go to the first, and streams to the second. */
+async function prepared() {
+  const clock = { ms: 0 };
+  const sources = { ...SYSTEM_SOURCES, tickMs: () => clock.ms, nowMs: () => Date.now() + clock.ms };
+  const { app, apis } = start({ nodes: ['n1', 'n2'], settings: { streamsMax: 1_000 }, sources });
+  const [node, engine] = [apis.apps[1]!, apis.cluster.engine('n2')];
+  apis.cluster.raiseLevel();
+  await node.ready();
+  const read = vi.spyOn(engine, 'read');
+  return {
+    app,
+    apis,
+    clock,
+    engine,
+    /** Opens streams, and waits until they have caught up. */
+    async watch(queries: readonly string[], headers: Readonly<Record<string, string>> = {}): Promise<readonly StreamClient[]> {
+      const opened = queries.map((query) => new StreamClient(node, `/api/v1/watch?${query}`, { 'x-api-key': apis.adminKey, ...headers }));
+      clients.push(...opened);
+      await until(() => opened.every((client) => client.named('bookmark').length >= 2));
+      return opened;
+    },
+    put: async (namespace: string, value = 'v', key = 'k') =>
+      String((await ask(app, 'PUT', entryPath(namespace, key), { value })).headers['x-confman-token']),
+    /** The reads of changes on the second node since the last call. */
+    reads() {
+      const queries = read.mock.calls.flatMap(([, query]) => ('afterIndex' in query && query.type === 'changes' ? [query] : []));
+      read.mockClear();
+      return queries;
+    },
+  };
+}
+
+const times = (count: number, query: (at: number) => string): readonly string[] => Array.from({ length: count }, (_, at) => query(at));
+
+test('a write is read once and its values once, and streams that it does not concern only get a bookmark', async () => {
+  const bed = await prepared();
+  const others = await bed.watch([...times(10, (at) => `namespace=other${at}&values=true`), 'namespace=a&prefix=x']);
+  const own = await bed.watch(times(10, (at) => `namespace=a&values=true&subtree=${at % 2 === 0}`));
+  bed.reads();
+  const before = others.map(({ writes }) => writes);
+  const token = await bed.put('a');
+  await until(() => own.every((client) => client.named('change').length === 1));
+  expect([bed.reads().map(({ values }) => values), others.map(({ writes }) => writes)]).toEqual([[false, true], before]);
+
+  bed.clock.ms += 5_000;
+  const next = await bed.put('unwatched');
+  await until(() => others.every((client) => client.named('bookmark').at(-1)?.id === next));
+  expect([bed.reads().map(({ values }) => values), own[0]?.named('change')[0]?.id]).toEqual([[false], token]);
+});
+
+test('a stream that resumes does not read what the dispatcher has found to concern others', async () => {
+  const bed = await prepared();
+  await bed.watch(['namespace=other']);
+  const since = await bed.put('a');
+  await bed.put('b');
+  const last = await bed.put('b');
+  const [behind] = await bed.watch(['namespace=b'], { 'last-event-id': since });
+  bed.reads();
+  const [idle] = await bed.watch(['namespace=a'], { 'last-event-id': since });
+  expect(bed.reads().map(({ afterIndex }) => afterIndex)).toEqual([bed.apis.cluster.commitIndex]);
+  expect([behind?.named('change').length, idle?.events.map(({ id }) => id)]).toEqual([2, [since, last]]);
+});
+
+test('a large fan-out leaves iterations of the event loop to requests', async () => {
+  const bed = await prepared();
+  const streams = await bed.watch(times(150, () => 'namespace=a'));
+  bed.engine.holdApply(true);
+  await bed.put('a');
+  await bed.put('a');
+  const before = streams.map(({ writes }) => writes + 1);
+  bed.engine.holdApply(false);
+  const reached = new Set<number>();
+  for (; !reached.has(streams.length); await nextTurn())
+    reached.add(streams.filter((client) => client.named('change').length === 2).length);
+  expect(reached.size).toBeGreaterThan(2);
+  // Both changes went out in one write.
+  expect(streams.map(({ writes }) => writes)).toEqual(before);
+});
+
+test('a slow consumer holds little and delays nobody, catches up, and joins again', async () => {
+  const bed = await prepared();
+  const [slow, fast] = (await bed.watch(times(2, () => 'namespace=a&values=true'))) as [StreamClient, StreamClient];
+  slow.slow(true);
+  const tokens: string[] = [];
+  for (let at = 0; at < 20; at += 1) tokens.push(await bed.put('a', 'v'.repeat(30_000)));
+  await until(() => fast.named('change').length === tokens.length);
+  expect(slow.writableLength).toBeLessThan(100_000);
+  slow.slow(false);
+  await until(() => slow.named('change').length === tokens.length);
+  bed.reads();
+  tokens.push(await bed.put('a'));
+  await until(() => slow.named('change').length === tokens.length);
+  expect([slow.named('change').map(({ id }) => id), bed.reads().length]).toEqual([tokens, 2]);
+});
+
+test('a group without a replica is polled once for all streams', async () => {
+  const bed = await prepared();
+  bed.engine.without.add('g');
+  await ask(bed.app, 'POST', '/api/v1/cluster/groups', { id: 'g' });
+  await ask(bed.app, 'PUT', '/api/v1/cluster/routes', { prefix: 'a', group: 'g' });
+  await new ShardJob(bed.apis.cluster).driveAll();
+  bed.clock.ms += 1_000;
+  const streams = await bed.watch(times(10, () => 'namespace=a&values=true'));
+  await bed.put('a');
+  const relay = vi.spyOn(bed.engine, 'relay');
+  bed.clock.ms += 250;
+  await until(() => streams.every((client) => client.named('change').length === 1));
+  expect(relay.mock.calls.filter(([, { body }]) => Buffer.from(body ?? []).includes('"changes"'))).toHaveLength(2);
+});
+
+test('idle streams end when their key is revoked or expires, and an expired one gets no further change', async () => {
+  const bed = await prepared();
+  const keyed = async (name: string, namespace: string, expiresAt?: string) => {
+    const key = (await ask(bed.app, 'POST', '/api/v1/keys', { name, role: 'viewer', expiresAt })).json<{ id: string; secret: string }>();
+    return { id: key.id, client: (await bed.watch([`namespace=${namespace}`], { 'x-api-key': key.secret }))[0]! };
+  };
+  const expiresAt = new Date(Date.now() + 3_600_000).toISOString();
+  const all = [await keyed('revoked', 'b'), await keyed('idle', 'b', expiresAt), await keyed('busy', 'a', expiresAt)] as const;
+  await ask(bed.app, 'DELETE', `/api/v1/keys/${all[0].id}`);
+  await until(() => all[0].client.hasEnded);
+  expect(all.map(({ client }) => client.hasEnded)).toEqual([true, false, false]);
+  bed.clock.ms += 3_600_000;
+  await bed.put('a');
+  await until(() => all.every(({ client }) => client.hasEnded));
+  expect(all[2].client.named('change')).toEqual([]);
+});
+
+test('streams follow a scope that grows, and end when it shrinks', async () => {
+  const bed = await IdentityFixture.start();
+  await bed.rule('viewer', ['a']);
+  const user = await bed.signIn();
+  const [watch, events] = ['watch', 'events?topics=audit'].map((path) => new StreamClient(bed.apis.apps[0]!, `/api/v1/${path}`, user));
+  clients.push(watch!, events!);
+  await until(() => watch?.named('bookmark').length === 2 && events?.named('bookmark').length === 1);
+  await bed.rule('viewer', ['a', 'b']);
+  await bed.ok('PUT /namespaces/b/config/k', { value: 'v' });
+  await until(() => watch?.named('change').length === 1 && events?.named('audit').at(-1)?.data['key'] === 'k');
+  await bed.rule('viewer', ['b']);
+  await until(() => watch?.hasEnded === true && events?.hasEnded === true);
+});
