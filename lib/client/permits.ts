@@ -41,6 +41,8 @@ export class Permits {
   /** `origin` is what the program ran before it began to switch. */
   #holding: { readonly target: Target; readonly origin: Switch['from']; readonly stop: () => void } | null = null;
   #released: { readonly target: Target; readonly atMs: number } | null = null;
+  /** The switch that `fail` has reported, until the next one. */
+  #failed: Target | null = null;
 
   constructor(exchange: Exchange, options: PermitOptions = {}) {
     this.#exchange = exchange;
@@ -56,6 +58,7 @@ export class Permits {
    */
   async acquire(change: Switch, signal?: AbortSignal): Promise<void> {
     const holding = this.#holding;
+    this.#failed = null;
     const earlier = holding === null ? [] : pacedParts({ ...change, from: holding.origin });
     const parts = new Map(earlier.map((part) => [part.namespace, part]));
     for (const part of pacedParts(change)) parts.set(part.namespace, { ...part, ...parts.get(part.namespace) });
@@ -90,16 +93,30 @@ export class Permits {
   /** Reports that the program has failed during its switch, or soon after. Resolves when that is stored, or after a few seconds. */
   async fail(failure?: Failure): Promise<void> {
     const released = this.#released;
+    const recent = released !== null && this.#exchange.environment.now() - released.atMs < blameMs ? released.target : null;
     this.#released = null;
+    this.#failed = this.#holding?.target ?? recent ?? this.#failed;
     if (this.#holding !== null) this.#end('failed', failure);
-    else if (released !== null && this.#exchange.environment.now() - released.atMs < blameMs)
-      this.#report(released.target, 'failed', failure);
+    else if (recent !== null) this.#report(recent, 'failed', failure);
     await this.#delivered();
+  }
+
+  /** Reports that the program works after all with the values that it has failed with. This ends the hold that the failure has caused. */
+  recover(): void {
+    const target = this.#failed;
+    if (target === null) return;
+    [this.#failed, this.#released] = [null, { target, atMs: this.#exchange.environment.now() }];
+    this.#report(target, 'healthy', undefined);
+  }
+
+  /** Returns the permit without a verdict, because the program has not switched. */
+  cancel(): void {
+    this.#end('cancelled');
   }
 
   /** Returns the permit without a verdict on the values, and ends all requests. */
   async close(): Promise<void> {
-    this.#end('cancelled');
+    this.cancel();
     if (this.#reports.size > 0) await this.#delivered();
     this.#closed.abort();
   }

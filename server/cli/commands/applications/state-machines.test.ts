@@ -229,7 +229,7 @@ describe('permits', () => {
     const world = healthy({ paced: true });
     for (const number of [2, 3, 1]) world.change(wanted(number));
     world.event({ type: 'permitted' });
-    expect(world.take()).toEqual(['ask 2', 'ask 3', 'release', 'accept 1']);
+    expect(world.take()).toEqual(['ask 2', 'ask 3', 'cancel', 'accept 1']);
   });
 
   test('a rollback returns its permit at the first pass', () => {
@@ -243,6 +243,23 @@ describe('permits', () => {
     }
     world.check(null);
     expect(world.take()).toEqual(['ask 1', 'stop', 'start 1', 'release']);
+  });
+
+  test('a program that recovers says so, unless it has fallen back', () => {
+    for (const fallback of [false, true]) {
+      const world = healthy({ paced: true, fallback });
+      world.change(wanted(2));
+      world.event({ type: 'permitted' });
+      world.gone();
+      world.check(null, status500, status500, status500);
+      world.change();
+      world.check(null, null);
+      expect(world.take().slice(3)).toEqual(
+        fallback
+          ? ['failed http-probe', 'stop', 'start 1 as fallback', 'accept 1 as fallback']
+          : ['failed http-probe', 'recovered', 'accept 2'],
+      );
+    }
   });
 
   test('a program that fails while it waits goes ahead', () => {

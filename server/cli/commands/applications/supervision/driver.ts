@@ -145,8 +145,9 @@ export class Driver {
       case 'ask':
         return void this.#ask(effect);
       case 'release':
-        this.#asking.abort();
-        return source.permits?.release();
+      case 'cancel':
+      case 'recovered':
+        return this.#endPermit(effect.type);
       case 'start':
       case 'reload':
         return this.#load(effect);
@@ -189,6 +190,11 @@ export class Driver {
     const uses = (_: string, key: string): boolean => workload.uses(to, key) || workload.uses(from, key);
     await source.permits?.acquire({ from: from.settings, to: to.settings, uses, failing }, signal).catch(() => undefined);
     if (!signal.aborted) this.dispatch({ type: 'permitted' });
+  }
+
+  #endPermit(how: 'release' | 'cancel' | 'recovered'): void {
+    if (how === 'cancel') this.#asking.abort();
+    this.#options.source.permits?.[how === 'recovered' ? 'recover' : how]();
   }
 
   #load({ type, wanted, isNew, fallback }: Extract<SupervisorEffect<Desired>, { type: 'start' | 'reload' }>): void {

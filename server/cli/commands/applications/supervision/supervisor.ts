@@ -18,6 +18,7 @@ export function begin<W extends Wanted>(wanted: W, good: W | null, failure: Fail
     isEnvironmentOnTrial: false,
     evidence: noEvidence(nowMs),
     isAccepted: false,
+    isBlamed: false,
     latest: wanted,
     good,
     bad: failure === null ? null : { wanted, failure, isInDoubt: false },
@@ -128,7 +129,7 @@ function onTime<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: 
 
 /** Draws the consequences of the state, whichever event has led to it. */
 function advance<W extends Wanted>(state: Supervisor<W>, nowMs: number, options: SupervisorOptions): Step<W> {
-  return then(then(adopt(state, options), confirm), (next) => {
+  return then(then(then(adopt(state, options), recover), confirm), (next) => {
     const wants = wantsOf(next, options);
     const { permit, settling, has, evidence } = next;
     if (settling !== null || !differs(next, wants, options)) return [next, []];
@@ -157,12 +158,18 @@ function adopt<W extends Wanted>(state: Supervisor<W>, options: SupervisorOption
     isAccepted: state.isAccepted && has === wants,
     isEnvironmentOnTrial: state.isEnvironmentOnTrial && wants.candidate !== undefined,
   };
-  const adopted: Step<W> = [next, isWithdrawn ? [{ type: 'release' }] : []];
+  const adopted: Step<W> = [next, isWithdrawn ? [{ type: 'cancel' }] : []];
   const { failed } = evidence;
   if (failed === null || wants.candidate === undefined) return adopted;
   // The program is failing with what the candidate would give it.
   const rejected = then(adopted, () => fail({ ...next, evidence: { ...evidence, failed: null } }, failed, options));
   return then(rejected, (after) => adopt(after, options));
+}
+
+function recover<W extends Wanted>(state: Supervisor<W>): Step<W> {
+  const { isProven, failing, failed } = state.evidence;
+  const works = isProven && failing === null && failed === null;
+  return state.isBlamed && works ? [{ ...state, isBlamed: false }, [{ type: 'recovered' }]] : [state, []];
 }
 
 /** Accepts values that have proven to work, and returns the permit. */
@@ -202,7 +209,7 @@ function load<W extends Wanted>(state: Supervisor<W>, starts: boolean, nowMs: nu
   const next = { ...state, phase: 'running', has: wanted, evidence: noEvidence(nowMs), isAccepted: false, settling: null } as const;
   const environment = starts ? wanted.environment : (state.environment ?? wanted.environment);
   const isEnvironmentOnTrial = starts ? wanted.candidate !== undefined : state.isEnvironmentOnTrial;
-  const loading = { ...next, environment, isEnvironmentOnTrial, killAtMs: null };
+  const loading = { ...next, environment, isEnvironmentOnTrial, isBlamed: false, killAtMs: null };
   return [loading, [{ type: starts ? 'start' : 'reload', wanted, isNew: isNew(loading), fallback: fallbackCause(loading) }]];
 }
 
@@ -220,7 +227,7 @@ function fail<W extends Wanted>(before: Supervisor<W>, failure: Failure, options
   if (bad !== null && has === good) return [{ ...state, bad: { ...bad, isInDoubt: !evidence.isProven } }, []];
   const fallsBack = options.fallback && isNew(state);
   const effects = [{ type: 'failed', values: has, failure, isNew: isNew(state), fallsBack }] as const;
-  const failed = { ...state, permit: null, settling: null };
+  const failed = { ...state, isBlamed: true, permit: null, settling: null };
   if (!fallsBack) return [failed, effects];
   return [{ ...failed, bad: { wanted: running(state), failure, isInDoubt: false }, isEnvironmentOnTrial: true }, effects];
 }

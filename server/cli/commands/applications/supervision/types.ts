@@ -46,6 +46,8 @@ export interface Supervisor<W extends Wanted> {
   readonly evidence: Evidence;
   /** Whether `has` was accepted. */
   readonly isAccepted: boolean;
+  /** Whether `has` was reported as failed, and has not worked since. */
+  readonly isBlamed: boolean;
   readonly latest: W;
   /** The last published settings that have worked. */
   readonly good: W | null;
@@ -86,8 +88,12 @@ export type SupervisorEvent<W extends Wanted> =
 export type SupervisorEffect<W extends Wanted> =
   /** Ask for a restart permit, in place of an earlier request. A `failing` program goes ahead without it. */
   | { readonly type: 'ask'; readonly from: W; readonly to: W; readonly failing: boolean }
-  /** Return the permit, or stop asking for it. */
+  /** Return the permit, because the program works with its new values. */
   | { readonly type: 'release' }
+  /** Stop asking for the permit, or return it unused. */
+  | { readonly type: 'cancel' }
+  /** The program works with the values of the latest `failed` after all. */
+  | { readonly type: 'recovered' }
   /** Write the files, and then start or reload the program. `isNew` values are published, and differ from the last known good ones. */
   | { readonly type: 'start' | 'reload'; readonly wanted: W; readonly isNew: boolean; readonly fallback: Failure | null }
   /** Run the health check until the next `stop`, `reload` or `leave`. */

@@ -59,7 +59,7 @@ export class World {
     for (const effect of effects) {
       if (effect.type === 'start') this.running++;
       if (effect.type === 'check') this.#health = beginHealth(this.now, startupMs);
-      if (['check', 'leave', ...(paced ? [] : ['ask', 'release'])].includes(effect.type)) continue;
+      if (['check', 'leave', ...(paced ? [] : ['ask', 'release', 'cancel', 'recovered'])].includes(effect.type)) continue;
       const values = 'wanted' in effect ? effect.wanted : 'to' in effect ? effect.to : null;
       const details = [
         values === null ? null : `${values.environment}${values.files}`.trim(),
