@@ -81,7 +81,11 @@ test('reports that it leaves when it is closed', async () => {
   const { r, view } = await started();
   await r.until({ counts: { accepted: 1 } });
   view.close();
-  await r.until({ state: 'paused', counts: { left: 1 } });
+  await r.until({ counts: { left: 1 } });
+  const replacement = await open(r, { apply: () => undefined });
+  await r.until({ counts: { accepted: 1, left: 1 } });
+  replacement.close();
+  await r.until({ state: 'paused', counts: { left: 2 } });
   expect(view.get('a')).toBe('0');
 });
 
