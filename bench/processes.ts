@@ -1,5 +1,6 @@
 /** Starts all processes of a run, and stops them by their ids at the end, even after an error. */
 import { type ChildProcess, fork, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -69,9 +70,9 @@ export class Processes {
   }
 }
 
-/** Finds free loopback ports. The `count` ports are `step` apart. */
+/** Finds free loopback ports. The `count` ports are `step` apart. The search begins at random, so that two runs rarely race for them. */
 export async function freePorts(count: number, step: number): Promise<readonly number[]> {
-  for (let first = 17_100; first < 60_000; first += 1_000) {
+  for (let first = 17_000 + randomInt(10_000); first < 60_000; first += 1_000) {
     const ports = Array.from({ length: count }, (_, at) => first + at * step);
     const free = await Promise.all(ports.flatMap((port) => [isFree(port), isFree(port + 1)]));
     if (free.every(Boolean)) return ports;

@@ -40,11 +40,11 @@ async function checkReads(store: Store): Promise<void> {
 }
 
 /** Reads each key once, as the follower of a cluster that has run for a while has done. */
-async function readAll({ generator }: Context, store: Store): Promise<void> {
+async function readAll({ generator }: Context, store: Store, scenario: Scenario): Promise<void> {
   const { port } = await followerOf(store);
-  for (let first = 0; first < store.keys;) {
-    const plan = { ...planOf(store, MANY_READS), isRandom: false, first, count: store.keys - first };
-    first += (await generator.run({ port, connections: MANY_READS.connections, seconds: 1, plan })).requests;
+  for (let first = 0; first < scenario.keys;) {
+    const plan = { ...planOf(store, scenario), isRandom: false, first, count: scenario.keys - first };
+    first += (await generator.run({ port, connections: scenario.connections, seconds: 1, plan })).requests;
   }
 }
 
@@ -78,10 +78,10 @@ export async function measureWorkload(context: Context): Promise<Workload | null
     const subjects = [confman.byKey, ...more]
       .filter((store) => store.keys >= scenario.keys)
       .map((store) => subjectOf(generator, store, scenario, options.seconds));
-    if (scenario === MANY_READS) {
-      for (const store of stores) if (store.token !== undefined) await readAll(context, store);
+    if (scenario.writes === 0 && scenario.freshness === 'local')
+      for (const store of stores) if (store.token !== undefined) await readAll(context, store, scenario);
+    if (scenario === MANY_READS)
       subjects.push({ ...subjectOf(generator, confman.byKey, POINT_READS, options.seconds), name: FEW_KEYS_SUBJECT });
-    }
     const point = await measurePoint(subjects, scenario.connections, options.rounds);
     if (scenario === MANY_READS) memoryMb = confman.cluster.nodes.map(({ pid }) => memoryMbOf(pid));
     say(
