@@ -1,5 +1,5 @@
 /** Checks a caller again after a wait, so that nothing that was written after a withdrawal of access is delivered. */
-import { type Principal, includesGrants, type Right } from '../auth/principal.ts';
+import { type Grant, type Principal, includesGrants, type Right } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from './routing/placement.ts';
 import type { Call } from './call.ts';
 import type { Services } from './context.ts';
@@ -51,11 +51,20 @@ export class Access {
 
   /** The caller with its present permissions; null if its access has ended. */
   current(): Principal | null {
-    const now = this.#grants === null ? null : this.#refresh(this.#principal);
-    if (now === null || this.#grants === null || !includesGrants(now.grants, this.#grants)) this.#grants = null;
-    else if (!includesGrants(this.#grants, now.grants)) this.#grants = now.grants;
+    const before = this.#grants;
+    const now = before === null ? null : this.#refresh(this.#principal);
+    if (before !== null && now !== null && isSame(now.grants, before)) return now;
+    this.#grants = before !== null && now !== null && includesGrants(now.grants, before) ? now.grants : null;
     return this.#grants === null ? null : now;
   }
+}
+
+/** Whether nothing has changed, as nearly always. Scopes come from caches, so they are compared by identity. */
+function isSame(grants: readonly Grant[], before: readonly Grant[]): boolean {
+  return (
+    grants.length === before.length &&
+    grants.every(({ role, scope, reveal }, at) => role === before[at]?.role && scope === before[at].scope && reveal === before[at].reveal)
+  );
 }
 
 /** Passes the items of a download on, and fails when the caller loses any permission, so that the download does not look complete. */

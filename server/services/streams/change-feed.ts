@@ -54,7 +54,10 @@ export async function readPage(services: Routing, call: Call, group: string, que
 
 /** The call for reads that accept any state of a replica. */
 export function anyState(call: Call): Call {
-  return { ...call, consistency: { ...call.consistency, mode: 'eventual', token: [] } };
+  const { principal, requestId, gone, relayed, restricted } = call;
+  const { maxWaitMs, onTimeout, node } = call.consistency;
+  // Streams keep this object, and one made by spreading is larger.
+  return { principal, requestId, gone, relayed, restricted, consistency: { mode: 'eventual', token: [], maxWaitMs, onTimeout, node } };
 }
 
 export class ChangeFeed {
@@ -239,7 +242,7 @@ export function startPositions(
     if (highest !== undefined)
       positions.set(group, { term: Number(highest.term), index: Number(highest.index), askedFrom: Number(highest.index) });
     else if (everything || isNew) positions.set(group, { ...LOG_START, askedFrom: everything ? 0 : null });
-    else if (applied !== null) positions.set(group, { ...applied, askedFrom: null });
+    else if (applied !== null) positions.set(group, { term: applied.term, index: applied.index, askedFrom: null });
   }
   return positions;
 }

@@ -39,7 +39,8 @@ export class Subscription implements Member {
   readonly #services: Services;
   readonly #call: Call;
   readonly #sink: EventSink;
-  readonly #options: SubscriptionOptions;
+  readonly #kind: SubscriptionOptions['kind'];
+  readonly #reader: SubscriptionOptions['reader'];
   readonly #access: Access;
   #filter: Filter;
   /** Whether the feed may have read changes that the dispatcher has yet to deliver. */
@@ -52,9 +53,11 @@ export class Subscription implements Member {
     this.#services = services;
     this.#call = call;
     this.#sink = sink;
-    this.#options = options;
+    this.#kind = options.kind;
+    this.#reader = options.reader;
     this.#access = new Access(services, call.principal);
-    this.#filter = { ...options.filter, scope: call.principal.scope };
+    const { namespacePrefix, subtree, keyPrefix, values } = options.filter;
+    this.#filter = { namespacePrefix, subtree, keyPrefix, values, scope: call.principal.scope };
     sink.onClose(() => {
       services.dispatcher.leave(this);
       this.#resume?.();
@@ -105,7 +108,7 @@ export class Subscription implements Member {
       const hasBegun = await this.feed.begin();
       for (const event of hasBegun ? ((await ordered?.events(this.feed.position)) ?? []) : []) await this.send(event);
       // Clients take the second bookmark as the sign that they have caught up.
-      if (toEnd && hasBegun && this.#options.kind === 'watch' && this.#authorize() !== 'ended')
+      if (toEnd && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
         this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter));
       toEnd &&= !hasBegun;
       if (this.#authorize() !== 'same' || this.#isWoken) continue;
@@ -137,7 +140,7 @@ export class Subscription implements Member {
         await this.send(changeEvent(rules, item.group, item.command, feed.position));
       } else {
         await this.send(compactedEvent(engine, feed.position, item.group, item.oldest));
-        if (this.#options.kind === 'watch') this.#sink.close();
+        if (this.#kind === 'watch') this.#sink.close();
         else feed.skip(item.group, item.applied);
       }
       if (this.#sink.isClosed) return;
@@ -153,7 +156,7 @@ export class Subscription implements Member {
 
   check(isBookmarkDue: boolean, position: StreamPosition): number | null {
     if (this.#authorize() !== 'same') return null;
-    if (!isBookmarkDue || this.#options.kind !== 'watch' || this.#sink.isBusy) return 0;
+    if (!isBookmarkDue || this.#kind !== 'watch' || this.#sink.isBusy) return 0;
     this.#isAhead &&= !position.covers(this.feed.position);
     return this.#write(
       this.#services.dispatcher.bookmarks.of(this.#isAhead ? this.feed.position.merged(position) : position, this.#filter),
@@ -180,7 +183,7 @@ export class Subscription implements Member {
 
   #write(frames: Frames): number {
     if (this.#sink.isClosed || frames.bytes.length === 0) return 0;
-    if (frames.id !== undefined) this.#options.reader?.told(frames.id);
+    if (frames.id !== undefined) this.#reader?.told(frames.id);
     this.#sink.write(frames);
     return frames.bytes.length;
   }
