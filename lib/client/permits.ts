@@ -21,8 +21,10 @@ export interface PermitOptions {
 
 type Target = Pick<PermitRequest, 'values' | 'namespaces'>;
 
-/** Time for a request that a node does not keep open, and for final reports before the caller goes on. */
+/** Time for a renewal, and for final reports before the caller goes on. */
 const requestMs = 3000;
+/** Time for asking, beyond the node's wait. A whole fleet asks at once, and early retries would add to that load. */
+const askMs = 10_000;
 /** Without a response, an instance goes ahead at a random time in this range, so that a fleet does not do so at once. */
 const unreachableMs = { min: 30_000, max: 120_000 };
 /** Time after a switch in which a failure is blamed on it, and for which a final report is retried. */
@@ -208,7 +210,8 @@ export class Permits {
     const { service } = this.#options;
     const headers = { [INSTANCE_HEADER]: this.#instance, ...(service === undefined ? {} : { [SERVICE_HEADER]: service }) };
     const lasting = body.status === 'waiting' || body.status === 'held';
-    const limits = lasting ? { maxWaitMs: PERMIT_POLL_MS, timeoutMs: PERMIT_POLL_MS + requestMs } : { timeoutMs: requestMs };
+    const timeoutMs = body.status === 'requested' ? askMs : requestMs;
+    const limits = lasting ? { maxWaitMs: PERMIT_POLL_MS, timeoutMs: PERMIT_POLL_MS + askMs } : { timeoutMs };
     try {
       const { data } = await this.#exchange.call<Permit>({
         kind: 'write',

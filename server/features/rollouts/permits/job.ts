@@ -96,7 +96,8 @@ export class PermitJob {
     if (this.#term !== null || !this.leads() || level < SERVICES_LEVEL) return null;
     // After this read, the replica has every hold of earlier leaders.
     if ((await this.#ports.readLatest(CLUSTER_GROUP, { type: 'guard' })) === null) return null;
-    const coordinator = new Coordinator(sources.tickMs(), engine.termAt(CLUSTER_GROUP, 1) === term ? 0 : GRACE_MS);
+    // The log begins after index 1, so the leader that wrote the next entry has had no predecessor.
+    const coordinator = new Coordinator(sources.tickMs(), engine.termAt(CLUSTER_GROUP, 2) === term ? 0 : GRACE_MS);
     this.#term = { term, coordinator, marks: new Map(), dueMs: new Map(), commonIndex: -1 };
     return this.#current();
   }

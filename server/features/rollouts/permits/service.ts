@@ -17,8 +17,9 @@ import { claimsOf } from './claims.ts';
 import type { Ask } from './messages.ts';
 import { LISTED_MAX } from './node.ts';
 
-/** Time that the coordinator has for a request that does not wait. */
+/** Time that the coordinator has for a renewal or a report, and for a first request, which a whole fleet may make at once. */
 const REPLY_MS = 2000;
+const FIRST_REPLY_MS = 5000;
 
 export async function requestPermit(
   services: RolloutServices,
@@ -37,7 +38,10 @@ export async function requestPermit(
     return { state: 'none' };
   }
   const waits = status === 'waiting' || status === 'held';
-  const waitMs = Math.max(REPLY_MS, waits ? Math.min(call.consistency.maxWaitMs ?? Infinity, PERMIT_POLL_MS) : 0);
+  const waitMs = Math.max(
+    status === 'requested' ? FIRST_REPLY_MS : REPLY_MS,
+    waits ? Math.min(call.consistency.maxWaitMs ?? Infinity, PERMIT_POLL_MS) : 0,
+  );
   const returning = namespaces.flatMap(({ namespace, leaves }) => (leaves === undefined ? [] : namespace));
   return { state: await agent.request({ ask, waitMs, gone: call.gone(), returning, subject: JSON.stringify(namespaces), claims }) };
 }
