@@ -130,7 +130,7 @@ export class Acceptance {
     if (snapshot.rollout === undefined) return;
     if (why !== 'unaffected' && this.#isGiven(snapshot)) {
       this.#checkFailure ??= failure ?? { source: 'program' };
-      this.#pacing.fail(this.#checkFailure);
+      this.#pacing.fail(snapshot, this.#checkFailure);
     }
     this.#parts.candidate.decline(snapshot.rollout.id, why, failure);
   }
@@ -266,7 +266,7 @@ export class Acceptance {
 
   #works(snapshot: Snapshot): void {
     const { candidate, source, exchange } = this.#parts;
-    if (this.#applyFailure === null && this.#isGiven(snapshot)) this.#pacing.release();
+    if (this.#applyFailure === null && this.#isGiven(snapshot)) this.#pacing.release(snapshot);
     if (snapshot.rollout !== undefined) return candidate.trial(snapshot)?.accept();
     const previous = source.lastKnownGood;
     if (snapshot.fallback !== undefined || previous === snapshot) return;
@@ -285,7 +285,7 @@ export class Acceptance {
 
   #failed(snapshot: Snapshot, failure: Failure): void {
     const { candidate, fallback, source, onFallback } = this.#parts;
-    this.#pacing.fail(failure);
+    this.#pacing.fail(snapshot, failure);
     if (snapshot.rollout !== undefined)
       candidate.decline(snapshot.rollout.id, failure.source === 'apply' ? 'invalid' : 'unhealthy', failure);
     else if (this.#options.fallback === true) {

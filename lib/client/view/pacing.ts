@@ -14,6 +14,8 @@ const reasons: Readonly<Record<WaitReason, string>> = {
 
 export class Pacing {
   #permits: Permits | null = null;
+  /** The state with which the program has failed last. */
+  #failed: Snapshot | null = null;
   #closed: Promise<void> | undefined;
 
   constructor(exchange: Exchange, namespace: string, options: SubscribeOptions) {
@@ -38,17 +40,21 @@ export class Pacing {
     return null;
   }
 
-  release(): void {
+  /** The program works with `snapshot`. If it has failed with it before, that no longer holds back other instances. */
+  release(snapshot: Snapshot): void {
     this.#permits?.release();
+    if (snapshot === this.#failed) this.#permits?.recover();
+    this.#failed = null;
   }
 
-  fail(failure: Failure): void {
+  fail(snapshot: Snapshot, failure: Failure): void {
+    this.#failed = snapshot;
     void this.#permits?.fail(failure);
   }
 
   /** Ends the pacing. Resolves when the last report is delivered, or its time is up. @param failure what fails in the program */
   async close(failure: Failure | null): Promise<void> {
-    if (failure !== null) this.fail(failure);
+    if (failure !== null) void this.#permits?.fail(failure);
     this.#closed ??= this.#permits?.close();
     this.#permits = null;
     await this.#closed;

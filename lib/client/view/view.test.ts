@@ -365,6 +365,18 @@ describe('pacing', () => {
     expect([applied, node.permits.at(-1)]).toMatchObject([['good', 'bad', 'good'], { status: 'failed', failure: { source: 'apply' } }]);
   });
 
+  test('withdraws a failure when the program recovers with the same values', async () => {
+    let passes = true;
+    await open({ healthy: () => passes });
+    passes = false;
+    node.write('new', true);
+    await pass(31_000);
+    expect(node.permits.at(-1)).toMatchObject({ status: 'failed' });
+    passes = true;
+    await pass(5000);
+    expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
+  });
+
   test.each([{ paced: false }, { autoAccept: false }, { rollouts: false }])('is off with %o', async (options) => {
     await open(options);
     node.write('new', true);

@@ -113,7 +113,7 @@ test('rejects with the cause when it is closed after a failed check', async () =
   const failure = { source: 'health-function' };
   await r.until({ state: 'running', instances: [{ service: 'cart', status: 'applying', failure }] });
   view.close();
-  await r.until({ state: 'rolled-back', instances: [{ status: 'rejected', reason: 'unhealthy', failure }] });
+  expect((await r.until({ state: 'rolled-back' })).instances).toMatchObject([{ status: 'rejected', reason: 'unhealthy', failure }]);
 });
 
 test('gets a fix rolled out while it is on fallback', async () => {
