@@ -8,7 +8,7 @@ import { FLEET_PARTS, type Options, parseOptions, type Part, USAGE, UsageError, 
 import { expectAddedWait, measureAddedWait } from './parts/added-wait.ts';
 import { measureCatchUp } from './parts/catch-up.ts';
 import { expectBlockingQueries, measureBlockingQueries } from './parts/blocking-queries.ts';
-import type { Context } from './parts/context.ts';
+import type { Context, Expectation } from './parts/context.ts';
 import { measureEngines } from './parts/engines.ts';
 import { measureFailover } from './parts/failover.ts';
 import { expectGroups, measureGroups } from './parts/groups.ts';
@@ -38,6 +38,10 @@ function build(options: Options): void {
     cwd: ROOT,
     stdio: ['ignore', 2, 2],
   });
+}
+
+function expected<T>(result: T | null, expect: (result: T) => readonly Expectation[]): readonly Expectation[] {
+  return result === null ? [] : expect(result);
 }
 
 async function measure(context: Context): Promise<Report> {
@@ -86,17 +90,17 @@ async function measure(context: Context): Promise<Report> {
     engines,
     manyEntries,
     expectations: [
-      ...(workload === null ? [] : expectWorkload(workload)),
-      ...(fleet === null ? [] : expectFleet(fleet)),
-      ...(reads === null ? [] : expectReads(reads)),
-      ...(writes === null ? [] : expectWrites(writes)),
-      ...(addedWait === null ? [] : expectAddedWait(addedWait)),
-      ...(lateness === null ? [] : expectLateness(lateness)),
-      ...(largeCopy === null ? [] : expectLargeSnapshot(largeCopy)),
-      ...(groups === null ? [] : expectGroups(groups)),
-      ...(idleGroups === null ? [] : expectIdleGroups(idleGroups)),
-      ...(blockingQueries === null ? [] : expectBlockingQueries(blockingQueries)),
-      ...(manyEntries === null ? [] : expectManyEntries(manyEntries)),
+      ...expected(workload, expectWorkload),
+      ...expected(fleet, expectFleet),
+      ...expected(reads, expectReads),
+      ...expected(writes, expectWrites),
+      ...expected(addedWait, expectAddedWait),
+      ...expected(lateness, expectLateness),
+      ...expected(largeCopy, expectLargeSnapshot),
+      ...expected(groups, expectGroups),
+      ...expected(idleGroups, expectIdleGroups),
+      ...expected(blockingQueries, expectBlockingQueries),
+      ...expected(manyEntries, expectManyEntries),
     ],
   };
 }
