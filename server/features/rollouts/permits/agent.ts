@@ -135,7 +135,10 @@ export class PermitAgent {
   async #idle(): Promise<void> {
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, POLL_MS);
-      this.#wake = () => resolve(void clearTimeout(timer));
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
     });
     this.#wake = null;
   }

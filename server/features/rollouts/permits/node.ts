@@ -33,11 +33,11 @@ const countsOf = (count: (condition: Condition) => number): Restarts['counts'] =
   waiting: count('waiting'),
 });
 
-function nodeMethod<T>(method: string, respond: (question: T) => object | null): NodeMethod {
+function nodeMethod(method: string, respond: (question: unknown) => object | null): NodeMethod {
   return [
     method,
     (body) => {
-      const response = respond(JSON.parse(Buffer.from(body ?? []).toString()) as T);
+      const response = respond(JSON.parse(Buffer.from(body ?? []).toString()));
       return { status: response === null ? 503 : 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(response)) };
     },
   ];
@@ -66,8 +66,8 @@ export class RestartNode {
     this.job = new PermitJob(parts, stopping);
     this.fallbacks = new Fallbacks(tickMs, onChange);
     this.methods = [
-      nodeMethod(PERMITS_METHOD, (batch: Batch) => this.job.exchange(batch)),
-      nodeMethod(RESTARTS_METHOD, (selector: Selector) => this.local(selector)),
+      nodeMethod(PERMITS_METHOD, (batch) => this.job.exchange(batch as Batch)),
+      nodeMethod(RESTARTS_METHOD, (selector) => this.local(selector as Selector)),
     ];
   }
 
