@@ -155,7 +155,7 @@ export class ReadCache {
     const { json, ownershipIndex } = item;
     const position = readAt.index < checked.index ? checked.position : null;
     const applied = position ?? readAt;
-    if (json === null) return { applied, data: null as AnswerOf<N>, ownershipIndex, guard: item.guard };
+    if (json === null) return { applied, data: null, ownershipIndex, guard: item.guard };
     const [text, bytes] = Buffer.isBuffer(json) ? [json, json.length] : [this.#blocks().read(json), json.bytes];
     const { group } = item.shelf;
     const data = (item.variant === '' ? parseEntry(group, text) : parseList(group, text, item.exists)) as AnswerOf<N>;
