@@ -1,18 +1,34 @@
+import { paths } from '../../components/shell/paths.ts';
+import { createClient } from '../../lib/client/create-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import { EntryPage } from '../pages/entry-page.ts';
 import { RequestPage } from '../pages/request-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 test(
-  'rolls a value out, warns on its entry, rolls back by hand, and names the instance that fails',
+  'rolls a value out, warns on its entry, rolls back by hand and at once, names the instance that fails, and releases a hold',
   { tag: '@quick:rollouts' },
   async ({ as, api, namespace }) => {
     await api.fill(namespace, { region: 'eu' });
     let fails = false;
-    const apply = ({ rollout }: Snapshot): void => {
-      if (fails && rollout !== undefined) throw new Error('unknown region');
+    let restart = Promise.resolve();
+    const regions: unknown[] = [];
+    const endpoints = api.cluster.nodes.map(({ url }) => url);
+    const subscribe = async (at: number) => {
+      const apply = async ({ rollout, entries }: Snapshot): Promise<void> => {
+        regions[at] = entries.get('region')?.value;
+        if ((fails && rollout !== undefined) || regions[at] === 'mars') throw new Error('unknown region');
+        await restart;
+      };
+      const client = createClient({
+        endpoints,
+        key: api.cluster.adminKey,
+        headers: { 'x-confman-client': `web-${at}` },
+        onNotice: () => undefined,
+      });
+      return client.subscribe(namespace, { apply, service: 'web', fallback: true, applyTimeoutMs: 120_000 });
     };
-    const views = await Promise.all([1, 2, 3].map(async () => api.client.subscribe(namespace, { apply })));
+    const views = await Promise.all([0, 1, 2].map(subscribe));
     try {
       await expect.poll(async () => (await api.client.changeRequests.previewRollout(namespace)).data.instances).toBe(3);
       const page = await as('editor');
@@ -21,8 +37,10 @@ test(
       await entry.replaceValue('us');
       await entry.reviewButton.click();
       await expect(page.getByText('3 instances can take part')).toBeVisible();
+      await expect(entry.review).toContainText('web: 3 instances, 3 without a health check');
       await request.button('Roll out gradually').click();
       await expect(request.main).toContainText('1 of 1 accepted');
+      await expect(page.getByRole('list', { name: 'Services' })).toHaveText('web: 1 of 3 selected, 1 accepted');
       await expectAccessible(page);
 
       await entry.open(namespace, 'region');
@@ -30,15 +48,40 @@ test(
       await request.button('Roll back').click();
       await expect(request.main).toContainText('2 instances never saw it');
 
+      await request.button('Roll out gradually').click();
+      await page.getByLabel('Stages').fill('100');
+      await page.getByLabel('Maximum unavailable').fill('1');
+      await page.keyboard.press('Enter');
+      await expect(request.main).toContainText('3 of 3 accepted');
+      // The first instance to return does not finish, so only force moves the others.
+      let finishRestart = (): void => undefined;
+      restart = new Promise((resolve) => (finishRestart = resolve));
+      await request.button('Roll back').click();
+      await expect(request.main).toContainText('Still on the candidate: 2 instances');
+      await request.button('Roll back at once').click();
+      await expect.poll(() => regions).toEqual(['eu', 'eu', 'eu']);
+      finishRestart();
+
       fails = true;
       await request.button('Roll out gradually').click();
       await page.getByLabel('Stages').fill('20, 100');
       await page.keyboard.press('Enter');
-      await expect(page.getByRole('list', { name: 'Instances' })).toContainText('Rejected: invalid value');
+      await expect(page.getByRole('list', { name: 'Instances' })).toContainText(/apply failed.*Rejected: invalid value/);
       await expect(request.main).not.toContainText('Approved');
       await request.button('Publish anyway').click();
       await expect(entry.review).toContainText('with no automatic rollback');
       expect(await api.values(namespace)).toEqual({ region: 'eu' });
+
+      await api.client.policies.put(namespace, { rollout: { paceWrites: true } });
+      await api.client.config.put(namespace, 'region', { value: 'mars' });
+      await page.goto(paths.namespace(namespace));
+      await expect(page.getByRole('region', { name: `Restarts in ${namespace}` })).toContainText('2 instances held back');
+      await expectAccessible(page);
+      await request.button('Release web').click();
+      await page.getByRole('link', { name: 'Not all instances' }).click();
+      const clients = page.getByRole('table', { name: 'Clients' });
+      await expect(clients.getByText('on last known good values')).toHaveCount(2);
+      await expect(clients.getByText('held back')).toHaveCount(1);
     } finally {
       for (const view of views) view.close();
     }

@@ -1,4 +1,7 @@
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { createClient } from '../../../../lib/client/create-client.ts';
+import type { SubscribeOptions } from '../../../../lib/client/view/options.ts';
+import type { Rollout } from '../../../../lib/contract/schemas/rollouts.ts';
 import { type RolloutFixture, rolloutFixture } from '../../../features/rollouts/testing/rollout-fixture.ts';
 import { type Ended, TestWorkspace } from '../../testing/test-io.ts';
 import { Progress } from './progress.ts';
@@ -79,4 +82,94 @@ test('takes the plan from the policy and the flags', async () => {
   expect(await bed.run(['policy', 'set', r.n.name, ...fields], { env })).toMatchObject({ code: 0 });
   await cli(r, 'rollout start NS --max-unavailable 2 --accept-timeout 30s --max-silent 0% --min-instances 1 --detach');
   expect((await r.show()).plan).toMatchObject({ stages: [5, 100], maxUnavailable: 2, timeout: '30s', maxSilent: 0, minInstances: 1 });
+});
+
+async function subscribe({ n }: RolloutFixture, name: string, options: SubscribeOptions): Promise<void> {
+  const client = createClient({
+    endpoints: n.bed.urls,
+    key: n.as('vic').key,
+    headers: { 'x-confman-client': name },
+    onNotice: () => undefined,
+  });
+  const view = await client.subscribe(n.name, options);
+  onTestFinished(() => view.close());
+}
+
+const eventually = (r: RolloutFixture, line: string) =>
+  expect.poll(async () => (await cli(r, line)).stdout, { timeout: 30_000, interval: 300 });
+
+test('says before and after a rollout what it does not cover', async () => {
+  const r = await prepared();
+  await subscribe(r, 'web-1', { service: 'web', apply: () => undefined });
+  await subscribe(r, 'other', {});
+  await eventually(r, 'rollout status NS').toContain('connected instances: 1, other readers: 1');
+  const gaps = /\nnot covered: 1 other reader;.*\nno health check: 1 instance;.*\n$/;
+  expect((await cli(r, 'put NS a 2 --rollout --dry-run')).stderr).toMatch(gaps);
+  const { code, stdout, stderr } = await cli(r, 'rollout start NS --bake 1s');
+  expect([code, stdout, stderr]).toEqual([
+    0,
+    expect.stringMatching(gaps),
+    expect.stringContaining('  web: 1 instance, 1 without a health check\n'),
+  ]);
+});
+
+test('shows a paced rollback, and forces it', async () => {
+  const r = await prepared();
+  let restart = Promise.resolve();
+  for (const name of ['web-1', 'web-2']) await subscribe(r, name, { service: 'web', apply: async () => restart, applyTimeoutMs: 120_000 });
+  await eventually(r, 'rollout status NS').toContain('connected instances: 2');
+  await cli(r, 'rollout start NS --stages 100 --bake manual --detach');
+  await eventually(r, 'rollout status NS').toContain('service web: 2 of 2 selected, 2 accepted');
+  restart = new Promise(() => undefined);
+  const force = `confman rollout rollback ${r.n.name} 1 --immediate\n`;
+  expect((await cli(r, 'rollout rollback NS')).stdout).toContain(force);
+  await eventually(r, 'rollout status NS').toContain(`still on the candidate: 1 instance. To return all at once: ${force}`);
+  expect((await cli(r, 'rollout rollback NS --immediate')).stdout).toContain('all instances return at once');
+  await eventually(r, 'rollout status NS').not.toContain('still on the candidate');
+});
+
+test('shows holds and fallbacks, and releases a hold', async () => {
+  const r = await prepared({ rollout: { paceWrites: true } });
+  const apply: SubscribeOptions['apply'] = ({ entries }) => {
+    if (entries.get('a')?.value === 'bad') throw new Error('bad');
+  };
+  for (const name of ['web-1', 'web-2']) await subscribe(r, name, { service: 'web', apply, fallback: true });
+  await eventually(r, 'rollout status NS').toContain('connected instances: 2');
+  expect((await cli(r, 'rollout release NS')).stdout).toContain('nothing was released');
+  await cli(r, 'put NS a bad');
+  await eventually(r, 'status').toMatch(
+    /rollout release \S+ --service web\n1 instance on last known good.*apply failed.*\n1 instance held back/,
+  );
+  expect((await cli(r, 'clients NS')).stdout).toMatch(/web-\d +held back/);
+  expect((await cli(r, 'rollout release NS --service web')).stdout).toContain('released 1 hold');
+  await eventually(r, 'rollout status NS').toContain('2 instances on last known good values');
+});
+
+test('progress names each batch, failing check and departure once', async () => {
+  const r = await prepared();
+  await r.connect();
+  await r.start();
+  const base = { ...(await r.show()), total: 10, plan: { stages: [100], bake: '2m', timeout: '5m', maxSilent: 5 } };
+  const service = { stage: 1, selected: 1, accepted: 0, left: 0, unaffected: 0, waiting: 7 };
+  const failure = { source: 'http-probe', status: 500 } as const;
+  const state = (selected: number, left: number): Rollout => ({
+    ...base,
+    stages: [{ percent: 100, selected: selected + 1, accepted: 0 }],
+    services: [
+      { ...service, name: 'api', selected, waiting: 8 - selected },
+      { ...service, name: 'web', waiting: 1, left },
+    ],
+    instances: [{ id: 'i', name: 'web-1', caller: 'key', stage: 1, status: 'applying', reason: null, failure }],
+  });
+  let written = '';
+  const progress = new Progress({ isTerminal: false, columns: 80, write: (text) => Promise.resolve(void (written += String(text))) });
+  for (const rollout of [state(2, 0), state(2, 0), state(4, 1), state(4, 1)]) await progress.show(rollout);
+  expect(written.trimEnd().split('\n')).toEqual([
+    'stage 1 of 1: 3 of 10 instances',
+    '  api 2 of 8, web 1 of 2',
+    '  web-1: the HTTP probe returned status 500',
+    'stage 1 of 1: 5 of 10 instances',
+    '  api 4 of 8, web 1 of 2',
+    '  1 instance of web shut down',
+  ]);
 });
