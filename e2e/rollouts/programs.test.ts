@@ -10,13 +10,40 @@ import { buildOfCommit, PRE_RELEASE } from '../cluster/builds.ts';
 import { RealCluster } from '../cluster/cluster.ts';
 import { freePorts } from '../cluster/ports.ts';
 import { until } from '../cluster/until.ts';
-import { Fleet } from './fleet.ts';
+import { Deployment } from './deployment.ts';
+import { CLI, Fleet } from './fleet.ts';
+import { Pod } from './pod.ts';
 
 let cluster: RealCluster;
 beforeAll(async () => {
   cluster = await RealCluster.start();
 });
 afterAll(async () => cluster.stop());
+
+async function findNginx(): Promise<string> {
+  const tool = {
+    name: 'nginx',
+    version: '1.28',
+    title: 'nginx',
+    program: 'nginx',
+    probe: '-v',
+    variable: 'CONFMAN_TOOL_NGINX',
+    advice: 'install nginx',
+  };
+  return join(
+    must(
+      await ensureTool({
+        ...tool,
+        folders: () => [...onPath(), '/usr/sbin'],
+        ways: () => [...debian('nginx', 'usr/sbin'), ...condaForge()],
+      }),
+      'nginx is installed',
+    ),
+    'nginx',
+  );
+}
+
+const NGINX_PATHS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path tmp;`).join(' ');
 
 test('of twenty programs, a bad value reaches one, and a good one restarts each once', async ({ expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
@@ -52,31 +79,11 @@ test.concurrent('nginx keeps serving through a bad value, gets a good one, and l
   expect,
   onTestFinished,
 }) => {
-  const tool = {
-    name: 'nginx',
-    version: '1.28',
-    title: 'nginx',
-    program: 'nginx',
-    probe: '-v',
-    variable: 'CONFMAN_TOOL_NGINX',
-    advice: 'install nginx',
-  };
-  const nginx = join(
-    must(
-      await ensureTool({
-        ...tool,
-        folders: () => [...onPath(), '/usr/sbin'],
-        ways: () => [...debian('nginx', 'usr/sbin'), ...condaForge()],
-      }),
-      'nginx is installed',
-    ),
-    'nginx',
-  );
+  const nginx = await findNginx();
   const fleet = await Fleet.open(cluster, onTestFinished);
   const [port] = await freePorts(1);
-  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path tmp;`).join(' ');
   const config = (value: string): string =>
-    `pid nginx.pid; events {} http { access_log off; ${paths} server { listen 127.0.0.1:${port}; return 200 ${value}; } }`;
+    `pid nginx.pid; events {} http { access_log off; ${NGINX_PATHS} server { listen 127.0.0.1:${port}; return 200 ${value}; } }`;
   writeFileSync(join(fleet.folder, 'nginx.tpl'), config('{{ config.v }}'));
   writeFileSync(join(fleet.folder, 'nginx.conf'), config('good'));
   const flags = ['-p', fleet.folder, '-c', 'nginx.conf', '-e', 'stderr'];
@@ -101,16 +108,58 @@ test.concurrent('nginx keeps serving through a bad value, gets a good one, and l
 });
 
 test.concurrent.for([
-  ['SIGKILL', 'rolled-back', 'silent'],
-  ['SIGTERM', 'paused', 'left'],
-] as const)('%s for the first instance during a bake of 1 s: %s', async ([signal, state, cause], { expect, onTestFinished }) => {
+  ['is rolled back if the check proves the reload', true],
+  ['is published with a warning if nothing does', false],
+] as const)('a file that nginx ignores %s', async ([, isChecked], { expect, onTestFinished }) => {
+  const nginx = await findNginx();
+  const web = await Deployment.open(cluster, onTestFinished);
+  const { fleet } = web;
+  const [port] = await freePorts(1);
+  const url = `http://127.0.0.1:${port}/`;
+  const locations =
+    'location = /loaded/{{ checksum }} { return 204; } location = / { return 200 {{ config.v }}; } location / { return 404; }';
+  const server = `server { listen 127.0.0.1:${port}; ${locations} }`;
+  writeFileSync(join(fleet.folder, 'nginx.tpl'), `pid nginx.pid; events {} http { access_log off; ${NGINX_PATHS} ${server} }`);
+  const check = isChecked ? ['--health-http', `${url}loaded/$RENDERED_CHECKSUM`] : [];
+  const flags = ['--template', 'nginx.tpl:nginx.conf', '--signal', 'HUP', '--min-uptime', '1s', '--only', 'none', ...check];
+  const command = [nginx, '-p', fleet.folder, '-c', 'nginx.conf', '-e', 'stderr', '-g', 'daemon off;'];
+  const args = [CLI, 'run', '-n', fleet.namespace, ...flags, '--', ...command];
+  const pod = new Pod({ args, cwd: fleet.folder, env: fleet.env, url, livenessUrl: url });
+  web.pods.push(pod);
+  await web.serve('good');
+  await fleet.connected(1);
+  const { code, out } = await fleet.put('two words', '--bake', '1s', ...(isChecked ? ['--accept-timeout', '5s'] : []));
+  expect([code, out]).toEqual(isChecked ? [7, expect.stringContaining('404')] : [0, expect.stringContaining('no health check')]);
+  await web.serve('good');
+  expect([/nothing verifies/.test(pod.stderr), pod.exits]).toEqual([!isChecked, 0]);
+});
+
+test.concurrent('a program without a health check is replaced once if it shuts down, and then the rollout pauses', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const fleet = await Fleet.open(cluster, onTestFinished);
+  fleet.run(3);
+  await fleet.connected();
+  await fleet.start('better', { bake: 'manual' });
+  for (const left of [0, 1]) {
+    await fleet.until(({ counts }) => counts.accepted === 1 && counts.left === left);
+    await fleet.stop(fleet.starts.lastIndexOf('good better'));
+  }
+  expect([await fleet.until(), fleet.starts]).toMatchObject([{ state: 'paused', cause: 'left' }, ['good better', 'good better', 'good']]);
+});
+
+test.concurrent('SIGKILL for the first instance during a bake of 1 s rolls back', async ({ expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(2);
   await fleet.connected();
   await fleet.start('better', { bake: '1s' });
   await fleet.until(({ counts }) => counts.accepted === 1);
-  await fleet.stop(fleet.starts.indexOf('good better'), signal);
-  expect([await fleet.until(), fleet.starts.toSorted()]).toMatchObject([{ state, cause }, ['good', 'good better']]);
+  await fleet.stop(fleet.starts.indexOf('good better'), 'SIGKILL');
+  expect([await fleet.until(), fleet.starts.toSorted()]).toMatchObject([
+    { state: 'rolled-back', cause: 'silent' },
+    ['good', 'good better'],
+  ]);
 });
 
 test.concurrent.for([

@@ -1,0 +1,98 @@
+/** Pods that follow the namespace of a fleet. */
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Rollout } from '../../lib/contract/schemas/rollouts.ts';
+import { must } from '../../lib/kernel/assert.ts';
+import type { RealCluster } from '../cluster/cluster.ts';
+import { freePorts } from '../cluster/ports.ts';
+import { until } from '../cluster/until.ts';
+import { CLI, Fleet } from './fleet.ts';
+import { get, Pod } from './pod.ts';
+
+const SERVER = join(import.meta.dirname, 'server.mjs');
+export const HTTP_PROBE = ['--health-http', 'http://127.0.0.1:$PORT/'];
+
+interface ServiceOptions {
+  readonly service?: string;
+  /** Flags of `run`; an HTTP probe by default. */
+  readonly flags?: readonly string[];
+  /** What the supervisor probes: the liveness endpoint of `run`, which needs a health check, the program, or nothing. */
+  readonly liveness?: 'run' | 'program' | null;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+export class Deployment {
+  readonly fleet: Fleet;
+  readonly pods: Pod[] = [];
+
+  constructor(fleet: Fleet) {
+    this.fleet = fleet;
+  }
+
+  /** @param onEnd registers the cleanup */
+  static async open(cluster: RealCluster, onEnd: (stop: () => Promise<void>) => void): Promise<Deployment> {
+    const deployment = new Deployment(await Fleet.open(cluster, onEnd));
+    onEnd(async () => void (await Promise.all(deployment.pods.map(async (pod) => pod.delete()))));
+    return deployment;
+  }
+
+  /** Starts servers under `run`, and waits until they serve, are connected, and have confirmed their values. */
+  async add(count: number, { service = 'web', flags = HTTP_PROBE, liveness = 'run', env }: ServiceOptions = {}): Promise<readonly Pod[]> {
+    const { client, namespace, folder } = this.fleet;
+    const ports = await freePorts(2 * count);
+    const pods = Array.from({ length: count }, (_, at) => {
+      const [port, livenessPort] = ports.slice(2 * at);
+      const name = ['--service', service, '--name', `${service}-${this.pods.length + at}`];
+      const own = [...name, '--min-uptime', '1s', ...(liveness === 'run' ? ['--liveness', `127.0.0.1:${livenessPort}`] : []), ...flags];
+      const cwd = mkdtempSync(join(folder, 'pod-'));
+      return new Pod({
+        args: [CLI, 'run', '-n', namespace, ...own, '--', process.execPath, SERVER],
+        cwd,
+        env: { ...this.fleet.env, HOME: cwd, PORT: String(port), ROLE: service, ...env },
+        url: `http://127.0.0.1:${port}/`,
+        livenessUrl: liveness === null ? null : `http://127.0.0.1:${liveness === 'run' ? livenessPort : port}/`,
+      });
+    });
+    this.pods.push(...pods);
+    await this.serve('good');
+    await this.fleet.connected(this.pods.length);
+    await until('all have confirmed their values', async () => {
+      const { readers } = (await client.readers.list(namespace, { key: 'v' })).data;
+      return readers.filter(({ revision }) => revision === 1).length === this.pods.length && pods.every(({ hasStarted }) => hasStarted);
+    });
+    return pods;
+  }
+
+  /** Waits until all servers respond with a value. */
+  async serve(value: string, pods: readonly Pod[] = this.pods): Promise<void> {
+    await until(`all serve ${value}`, async () => {
+      const served = await Promise.all(pods.map(async ({ spec }) => get(spec.url)));
+      if (served.some((one) => one !== value)) throw new Error(pods.map(({ stderr }, at) => `${served[at]}: ${stderr}`).join('\n'));
+      return true;
+    });
+  }
+
+  /** The pods whose program has ever had a value. */
+  reachedBy(value: string, pods: readonly Pod[] = this.pods): readonly Pod[] {
+    return pods.filter(({ values }) => values.includes(value));
+  }
+
+  /** Starts a rollout, and waits until its canary has accepted. */
+  async canaryOf(value: string, plan: Parameters<Fleet['start']>[1] = {}): Promise<Pod> {
+    await this.fleet.start(value, { bake: 'manual', ...plan });
+    await this.fleet.until(({ counts }) => counts.accepted === 1);
+    return must(this.reachedBy(value)[0], 'an instance has the value');
+  }
+
+  /** Ends a manual bake, and waits until so many instances have accepted. */
+  async advanceTo(accepted: number): Promise<Rollout> {
+    const rollout = await this.fleet.until(() => true);
+    await this.fleet.client.changeRequests.controlRollout(rollout, { id: rollout.id, action: 'advance' });
+    return this.fleet.until(({ counts }) => counts.accepted === accepted);
+  }
+}
+
+/** Makes a server fail that has one of the values which fail later. */
+export async function trigger({ spec }: Pod): Promise<void> {
+  await get(`${spec.url}trigger`);
+}
