@@ -94,7 +94,7 @@ class ResponseSink implements EventSink {
 
   write(frames: Frames): void {
     if (this.isClosed || (this.#flushing === null && this.#writeAtOnce(frames))) return;
-    const flushing = this.#flush(this.#flushing, frames).then(() => {
+    const flushing = this.#flush(this.#flushing, frames).finally(() => {
       if (this.#flushing === flushing) this.#flushing = null;
     });
     this.#flushing = flushing;

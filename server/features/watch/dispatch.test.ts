@@ -157,4 +157,5 @@ test('streams follow a scope that grows, and end when it shrinks', async () => {
   await until(() => watch?.named('change').length === 1 && events?.named('audit').at(-1)?.data['key'] === 'k');
   await bed.rule('viewer', ['b']);
   await until(() => watch?.hasEnded === true && events?.hasEnded === true);
+  expect(watch?.named('change')).toMatchObject([{ data: { changes: [{ namespace: 'b' }] } }]);
 });

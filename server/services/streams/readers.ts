@@ -106,11 +106,11 @@ export class Readers {
     }
 
     end(): void {
-      const row = this.#row;
+      const [readers, row] = [this.#readers, this.#row];
       row.told = toldOf(row.told, [this]);
       row.streams?.delete(this);
-      this.#readers.#changes++;
-      this.#readers.#close(row);
+      readers.#changes++;
+      readers.#close(row);
     }
   };
 

@@ -49,9 +49,13 @@ export class StreamClient extends Socket {
   }
 
   override _write(chunk: Buffer | string, _encoding: BufferEncoding, done: Done): void {
+    this.#receive(chunk.toString('latin1'), done);
+  }
+
+  #receive(bytes: string, done: Done): void {
     const take = (): void => {
       this.writes += 1;
-      this.#take(chunk.toString('latin1'));
+      this.#take(bytes);
       done();
     };
     if (this.#isSlow) this.#held = take;
@@ -59,7 +63,7 @@ export class StreamClient extends Socket {
   }
 
   override _writev(chunks: { readonly chunk: Buffer | string }[], done: Done): void {
-    this._write(chunks.map(({ chunk }) => chunk.toString('latin1')).join(''), 'latin1', done);
+    this.#receive(chunks.map(({ chunk }) => chunk.toString('latin1')).join(''), done);
   }
 
   #take(bytes: string): void {
