@@ -11,18 +11,17 @@ const LOOP_MS = 10;
 export type ReadCacheUsage = Readonly<Record<'hits' | 'misses' | 'items' | 'bytes' | 'bytesMax', number>>;
 
 function readCacheFamilies({ hits, misses, items, bytes, bytesMax }: ReadCacheUsage): readonly MetricFamily[] {
-  const family = (name: string, type: MetricFamily['type'], help: string, value: number): MetricFamily => ({
-    name,
-    type,
-    help,
-    values: [{ value }],
-  });
   return [
-    family('confman_read_cache_hits_total', 'counter', 'Reads that the read cache has served', hits),
-    family('confman_read_cache_misses_total', 'counter', 'Cacheable reads that went to the database', misses),
-    family('confman_read_cache_items', 'gauge', 'Entries and lists in the read cache', items),
-    family('confman_read_cache_bytes', 'gauge', 'Memory that the items of the read cache take', bytes),
-    family('confman_read_cache_max_bytes', 'gauge', 'Size limit of the read cache', bytesMax),
+    { name: 'confman_read_cache_hits_total', type: 'counter', help: 'Reads that the read cache has served', values: [{ value: hits }] },
+    {
+      name: 'confman_read_cache_misses_total',
+      type: 'counter',
+      help: 'Cacheable reads that went to the database',
+      values: [{ value: misses }],
+    },
+    { name: 'confman_read_cache_items', type: 'gauge', help: 'Entries and lists in the read cache', values: [{ value: items }] },
+    { name: 'confman_read_cache_bytes', type: 'gauge', help: 'Memory that the items of the read cache take', values: [{ value: bytes }] },
+    { name: 'confman_read_cache_max_bytes', type: 'gauge', help: 'Size limit of the read cache', values: [{ value: bytesMax }] },
   ];
 }
 
