@@ -45,7 +45,7 @@ async function findNginx(): Promise<string> {
 
 const NGINX_PATHS = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path tmp;`).join(' ');
 
-test('of twenty programs, a bad value reaches one, and a good one restarts each once', async ({ expect, onTestFinished }) => {
+test.concurrent('of twenty programs, a bad value reaches one, and a good one restarts each once', async ({ expect, onTestFinished }) => {
   const fleet = await Fleet.open(cluster, onTestFinished);
   fleet.run(20);
   await fleet.connected();
@@ -63,7 +63,9 @@ test('of twenty programs, a bad value reaches one, and a good one restarts each 
   await until('the program has recovered', () => fleet.starts.includes('good bad good'));
 
   const good = await fleet.put('better', '--bake', '1s');
-  expect([good.code, good.out.match(/\d+(?= of 20)/g)]).toEqual([0, ['1', '2', '10', '20']]);
+  // A paced stage prints a line per batch, of which the last one counts.
+  const reached = new Map([...good.out.matchAll(/stage (\d) of 4: (\d+) of 20/g)].map(([, stage, count]) => [stage, count]));
+  expect([good.code, [...reached.values()]]).toEqual([0, ['1', '2', '10', '20']]);
   await until(
     'all have confirmed the publication',
     async () =>
