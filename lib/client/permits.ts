@@ -13,7 +13,7 @@ import { type Switch, digestOf, pacedParts } from './switch.ts';
 export type WaitReason = 'waiting' | 'held' | 'unreachable';
 
 export interface PermitOptions {
-  /** By default the name of the API key or workload. */
+  /** By default `unnamed`. */
   readonly service?: string | undefined;
   /** Called when a switch is delayed, and whenever the reason changes. */
   readonly onWait?: ((reason: WaitReason) => void) | undefined;

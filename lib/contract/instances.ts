@@ -2,6 +2,8 @@
 
 export const SERVICE_HEADER = 'x-confman-service';
 export const SERVICE_NAME = /^[\w.:@/+-]{1,128}$/;
+/** The service of all instances that name none. Their API keys tell nothing, because a fleet may have one for each host. */
+export const UNNAMED_SERVICE = 'unnamed';
 
 /** A list of `TRAITS`, separated by commas. Nodes ignore those that they do not know. */
 export const TRAITS_HEADER = 'x-confman-traits';

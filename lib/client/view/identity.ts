@@ -4,7 +4,7 @@ import { INSTANCE_HEADER } from '../../contract/rollouts.ts';
 import type { Exchange } from '../exchange.ts';
 
 export interface IdentityOptions {
-  /** Stages and limits count per service. By default, the API key or workload names it. */
+  /** Stages and limits count per service. All instances without one count as the service `unnamed`. */
   readonly service?: string | undefined;
   /** Whether this instance volunteers for the first stage. */
   readonly canary?: boolean | undefined;

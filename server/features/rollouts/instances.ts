@@ -1,6 +1,6 @@
 /** The instances that are connected to this node and their reports, in memory, and the census that gathers them from all nodes. */
 import { hash } from 'node:crypto';
-import { type Failure, SERVICE_NAME, type Trait } from '../../../lib/contract/instances.ts';
+import { type Failure, SERVICE_NAME, type Trait, UNNAMED_SERVICE } from '../../../lib/contract/instances.ts';
 import { type LiveStatus, SILENT_MS } from '../../../lib/contract/rollouts.ts';
 import { type Principal, encodePrincipal } from '../../auth/principal.ts';
 import type { Engine, RelayAnswer } from '../../engine/types.ts';
@@ -67,7 +67,7 @@ export function instanceOf(
     name,
     caller,
     callerId: keyId,
-    service: service ?? caller,
+    service: service ?? UNNAMED_SERVICE,
     ...((service ?? traits) === undefined ? {} : { checked: has('health-check') }),
     ...(has('canary') ? { canary: true } : {}),
   };

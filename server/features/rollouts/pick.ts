@@ -44,7 +44,7 @@ export function pick(targets: readonly Target[], stage: number, { active, silent
   const { plan, selected } = seen.head;
   const switchingIn = ({ service }: Target): number =>
     service.active.filter(({ instance }) => !silent.has(instance) && active.get(instance)?.report?.status !== 'accepted').length;
-  // A fleet with an API key for each host looks like many services of one instance, so those share one limit.
+  // A fleet with a service name for each host looks like many services of one instance, so those share one limit.
   const singles = targets.filter(({ service }) => sizeOf(service) === 1);
   let singlesRoom = unavailableLimit(plan.maxUnavailable ?? 1, singles.length) - sum(singles, switchingIn);
   let elsewhere: ReadonlySet<string> | undefined;

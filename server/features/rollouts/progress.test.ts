@@ -53,6 +53,16 @@ test('searches a large unaffected service in steps of its first share, beside th
   expect([fleet.run(125), fleet.selections.length]).toEqual(['publish', 100]);
 });
 
+test('unaffected instances do not raise the share of those that name no service', () => {
+  const fleet = fleetOf({ stages: [10, 100], bake: 'manual' })
+    .add('a', 27, { service: 'unnamed' })
+    .add('b', 3, { service: 'unnamed' });
+  for (let at = 0; at < 27; at++) fleet.behaviour.set(`a${at}`, 'unaffected');
+  fleet.behaviour.set('unnamed', 'applying');
+  fleet.run(60);
+  expect(fleet.selections.flat().filter((id) => id.startsWith('b'))).toEqual(['b0']);
+});
+
 test('the silent canary of a small service is not outvoted by a large one', () => {
   const fleet = fleetOf({ stages: [100], maxUnavailable: '100%' })
     .add('a', 40)

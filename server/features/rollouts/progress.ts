@@ -1,4 +1,5 @@
 /** Takes a running rollout through its stages. Each service has its own stage, so one that appears late still begins with a canary. */
+import { UNNAMED_SERVICE } from '../../../lib/contract/instances.ts';
 import { SELECTED_MAX, planMs } from '../../../lib/contract/rollouts.ts';
 import { type Decision, type Observation, type Timers, firstOf, instancesText, stop } from './observation.ts';
 import { type Target, limitOf, pick } from './pick.ts';
@@ -19,7 +20,9 @@ export function deserted(services: readonly Service[]): readonly Service[] {
 export function shareOf(service: Service, stage: number, { active }: Pick<Timers, 'active'>, { head }: Observation): number {
   const total = totalOf(service);
   // Unaffected instances count until one accepts. Otherwise ever smaller steps would search a service that does not use the keys.
-  const isSearched = hasServices(head.plan) && !service.active.some(({ instance }) => active.get(instance)?.hasAccepted === true);
+  // Unnamed instances may be of several programs, so the unaffected ones say nothing about the rest.
+  const isOneProgram = hasServices(head.plan) && service.name !== UNNAMED_SERVICE;
+  const isSearched = isOneProgram && !service.active.some(({ instance }) => active.get(instance)?.hasAccepted === true);
   const share = Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (total + (isSearched ? service.unaffected : 0))) / 100);
   return Math.min(share, total, service.active.length + SELECTED_MAX - head.selected);
 }

@@ -64,7 +64,15 @@ test('a client that declares nothing rejects if it leaves after a skipped report
   await r.until({ counts: { accepted: 1 } }, 'accepted');
   r.skip(8000);
   await r.report(instance, 'left');
-  expect(await r.show()).toMatchObject({ state: 'rolled-back', cause: 'rejected', services: [{ name: 'vic' }] });
+  expect(await r.show()).toMatchObject({ state: 'rolled-back', cause: 'rejected', services: [{ name: 'unnamed' }] });
+});
+
+test('instances that name no service share one canary, although each has its own API key', async () => {
+  const r = await prepared();
+  await Promise.all(['vic', 'bob', 'cat'].map(async (who) => r.connect(who)));
+  await r.start();
+  const { services } = await r.until({ counts: { selected: 1 } });
+  expect(services).toMatchObject([{ name: 'unnamed', selected: 1, waiting: 2 }]);
 });
 
 test('a rollback that is under way can be forced once, and keeps its cause', async () => {

@@ -92,7 +92,7 @@ export const readerRoutes = [
     body: PermitRequest,
     headers: {
       'X-Confman-Instance': 'Random id of the instance',
-      'X-Confman-Service': 'Its service; by default the name of its API key',
+      'X-Confman-Service': 'Its service; by default `unnamed`',
       'X-Confman-Client': 'Its name; by default that of its API key',
     },
     answers: { 200: { description: 'The state of the permit', schema: Permit } },

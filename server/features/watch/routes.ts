@@ -60,7 +60,7 @@ export const streamRoutes = [
       'Last-Event-ID': 'Continue after this event',
       'X-Confman-Client': 'Name of the reader; by default that of its API key',
       'X-Confman-Instance': 'Random id with which the reader takes part in rollouts',
-      'X-Confman-Service': 'Service of the instance; by default the name of its API key or workload',
+      'X-Confman-Service': 'Service of the instance; by default `unnamed`',
       'X-Confman-Traits': 'With commas: `canary`, `health-check`',
     },
     answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },

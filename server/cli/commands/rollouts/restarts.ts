@@ -2,7 +2,7 @@
 import { CONDITION_LABELS, conditionLine } from '../../../../lib/changes/restart-text.ts';
 import { countOf } from '../../../../lib/changes/rollout-text.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
-import { SERVICE_NAME, failureText } from '../../../../lib/contract/instances.ts';
+import { failureText } from '../../../../lib/contract/instances.ts';
 import { CONDITIONS } from '../../../../lib/contract/restarts.ts';
 import type { ReaderRow } from '../../../../lib/contract/schemas/readers.ts';
 import type { RestartHold, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
@@ -31,9 +31,7 @@ export async function restartsOf({ client, read }: Connection, namespace?: strin
 }
 
 function holdLine({ namespace, service, status }: RestartHold): string {
-  // The name of a workload stands in for a missing service, and may mean something to a shell.
-  const only = SERVICE_NAME.test(service) ? ` --service ${service}` : '';
-  return `${namespace}: ${status}. Write a fix, or: confman rollout release ${namespace}${only}`;
+  return `${namespace}: ${status}. Write a fix, or: confman rollout release ${namespace} --service ${service}`;
 }
 
 /** No lines if all instances are up to date. @param qualified whether the instances are of several namespaces */
