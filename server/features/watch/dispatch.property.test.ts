@@ -83,6 +83,8 @@ class World {
       [40, async () => this.#write()],
       [this.subscribers.length < 10 ? 60 : 6, async () => this.#subscribe()],
       [8, () => one?.clients.at(-1)?.destroy()],
+      // Streams that resume between two polls of a group are ahead of their dispatcher.
+      [2, () => this.subscribers.map(({ clients }) => clients.at(-1)?.destroy())],
       [10, () => one?.clients.at(-1)?.slow(random.chance(0.6))],
       [12, () => this.apis.cluster.engine(random.pick(['n2', 'n3'])).holdApply(random.chance(0.5), random.pick(this.#groups))],
       [4, () => (this.#laterMs += random.pick([250, 5_000]))],
@@ -166,7 +168,7 @@ class World {
 
   async #createGroup(): Promise<void> {
     const id = `g${(this.#created += 1)}`;
-    if (this.#random.chance(0.5)) this.apis.cluster.engine('n3').without.add(id);
+    if (this.#random.chance(0.8)) this.apis.cluster.engine('n3').without.add(id);
     await this.#ok('POST', '/api/v1/cluster/groups', { id });
     this.#groups.push(id);
   }

@@ -101,19 +101,21 @@ test('a slow consumer holds little and delays nobody, catches up, and joins agai
   const bed = await prepared();
   const [slow, fast] = (await bed.watch(times(2, () => 'namespace=a&values=true'))) as [StreamClient, StreamClient];
   slow.slow(true);
+  bed.reads();
   const tokens: string[] = [];
   for (let at = 0; at < 20; at += 1) tokens.push(await bed.put('a', 'v'.repeat(30_000)));
   await until(() => fast.named('change').length === tokens.length);
   expect(slow.writableLength).toBeLessThan(100_000);
   slow.slow(false);
   await until(() => slow.named('change').length === tokens.length);
-  bed.reads();
+  // Nothing was queued for it: it has read the rest from the state.
+  expect(bed.reads().find(({ namespacePrefix }) => namespacePrefix === 'a')?.afterIndex).toBe(Number(tokens[0]?.split(':').at(-1)));
   tokens.push(await bed.put('a'));
   await until(() => slow.named('change').length === tokens.length);
   expect([slow.named('change').map(({ id }) => id), bed.reads().length]).toEqual([tokens, 2]);
 });
 
-test('a group without a replica is polled once for all streams', async () => {
+test('a group without a replica is polled once for all streams, and one that is ahead of the poll gets no duplicate', async () => {
   const bed = await prepared();
   bed.engine.without.add('g');
   await ask(bed.app, 'POST', '/api/v1/cluster/groups', { id: 'g' });
@@ -121,10 +123,15 @@ test('a group without a replica is polled once for all streams', async () => {
   await new ShardJob(bed.apis.cluster).driveAll();
   bed.clock.ms += 1_000;
   const streams = await bed.watch(times(10, () => 'namespace=a&values=true'));
+  const since = String((await ask(bed.app, 'GET', '/api/v1/namespaces')).headers['x-confman-token']);
+  await bed.put('a');
+  const [ahead] = await bed.watch(['namespace=a&values=true'], { 'last-event-id': since });
+  expect([ahead, streams[0]].map((client) => client?.named('change').length)).toEqual([1, 0]);
   await bed.put('a');
   const relay = vi.spyOn(bed.engine, 'relay');
   bed.clock.ms += 250;
-  await until(() => streams.every((client) => client.named('change').length === 1));
+  await until(() => [...streams, ahead].every((client) => (client?.named('change').length ?? 0) >= 2));
+  expect(ahead?.named('change')).toEqual(streams[0]?.named('change'));
   expect(relay.mock.calls.filter(([, { body }]) => Buffer.from(body ?? []).includes('"changes"'))).toHaveLength(2);
 });
 
