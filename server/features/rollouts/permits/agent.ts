@@ -10,7 +10,7 @@ import { type Ask, type Batch, type BatchResponse, isAsking } from './messages.t
 const POLL_MS = 100;
 const BATCH_MS = 10;
 const BATCH_MAX = 1000;
-/** Time without a coordinator after which waiting instances are sent to another node. */
+/** Time without a coordinator or leader after which waiting instances are sent to another node. */
 const CONTACT_MS = 5000;
 /** Interval at which the limits of waiting instances are looked up again. */
 const REVIEW_MS = 500;
@@ -20,6 +20,10 @@ export interface AgentPorts {
   readonly id: string;
   /** @returns null if the coordinator has not responded */
   readonly send: (batch: Batch) => Promise<BatchResponse | null>;
+  /** Whether this node hears a leader. A coordinator that does not respond is then only busy or new. */
+  readonly hasLeader: () => boolean;
+  /** Whether this node's replica has a hold that stops the switch. */
+  readonly isHeld: (ask: Ask) => boolean;
   readonly tickMs: () => number;
   readonly stopping: AbortSignal;
   readonly openMax: number;
@@ -64,15 +68,17 @@ export class PermitAgent {
     return [...this.#pending.values()].filter(({ ask }) => isWaiting(ask));
   }
 
-  /** Resolves when the state differs from the one that the instance knows, or after `waitMs`. @throws ServiceError without a coordinator */
+  /** Resolves when the state differs from the one that the instance knows, or after `waitMs`. @throws ServiceError without a leader */
   async request(request: OpenRequest): Promise<PermitState> {
-    const { openMax, stopping } = this.#ports;
-    const { ask } = request;
+    const { openMax, stopping, hasLeader, isHeld } = this.#ports;
+    const { ask, gone } = request;
     // Renewals and reports end at once, and are never refused.
     if (isWaiting(ask) && this.#pending.size >= openMax)
       throw new ServiceError('too-busy', `${openMax} instances already wait for a permit on this node`, { retryAfterMs: 5000 });
     const state = await this.#open(request);
     if (state !== null) return state;
+    // After errors, instances go ahead without a permit. Overload must not cause that.
+    if (isAsking(ask.status) && !gone.aborted && !stopping.aborted && hasLeader()) return isHeld(ask) ? 'held' : 'waiting';
     if (isAsking(ask.status)) this.cancel(ask);
     // The instance may exit before there is a leader again.
     if (ask.status === 'failed' && this.#pending.size < openMax) void this.#open({ ...request, waitMs: SILENT_MS, gone: stopping });
@@ -116,12 +122,13 @@ export class PermitAgent {
   }
 
   async #run(): Promise<void> {
-    const { tickMs, stopping } = this.#ports;
+    const { tickMs, stopping, hasLeader } = this.#ports;
     this.#isRunning = true;
     for (let contactMs = tickMs(), reviewMs = contactMs; this.#pending.size + this.#unsent.size > 0 && !stopping.aborted;) {
       const hasContact = await this.#exchange();
       if (hasContact) contactMs = tickMs();
-      else if (tickMs() - contactMs >= CONTACT_MS) for (const { ask, settle } of this.#pending.values()) if (isWaiting(ask)) settle(null);
+      else if (tickMs() - contactMs >= CONTACT_MS && !hasLeader())
+        for (const { ask, settle } of this.#pending.values()) if (isWaiting(ask)) settle(null);
       if (tickMs() - reviewMs >= REVIEW_MS) {
         reviewMs = tickMs();
         void this.#review();

@@ -1,5 +1,5 @@
 /** Permits through the API, on the node that does not coordinate. */
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { NamespaceSwitch, Restarts } from '../../../../lib/contract/schemas/restarts.ts';
 import { type RolloutFixture, rolloutFixture } from '../testing/rollout-fixture.ts';
 
@@ -10,6 +10,8 @@ let sequence = 0;
 
 interface More {
   readonly part?: Omit<NamespaceSwitch, 'namespace'>;
+  readonly namespaces?: readonly NamespaceSwitch[];
+  readonly headers?: object;
   readonly who?: string;
   readonly values?: string;
   readonly failure?: object;
@@ -20,10 +22,10 @@ async function say(
   bed: RolloutFixture,
   instance: string,
   status: string,
-  { part = { keys: ['a'] }, who, ...more }: More = {},
+  { part = { keys: ['a'] }, who, headers: added, ...more }: More = {},
 ): Promise<unknown> {
   const body = { sequence: ++sequence, status, values: 'bad', namespaces: [{ namespace: bed.n.name, ...part }], ...more };
-  const headers = { ...bed.headers(instance, who), 'x-confman-service': 'web' };
+  const headers = { ...bed.headers(instance, who), 'x-confman-service': 'web', ...added };
   const response = await bed.n.bed.apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/permits', headers, body });
   const { state, code } = response.json<Record<string, unknown>>();
   return state ?? code;
@@ -85,6 +87,34 @@ test('a caller neither sees nor holds up a namespace that it may not read', asyn
   expect(await say(bed, 'instance-3', 'switching', { who })).toBe('forbidden');
   expect(await restarts(bed, who)).toMatchObject({ code: 'forbidden' });
   expect([(await restarts(bed, who, '')).holds, (await restarts(bed, 'vic', '')).holds.length]).toEqual([[], 1]);
+  await bed.n.bed.api.post(`${bed.n.path}/restarts/release`, {});
+});
+
+test('an instance that restarts for one namespace takes a place in its others, but holds back nobody there', async () => {
+  const [bed, other] = [await prepared(PACED), await prepared(PACED)];
+  const who = 'root';
+  const [first, second] = [bed.n.name, other.n.name];
+  const writing = (namespace: string, unchanged: string): More => ({
+    who,
+    values: namespace.replaceAll(/\W/g, ''),
+    namespaces: [{ namespace, keys: ['a'] }, { namespace: unchanged }],
+  });
+  await expect.poll(async () => say(bed, 'instance-1', 'requested', writing(first, second)), { timeout: 20_000 }).toBe('granted');
+  expect(await say(bed, 'instance-2', 'requested', writing(second, first))).toBe('waiting');
+  await say(bed, 'instance-1', 'failed', writing(first, second));
+  expect(await say(bed, 'instance-2', 'waiting', writing(second, first))).toBe('granted');
+  expect((await restarts(bed, who, `?namespace=${second}`)).holds).toEqual([]);
+  await say(bed, 'instance-2', 'cancelled', writing(second, first));
+  await bed.n.bed.api.post(`${bed.n.path}/restarts/release`, {});
+});
+
+test('a node that hears its leader keeps instances back while the coordinator does not respond', async () => {
+  const bed = await held();
+  const relay = vi.spyOn(bed.n.bed.apis.cluster.engine('n2'), 'relay').mockResolvedValue({ kind: 'timeout' });
+  onTestFinished(() => relay.mockRestore());
+  const brief = { headers: { 'x-confman-max-wait': '1ms' } };
+  const states = Promise.all([say(bed, 'instance-3', 'waiting', brief), say(bed, 'instance-4', 'waiting', { ...brief, values: 'new' })]);
+  expect(await states).toEqual(['held', 'waiting']);
   await bed.n.bed.api.post(`${bed.n.path}/restarts/release`, {});
 });
 

@@ -39,5 +39,7 @@ async function claimOf(sources: Sources, { namespace, keys, candidate, leaves }:
 /** Empty if the switch is not paced. Nothing is while a node of an earlier release could be the coordinator. */
 export async function claimsOf(sources: Sources, parts: readonly NamespaceSwitch[]): Promise<readonly Claim[]> {
   if (sources.engine.view(CLUSTER_GROUP).level < SERVICES_LEVEL) return [];
-  return (await Promise.all(parts.map(async (part) => claimOf(sources, part)))).flat();
+  const claims = await Promise.all(parts.map(async (part) => claimOf(sources, part)));
+  const [first] = claims.flat();
+  return first === undefined ? [] : parts.map(({ namespace }, at) => claims[at]?.[0] ?? { ...first, namespace, kind: 'unchanged' });
 }

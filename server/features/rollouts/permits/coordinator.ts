@@ -281,7 +281,7 @@ export class Coordinator {
       const pool = this.#pools.get(`${namespace}\n${service}`);
       // A rollback repairs something, so it stops only if no instance has returned in good health.
       const goesOn = kind === 'rollback' && (pool?.proven.has(values) === true || (pool?.queue.size === 0 && this.#nowMs >= this.#openMs));
-      if (goesOn || kind === 'candidate') continue;
+      if (goesOn || kind === 'candidate' || kind === 'unchanged') continue;
       const before = this.holds.length;
       this.#holds.add({ namespace, service, values, kind, instance, name, callerId, cause, failure: failure ?? null }, this.#nowMs);
       pool?.proven.delete(values);

@@ -54,7 +54,7 @@ export class PermitJob {
     const term = this.#current();
     if (term === null) return null;
     for (const [, { values, claims }] of batch.asks)
-      for (const { namespace, kind } of claims) if (kind !== 'candidate') void this.#mark(term, namespace, values);
+      for (const { namespace, kind } of claims) if (kind === 'write' || kind === 'rollback') void this.#mark(term, namespace, values);
     const verdicts = term.coordinator.exchange(batch, sources.tickMs());
     this.#store(term);
     return { epoch: `${engine.nodeId} ${term.term}`, verdicts };

@@ -9,7 +9,8 @@ export const RESTARTS_METHOD = 'RESTARTS';
 /** The limit under which an instance switches in one namespace. */
 export interface Claim {
   readonly namespace: string;
-  readonly kind: HoldKind | 'candidate';
+  /** `unchanged`: it switches for another namespace, and is unavailable in this one too. */
+  readonly kind: HoldKind | 'candidate' | 'unchanged';
   readonly max: MaxUnavailable;
   /** Time that it has to become healthy. */
   readonly timeoutMs: number;

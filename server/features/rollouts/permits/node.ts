@@ -12,7 +12,7 @@ import type { HoldRow, Scope } from '../../../state/types.ts';
 import { PermitAgent } from './agent.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { PermitJob } from './job.ts';
-import { type Batch, type BatchResponse, PERMITS_METHOD, RESTARTS_METHOD } from './messages.ts';
+import { type Ask, type Batch, type BatchResponse, PERMITS_METHOD, RESTARTS_METHOD } from './messages.ts';
 
 const RELAY_MS = 1000;
 export const LISTED_MAX = 1000;
@@ -59,10 +59,18 @@ export class RestartNode {
       const { leader } = engine.view(CLUSTER_GROUP);
       return leader === null ? null : this.#ask<BatchResponse>(leader.node, PERMITS_METHOD, batch);
     };
+    const hasLeader = (): boolean => {
+      const { leader, stale, condition } = engine.view(CLUSTER_GROUP);
+      return leader !== null && !stale && condition === 'ok';
+    };
+    const isHeld = ({ service, values, claims }: Ask): boolean =>
+      this.#allHolds().some(
+        (hold) => hold.values === values && hold.service === service && claims.some(({ namespace }) => namespace === hold.namespace),
+      );
     const id = `${engine.nodeId} ${Buffer.from(sources.randomBytes(6)).toString('hex')}`;
     this.#engine = engine;
     this.#stopping = stopping;
-    this.agent = new PermitAgent({ id, send, tickMs, stopping, openMax, onChange });
+    this.agent = new PermitAgent({ id, send, hasLeader, isHeld, tickMs, stopping, openMax, onChange });
     this.job = new PermitJob(parts, stopping);
     this.fallbacks = new Fallbacks(tickMs, onChange);
     this.methods = [
@@ -73,8 +81,11 @@ export class RestartNode {
 
   /** The holds as this node has applied them. */
   holds(selector: Selector): readonly HoldRow[] {
-    if (this.#engine.view(CLUSTER_GROUP).condition !== 'ok') return [];
-    return this.#engine.read(CLUSTER_GROUP, { type: 'holds' }).data.filter(({ namespace }) => selects(selector, namespace));
+    return this.#allHolds().filter(({ namespace }) => selects(selector, namespace));
+  }
+
+  #allHolds(): readonly HoldRow[] {
+    return this.#engine.view(CLUSTER_GROUP).condition === 'ok' ? this.#engine.read(CLUSTER_GROUP, { type: 'holds' }).data : [];
   }
 
   /** For metrics. */
@@ -86,7 +97,8 @@ export class RestartNode {
   /** The instances on this node that do not run the current values. */
   local(selector: Selector): Conditions {
     const waiting = this.agent.waiting.flatMap(({ ask: { name, status, claims }, returning }) =>
-      claims.map(({ namespace, kind }): InstanceCondition => {
+      claims.flatMap(({ namespace, kind }): InstanceCondition | [] => {
+        if (kind === 'unchanged') return [];
         const why = kind === 'candidate' ? {} : { kind: returning.includes(namespace) ? 'rollback' : kind };
         return { namespace, name, condition: status === 'held' ? 'held' : 'waiting', ...why };
       }),

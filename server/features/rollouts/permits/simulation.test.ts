@@ -26,6 +26,7 @@ class World {
   readonly agents: readonly PermitAgent[];
   holds: readonly Hold[] = [];
   isReachable = true;
+  isOverloaded = false;
   requests = 0;
   switching = 0;
   mostSwitching = 0;
@@ -40,7 +41,8 @@ class World {
   constructor(seed: number, kind: Claim['kind'], loss: number) {
     [this.#seed, this.#kind, this.#loss] = [Math.imul(seed, 0x9e_37_79_b1), kind, loss];
     const ports = { send: async (batch: Batch) => this.#send(batch), tickMs: () => Date.now(), openMax: 100, onChange: () => undefined };
-    this.agents = ['n1', 'n2'].map((id) => new PermitAgent({ ...ports, id, stopping: this.stopping.signal }));
+    const replica = { hasLeader: () => this.#coordinator !== null, isHeld: () => this.holds.length > 0 };
+    this.agents = ['n1', 'n2'].map((id) => new PermitAgent({ ...ports, ...replica, id, stopping: this.stopping.signal }));
     setInterval(() => this.#step(), 500);
   }
 
@@ -92,6 +94,7 @@ class World {
   }
 
   async #send(batch: Batch): Promise<BatchResponse | null> {
+    if (this.isOverloaded) return null;
     const deliver = (): BatchResponse | null =>
       this.#coordinator === null ? null : { epoch: String(this.#epoch), verdicts: this.#coordinator.exchange(batch, Date.now()) };
     const fate = this.random() / this.#loss;
@@ -106,7 +109,12 @@ class World {
     if (!this.isReachable || this.random() < this.#loss) throw new Error('lost');
     const { namespaces, ...request } = JSON.parse(String(body)) as PermitRequest;
     const instance = String(headers[INSTANCE_HEADER]);
-    const claims = namespaces.map(({ namespace }) => ({ namespace, kind: this.#kind, max: '25%', timeoutMs: 300_000 }));
+    const limit = { max: '25%', timeoutMs: 300_000 };
+    const claims = namespaces.map(({ namespace, keys }): Claim => ({
+      ...limit,
+      namespace,
+      kind: keys === undefined ? 'unchanged' : this.#kind,
+    }));
     const state = await this.agents[Number(new URL(url).port) - 1]?.request({
       ask: { ...request, instance, name: instance, callerId: 'k', service: 'web', claims },
       waitMs: ['waiting', 'held'].includes(request.status) ? 20_000 : 2000,
@@ -168,6 +176,18 @@ test('held instances ask rarely, and stay held during an outage', async () => {
   world.isReachable = false;
   await vi.advanceTimersByTimeAsync(130_000);
   expect(world.reached).toBe(1);
+});
+
+test('instances keep waiting, and ask rarely, while the leader is too busy to coordinate', async () => {
+  const world = new World(1, 'write', 0);
+  world.isOverloaded = true;
+  start(world, 'healthy');
+  await vi.advanceTimersByTimeAsync(130_000);
+  expect(world.reached).toBe(0);
+  expect(world.requests).toBeLessThanOrEqual(8 * SIZE);
+  world.isOverloaded = false;
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect([world.done, world.mostSwitching]).toEqual([SIZE, LIMIT]);
 });
 
 test('without a cluster, instances go ahead one after another within a bounded time', async () => {
