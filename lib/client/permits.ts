@@ -21,6 +21,14 @@ export interface PermitOptions {
 
 type Target = Pick<PermitRequest, 'values' | 'namespaces'>;
 
+/** What a wait for a permit has learned. A wait that replaces another one takes this over, or frequent writes would prolong an outage. */
+interface Delay {
+  readonly values: string;
+  readonly patienceMs: number;
+  reason: WaitReason | null;
+  giveUpMs: number;
+}
+
 /** Time for a renewal, and for final reports before the caller goes on. */
 const requestMs = 3000;
 /** Time for asking, beyond the node's wait. A whole fleet asks at once, and early retries would add to that load. */
@@ -45,6 +53,7 @@ export class Permits {
   #released: { readonly target: Target; readonly atMs: number } | null = null;
   /** The switch that `fail` has reported, until the next one. */
   #failed: Target | null = null;
+  #delay: Delay | null = null;
 
   constructor(exchange: Exchange, options: PermitOptions = {}) {
     this.#exchange = exchange;
@@ -71,8 +80,9 @@ export class Permits {
     const target = { values: digestOf(change), namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX) };
     if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));
+    const delay = (this.#delay = this.#nextDelay(target));
     try {
-      const state = await this.#wait(target, waiting.signal);
+      const state = await this.#wait(target, delay, waiting.signal);
       this.#released = null;
       if (state === 'none') return;
       // The coordinator has to know that the switch has begun, in case the values kill this process.
@@ -83,6 +93,7 @@ export class Permits {
       throw waiting.signal.aborted ? new ConfmanError('aborted', 'the caller ended the call', { cause }) : cause;
     } finally {
       waiting.release();
+      if (this.#delay === delay) this.#delay = null;
     }
   }
 
@@ -123,13 +134,23 @@ export class Permits {
     this.#closed.abort();
   }
 
-  /** @returns null if the cluster has not responded for too long */
-  async #wait(target: Target, signal: AbortSignal): Promise<'granted' | 'none' | null> {
+  #nextDelay({ values }: Target): Delay {
     const { environment } = this.#exchange;
-    const patienceMs = unreachableMs.min + environment.random() * (unreachableMs.max - unreachableMs.min);
-    let reason: WaitReason | null = null;
+    const before = this.#delay;
+    if (before === null) {
+      const patienceMs = unreachableMs.min + environment.random() * (unreachableMs.max - unreachableMs.min);
+      return { values, patienceMs, reason: null, giveUpMs: Infinity };
+    }
+    if (before.reason === 'held' && before.values === values) return { ...before };
+    const giveUpMs = Math.min(before.giveUpMs, environment.now() + before.patienceMs);
+    return { ...before, values, reason: before.reason === 'held' ? null : before.reason, giveUpMs };
+  }
+
+  /** @returns null if the cluster has not responded for too long */
+  async #wait(target: Target, delay: Delay, signal: AbortSignal): Promise<'granted' | 'none' | null> {
+    const { environment } = this.#exchange;
     let status: SwitchStatus = 'requested';
-    for (let failures = 0, giveUpMs = Infinity; ;) {
+    for (let failures = 0; environment.now() < delay.giveUpMs;) {
       const sequence = ++this.#sequence;
       const state = await this.#send({ ...target, status, sequence }, signal);
       // The permit may have been on its way. With the same number, this does not cancel a later request.
@@ -137,20 +158,21 @@ export class Permits {
       signal.throwIfAborted();
       if (state === 'granted' || state === 'none') return state;
       // An outage does not end a hold: the values are known to fail.
-      const next: WaitReason = state ?? (reason === 'held' ? 'held' : 'unreachable');
+      const next: WaitReason = state ?? (delay.reason === 'held' ? 'held' : 'unreachable');
       // A single failed request is no delay worth mentioning.
-      if (next !== reason && (state !== null || failures > 0)) {
-        reason = next;
+      if (next !== delay.reason && (state !== null || failures > 0)) {
+        delay.reason = next;
         this.#options.onWait?.(next);
       }
       status = state ?? 'requested';
-      if (state !== null) [failures, giveUpMs] = [0, Infinity];
+      if (state !== null) [failures, delay.giveUpMs] = [0, Infinity];
       else {
-        if (next !== 'held') giveUpMs = Math.min(giveUpMs, environment.now() + patienceMs);
-        if (environment.now() >= giveUpMs) return null;
-        await pause(environment, Math.min(this.#backoffMs(failures++, waitingPauseMsMax), giveUpMs - environment.now()), signal);
+        if (next !== 'held') delay.giveUpMs = Math.min(delay.giveUpMs, environment.now() + delay.patienceMs);
+        const leftMs = Math.max(0, delay.giveUpMs - environment.now());
+        await pause(environment, Math.min(this.#backoffMs(failures++, waitingPauseMsMax), leftMs), signal);
       }
     }
+    return null;
   }
 
   /** Starts to renew a permit. Resolves after the first attempt. */

@@ -2,6 +2,7 @@
 import type { PermitState } from '../../contract/restarts.ts';
 import type { ReportReaderRequest } from '../../contract/schemas/readers.ts';
 import type { PermitRequest } from '../../contract/schemas/restarts.ts';
+import { pause, systemEnvironment } from '../environment.ts';
 import type { Fetch, FetchAnswer, FetchInit } from '../fetch.ts';
 import { entry } from './samples.ts';
 import { eventText, problem } from './scripted-server.ts';
@@ -14,6 +15,8 @@ export class MemoryNode {
   isReleased = false;
   /** Response to requests for a permit. */
   permit: PermitState = 'granted';
+  /** Time that such a response takes. */
+  permitMs = 0;
   readonly #streams = new Set<(text: string) => void>();
   #value = 'good';
   #revision = 1;
@@ -26,7 +29,7 @@ export class MemoryNode {
     const { pathname } = new URL(url);
     const { token } = this;
     if (pathname.endsWith('/watch')) return this.#watch(init);
-    if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest);
+    if (pathname.endsWith('/permits')) return this.#permit(JSON.parse(init.body ?? '') as PermitRequest, init.signal);
     if (pathname.endsWith('/readers')) return this.#report(JSON.parse(init.body ?? '') as ReportReaderRequest);
     const items = [{ ...entry, key: 'a', value: this.#value, revision: this.#revision, version: token }];
     return this.#respond(200, { items, nextCursor: null });
@@ -78,11 +81,12 @@ export class MemoryNode {
     return this.#respond(200, { name: '' });
   }
 
-  async #permit(request: PermitRequest): Promise<FetchAnswer> {
+  async #permit(request: PermitRequest, signal: AbortSignal): Promise<FetchAnswer> {
     if (this.isReleased) return this.#respond(404, problem('not-found').body);
     this.permits.push(request);
     // A real node keeps these requests open.
     if (request.status === 'waiting' || request.status === 'held') await new Promise((resolve) => void setTimeout(resolve, 1000));
+    if (this.permitMs > 0) await pause(systemEnvironment, this.permitMs, signal);
     return this.#respond(200, { state: this.permit });
   }
 }

@@ -75,7 +75,7 @@ export class Acceptance {
             timeoutMs: applyTimeoutMs,
             closed,
             wanted: () => fallback.snapshot(),
-            turn: (from, to, signal) => this.#pacing.turn(from, to, this.#failure !== null, signal),
+            turn: (from, to, signal) => this.#pacing.turn(from, to, this.#isDown, signal),
             onStart: (snapshot) => this.#onStart(snapshot),
             onApplied: (snapshot) => this.#onApplied(snapshot),
             onThrown: (snapshot, error, isCancelled) => this.#onThrown(snapshot, error, isCancelled),
@@ -85,6 +85,11 @@ export class Acceptance {
 
   get #failure(): Failure | null {
     return this.#applyFailure ?? this.#checkFailure;
+  }
+
+  /** Whether a switch would take nothing down. A program that has passed its check may fail it once or twice. */
+  get #isDown(): boolean {
+    return this.#applyFailure !== null || (this.#checkFailure !== null && this.#checked?.verdict !== 'failing');
   }
 
   /** Offers the first state. Resolves when the program has it, or one that stands in for it. @throws what `apply` throws */
@@ -123,12 +128,13 @@ export class Acceptance {
     this.#checkFailure = failure;
     this.#tellTrial();
     // A failing program does not wait for its turn.
-    if (begins) this.#applier?.offer();
+    if (begins && this.#isDown) this.#applier?.offer();
   }
 
   decline(snapshot: Snapshot, why: RejectionReason | 'unaffected', failure?: Failure): void {
     if (snapshot.rollout === undefined) return;
     if (why !== 'unaffected' && this.#isGiven(snapshot)) {
+      this.#stopChecks();
       this.#checkFailure ??= failure ?? { source: 'program' };
       this.#pacing.fail(snapshot, this.#checkFailure);
     }

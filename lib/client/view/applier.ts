@@ -1,6 +1,6 @@
 /** Calls `apply` with the latest state: one call at a time, when it is the instance's turn, and for a limited time. */
-import { ConfmanError } from '../errors.ts';
-import type { Environment } from '../environment.ts';
+import { ConfmanError, isConfmanError } from '../errors.ts';
+import { type Environment, pause } from '../environment.ts';
 import type { Snapshot } from './state.ts';
 
 export interface ApplierParts {
@@ -27,13 +27,22 @@ interface Call {
   isOverdue: boolean;
 }
 
+interface Waiting {
+  readonly snapshot: Snapshot;
+  readonly controller: AbortController;
+  isRecent: boolean;
+}
+
+/** Time in which a write does not replace a request for a turn. Otherwise frequent writes would end each one before its response. */
+const askAgainMs = 1000;
+
 export class Applier {
   readonly #parts: ApplierParts;
   /** The argument of the latest call. */
   #given: Snapshot | null = null;
   /** The latest call, until it settles. */
   #call: Call | null = null;
-  #waiting: AbortController | null = null;
+  #waiting: Waiting | null = null;
 
   constructor(parts: ApplierParts) {
     this.#parts = parts;
@@ -41,18 +50,26 @@ export class Applier {
 
   /** Applies the wanted state as soon as possible. A waiting state asks for its turn again. */
   offer(): void {
-    const { closed, wanted, turn } = this.#parts;
+    const { environment, closed, wanted, turn } = this.#parts;
     if (closed.aborted || this.#call?.isOverdue === false) return;
-    this.#waiting?.abort();
-    this.#waiting = null;
-    const [given, snapshot] = [this.#given, wanted()];
+    const [given, before, snapshot] = [this.#given, this.#waiting, wanted()];
+    const isWrite = snapshot !== given && snapshot !== before?.snapshot && snapshot.rollout?.id === before?.snapshot.rollout?.id;
+    if (isWrite && before?.isRecent === true) return;
+    this.#stopWaiting();
     if (snapshot === given) return;
-    const waiting = new AbortController();
-    const permitted = given === null ? null : turn(given, snapshot, waiting.signal);
+    const waiting: Waiting = { snapshot, controller: new AbortController(), isRecent: true };
+    const { signal } = waiting.controller;
+    const permitted = given === null ? null : turn(given, snapshot, signal);
     if (permitted === null) return void this.#run(snapshot);
     this.#waiting = waiting;
-    const proceed = async (): Promise<void> => (waiting.signal.aborted ? undefined : this.#run(snapshot));
-    void permitted.then(proceed, proceed);
+    const proceed = async (): Promise<void> => (signal.aborted ? undefined : this.#run(snapshot));
+    // A view that leaves ends its wait without a turn.
+    void permitted.then(proceed, async (error: unknown) => (isConfmanError(error, 'aborted') ? undefined : proceed()));
+    const askAgain = (): void => {
+      waiting.isRecent = false;
+      if (wanted() !== snapshot) this.offer();
+    };
+    pause(environment, askAgainMs, signal).then(askAgain, () => undefined);
   }
 
   /** Tells a running call to stop if it has a candidate other than the current one. */
@@ -62,9 +79,14 @@ export class Applier {
   }
 
   close(): void {
-    this.#waiting?.abort();
+    this.#stopWaiting();
     this.#call?.cancelTimer();
     this.#call?.controller.abort(new ConfmanError('aborted', 'the view was closed'));
+  }
+
+  #stopWaiting(): void {
+    this.#waiting?.controller.abort();
+    this.#waiting = null;
   }
 
   async #run(snapshot: Snapshot): Promise<void> {
@@ -72,7 +94,8 @@ export class Applier {
     const controller = new AbortController();
     const cancelTimer = timeoutMs === Infinity ? () => undefined : environment.after(timeoutMs, () => this.#expire(call));
     const call: Call = { snapshot, controller, cancelTimer, isOverdue: false };
-    [this.#given, this.#call, this.#waiting] = [snapshot, call, null];
+    this.#stopWaiting();
+    [this.#given, this.#call] = [snapshot, call];
     onStart(snapshot);
     try {
       await apply(snapshot, { signal: controller.signal });
@@ -100,7 +123,6 @@ export class Applier {
   /** An overdue call has finished after a later one, and may have put its older state to use. */
   #repair(): void {
     if (this.#given === null || this.#call !== null || this.#parts.closed.aborted) return;
-    this.#waiting?.abort();
     void this.#run(this.#given);
   }
 }

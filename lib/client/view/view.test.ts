@@ -354,8 +354,44 @@ describe('pacing', () => {
     await offer(null, 10_000);
     expect([view.get('a'), applied.at(-1)]).toEqual(['good', 'new']);
     applied.push('sick');
-    await pass(5000);
+    await pass(15_000);
     expect(applied.at(-1)).toBe('good');
+  });
+
+  test('returns at once from a candidate that the program declines after a failed check', async () => {
+    const view = await open({ healthy });
+    await offer('new');
+    node.permit = 'waiting';
+    applied.push('sick');
+    await pass(5000);
+    view.decline(view.snapshot(), 'unhealthy');
+    expect(applied.at(-1)).toBe('good');
+  });
+
+  test('holds values back through a single failed check, and while the view leaves', async () => {
+    const results: boolean[] = [];
+    const view = await open({ healthy: () => results.shift() });
+    node.permit = 'held';
+    node.write('new', true);
+    results.push(false);
+    await pass(20_000);
+    expect([results, applied]).toEqual([[], ['good']]);
+    await view.leave();
+    await pass(5000);
+    expect(applied).toEqual(['good']);
+  });
+
+  test.each([
+    ['responds more slowly than writes arrive', 300, 3000],
+    ['does not respond', 86_400_000, 125_000],
+  ])('ends a wait if the cluster %s', async (_, responseMs, withinMs) => {
+    await open();
+    node.permitMs = responseMs;
+    for (let ms = 0; ms < withinMs; ms += 200) {
+      node.write(`v${ms}`, true);
+      await pass(200);
+    }
+    expect(applied.length).toBeGreaterThan(1);
   });
 
   test('reports a failure with a written value, and falls back without a permit', async () => {
