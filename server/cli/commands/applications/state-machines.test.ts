@@ -262,6 +262,18 @@ describe('permits', () => {
     }
   });
 
+  test.for(['has its permit', 'is failing'])('changes that never stop do not keep a program from restarting that %s', (condition) => {
+    const world = healthy({ paced: true });
+    if (condition === 'is failing') world.check(status500, status500, status500);
+    else world.change(wanted(2));
+    for (let number = 3; number < 20; number++) {
+      world.want(wanted(number));
+      world.passTo(world.now + 100);
+      world.event({ type: 'permitted' });
+    }
+    expect(world.take()).toContain('stop');
+  });
+
   test('a program that fails while it waits goes ahead', () => {
     const world = healthy({ paced: true });
     world.change(wanted(2));

@@ -178,7 +178,10 @@ async function follow(parts: Parts, interrupted: AbortSignal, interruptCommands:
     await source.leave();
     // Once this process has exited, nothing would roll a candidate back.
     if (!(await reloader.holdsCandidate())) return EXIT.ok;
-    const published = await plan.desire(follower.published).catch((error: unknown) => unusable(explain(error)));
+    // If the candidate has been published or replaced already, later values may be held back.
+    const { has } = running;
+    const isPublished = has.candidate === undefined && has.files !== '';
+    const published = isPublished ? has : await plan.desire(follower.published).catch((error: unknown) => unusable(explain(error)));
     const restored = running.resolve(published ?? undefined);
     return restored.files !== '' && (await load(restored, parts)) ? EXIT.ok : EXIT.other;
   } finally {

@@ -107,7 +107,8 @@ function onWanted<W extends Wanted>(
   const { has, evidence, permit } = state;
   // A permit that lay idle during the splay would hold up other instances.
   const isUrgent = urgent || isDown(evidence) || (permit !== null && permit.state !== 'used');
-  const settling = isUrgent ? debounce(null, nowMs, options, 0) : debounce(state.settling, nowMs, options, random);
+  const collected = debounce(state.settling, nowMs, options, random);
+  const settling = isUrgent ? { ...collected, splayMs: 0 } : collected;
   return { ...state, latest: wanted, settling: has.files === '' ? null : settling };
 }
 

@@ -1,0 +1,39 @@
+/** Tests `render` in a rollout, against the real API. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import { rolloutFixture } from '../../../../features/rollouts/testing/rollout-fixture.ts';
+import { runBuiltCli } from '../../../testing/built-cli.ts';
+import { captureIo, TestWorkspace } from '../../../testing/test-io.ts';
+
+const prepared = rolloutFixture();
+const bed = new TestWorkspace();
+afterAll(() => bed.remove());
+const eventually = async (check: () => unknown): Promise<unknown> => vi.waitFor(check, { timeout: 30_000, interval: 30 });
+const read = (name: string): string => (existsSync(join(bed.cwd, name)) ? readFileSync(join(bed.cwd, name), 'utf8') : '');
+
+test('a shutdown after a published rollout does not write values that wait for a permit', async ({ onTestFinished }) => {
+  const r = await prepared({ rollout: { paceWrites: true } });
+  const { n } = r;
+  const stopping = new AbortController();
+  onTestFinished(() => stopping.abort('SIGTERM'));
+  writeFileSync(join(bed.cwd, 't'), '{{ config.a }}');
+  const env = { CONFMAN_ENDPOINT: n.bed.urls[1]!, CONFMAN_KEY: n.as('vic').key };
+  const { io, ended } = captureIo(bed.cwd, { env, interrupted: stopping.signal });
+  const rendering = runBuiltCli(['render', '-n', n.name, '--service', 'web', '--state', 'state', '--settle', '0s', 't:out'], io);
+  await eventually(async () => expect(await r.start()).toBe('open'));
+  await r.until({ counts: { accepted: 1 } });
+  await r.control('advance');
+  await r.until({ state: 'published' });
+  await eventually(() => expect(read('state')).toMatch(/value\W+1\W/));
+
+  const body = { sequence: 1, status: 'switching', values: 'other', namespaces: [{ namespace: n.name, keys: ['a'] }] };
+  const headers = { ...r.headers('instance-2'), 'x-confman-service': 'web' };
+  expect((await n.bed.apis.apps[1]!.inject({ method: 'POST', url: '/api/v1/permits', headers, body })).json()).toEqual({
+    state: 'granted',
+  });
+  await n.bed.api.put(`${n.path}/config/a`, { value: '2' });
+  await eventually(() => expect(ended(0).stderr).toContain('new values wait'));
+  stopping.abort('SIGTERM');
+  expect([await rendering, read('out')]).toEqual([0, '1']);
+});
