@@ -47,7 +47,8 @@ describe.concurrent('one instance per service gets a value', () => {
       ['crash', 'exited with code 3', 1],
       ['invalid', 'validat', 0],
     ] as const) {
-      expect(await fleet.put(value)).toMatchObject({ code: 7, out: expect.stringContaining(cause) });
+      const { code, out } = await fleet.put(value);
+      expect([code, out]).toEqual([7, expect.stringContaining(cause)]);
       await web.serve('good');
       expect(web.reachedBy(value)).toHaveLength(programs);
     }
@@ -72,7 +73,8 @@ describe.concurrent('one instance per service gets a value', () => {
     });
     web.pods.push(...[1, 2, 3].map(() => new Pod({ args: [outfile, namespace], cwd, env, url: '', livenessUrl: null })));
     await web.fleet.connected(3);
-    expect(await web.fleet.put('crash')).toMatchObject({ code: 7, out: expect.stringContaining('apply') });
+    const { code, out } = await web.fleet.put('crash');
+    expect([code, out]).toEqual([7, expect.stringContaining('apply')]);
     await until('all use the published value', () => web.pods.every(({ values }) => values.at(-1) === 'good'));
     expect(web.reachedBy('crash')).toHaveLength(1);
   });
@@ -81,7 +83,8 @@ describe.concurrent('one instance per service gets a value', () => {
     const web = await Deployment.open(cluster, onTestFinished);
     await web.add(3, { flags: HEALTH_COMMAND });
     await trigger(await web.canaryOf('errors-later'));
-    expect(await web.fleet.until()).toMatchObject({ state: 'rolled-back', status: expect.stringContaining('health command') });
+    const { state, status } = await web.fleet.until();
+    expect([state, status]).toEqual(['rolled-back', expect.stringContaining('health command')]);
     await web.serve('good');
     expect(web.reachedBy('errors-later')).toHaveLength(1);
   });
