@@ -180,15 +180,6 @@ function runtimeOf(
     version,
   };
   const pathWaits = new PathWaits(dispatcher, settings.blockingQueriesMax);
-  const metrics = new ApiMetrics({
-    waiters: () => access.waits.count,
-    blockingQueries: () => pathWaits.count,
-    rollouts: () => activeStates(services),
-    restarts: () => restarts.totals(),
-    readCache: () => access.replicas.cacheUsage(),
-    belowFloor: () => access.replicas.acceptedBelowFloor,
-    certificateExpiries: options.certificateExpiries ?? (() => new Map()),
-  });
   const headers = new VersionHeaders(engine, access.map);
   let openapi: string | null = null;
   return {
@@ -211,7 +202,7 @@ function runtimeOf(
     joinLimit: new SignInLimit(),
     statuses: new StatusFeed(engine, sources.tickMs),
     readers,
-    metrics,
+    metrics: metricsOf(options, services, pathWaits),
     headers,
     logger: options.logger,
     relayed: new Map(),
@@ -224,6 +215,18 @@ function runtimeOf(
       return openapi;
     },
   };
+}
+
+function metricsOf({ certificateExpiries }: ApiOptions, services: RolloutServices, pathWaits: PathWaits): ApiMetrics {
+  return new ApiMetrics({
+    waiters: () => services.waits.count,
+    blockingQueries: () => pathWaits.count,
+    rollouts: () => activeStates(services),
+    restarts: () => services.restarts.totals(),
+    readCache: () => services.replicas.cacheUsage(),
+    belowFloor: () => services.replicas.acceptedBelowFloor,
+    certificateExpiries: certificateExpiries ?? (() => new Map()),
+  });
 }
 
 function streamLimit(streamsMax: number): ApiRuntime['takeStream'] {
