@@ -77,6 +77,8 @@ export class Permits {
       if (this.#released !== null && this.#released.target.values !== digestOf(change)) this.#released = null;
       return;
     }
+    // A restart for one namespace counts against the limits of the others too.
+    for (const { namespace } of change.to) if (!parts.has(namespace)) parts.set(namespace, { namespace });
     const target = { values: digestOf(change), namespaces: [...parts.values()].slice(0, SWITCH_NAMESPACES_MAX) };
     if (holding !== null || change.failing === true) return void this.#hold(target, holding?.origin ?? change.from);
     const waiting = linkedSignal(this.#closed.signal, ...(signal === undefined ? [] : [signal]));

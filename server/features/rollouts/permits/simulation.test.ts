@@ -66,10 +66,14 @@ class World {
     this.#epoch += 1;
   }
 
+  permits(at: number): Permits {
+    const environment = { ...systemEnvironment, random: () => this.random(), uniqueId: () => `instance-${at}` };
+    return new Permits(new Exchange({ endpoints: ['http://127.0.0.1:1', 'http://127.0.0.1:2'], fetch: this.#fetch, environment }));
+  }
+
   /** An instance that switches once. Every third has a second namespace. */
   async instance(at: number, outcome: 'healthy' | 'failed'): Promise<void> {
-    const environment = { ...systemEnvironment, random: () => this.random(), uniqueId: () => `instance-${at}` };
-    const permits = new Permits(new Exchange({ endpoints: ['http://127.0.0.1:1', 'http://127.0.0.1:2'], fetch: this.#fetch, environment }));
+    const permits = this.permits(at);
     const namespaces = at % 3 === 0 ? ['shared', 'shop'] : ['shop'];
     const [from = [], to = []] = [1, 2].map((revision) => namespaces.map((namespace) => snapshot(namespace, revision)));
     await sleep(this.random() * 500);
@@ -155,6 +159,17 @@ test.each(SEEDS)('a bad write reaches one instance (seed %i)', async (seed) => {
   void world.changeLeaders(3);
   await vi.advanceTimersByTimeAsync(80_000);
   expect([world.reached, world.holds.length]).toEqual([1, 1]);
+});
+
+test('the two instances of a program do not restart together for different namespaces', async () => {
+  const world = new World(1, 'rollback', 0);
+  const from = [snapshot('a', 1), snapshot('b', 1)];
+  for (const [at, { namespace }] of from.entries()) {
+    const switched = world.permits(at).acquire({ from, to: from.with(at, snapshot(namespace, 2)) });
+    void switched.then(() => (world.reached += 1));
+  }
+  await vi.advanceTimersByTimeAsync(3000);
+  expect(world.reached).toBe(1);
 });
 
 test('a failure is not lost if the instance exits during an election', async () => {
