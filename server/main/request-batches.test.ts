@@ -38,7 +38,7 @@ test('a burst of streams starts in order, a few in each iteration, and a request
   const served: (number | 'request')[] = [];
   const streams = Array.from({ length: 3 * STREAM_STARTS_MAX }, (_, n) => n);
   batches.addStream(new PassThrough().destroy(), () => served.push(-1));
-  for (const n of streams) batches.addStream(CONNECTION, () => served.push(n));
+  for (const n of streams) batches.addStream(new PassThrough(), () => served.push(n));
   await iteration();
   expect(served).toEqual(streams.slice(0, STREAM_STARTS_MAX));
   batches.add(CONNECTION, () => served.push('request'));
@@ -52,8 +52,17 @@ test('an endless stream of connections does not starve event streams', async () 
   let served = 0;
   for (let connections = 0; connections < ACCEPTS_MAX; connections += 1) {
     batches.accepted();
-    batches.addStream(CONNECTION, () => (served += 1));
+    batches.addStream(new PassThrough(), () => (served += 1));
     await iteration();
   }
   expect(served).toBe(STREAM_STARTS_MAX);
+});
+
+test('streams that one connection pipelines do not pile up ahead of others', async () => {
+  const batches = new RequestBatches();
+  let served = 0;
+  for (let n = 0; n < 10 * STREAM_STARTS_MAX; n += 1) batches.addStream(CONNECTION, () => (served += 1));
+  batches.addStream(new PassThrough(), () => (served += 1));
+  await iteration();
+  expect(served).toBe(10 * STREAM_STARTS_MAX + 1);
 });

@@ -19,8 +19,8 @@ export const STREAM_STARTS_MAX = 16;
 
 export class RequestBatches {
   #batch: (() => void)[] = [];
-  /** Requests for event streams, oldest first. */
-  readonly #streams = new Set<{ readonly connection: Readable; readonly serve: () => void }>();
+  /** Requests for event streams by their connections, oldest first. */
+  readonly #streams = new Map<Readable, () => void>();
   #isScheduled = false;
   /** Number of connections since the last batch. */
   #accepted = 0;
@@ -50,9 +50,13 @@ export class RequestBatches {
     this.#schedule();
   }
 
-  /** Serves a request for an event stream when its turn comes, unless its client has left by then. */
+  /**
+   * Serves a request for an event stream when its turn comes, unless its client has left by then. Only one per connection waits: Node.js
+   * stops reading a connection when its responses pile up, but not when its requests do.
+   */
   addStream(connection: Readable, serve: () => void): void {
-    this.#streams.add({ connection, serve });
+    if (this.#streams.has(connection)) return this.add(connection, serve);
+    this.#streams.set(connection, serve);
     this.#schedule();
   }
 
@@ -64,12 +68,12 @@ export class RequestBatches {
 
   #startStreams(): void {
     let started = 0;
-    for (const stream of this.#streams) {
+    for (const [connection, serve] of this.#streams) {
       if (started === STREAM_STARTS_MAX) return this.#schedule();
-      this.#streams.delete(stream);
-      if (stream.connection.destroyed) continue;
+      this.#streams.delete(connection);
+      if (connection.destroyed) continue;
       started += 1;
-      stream.serve();
+      serve();
     }
   }
 
