@@ -3,7 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
-import { IdentityFixture } from '../identity/testing/identity-fixture.ts';
+import { Subscription } from '../../services/streams/subscription.ts';
+import { IdentityFixture, bearer } from '../identity/testing/identity-fixture.ts';
 import { ShardJob } from '../shards/testing/manual-mover.ts';
 import { apiFixture, ask } from '../testing/api-fixture.ts';
 import { StreamClient } from './testing/stream-client.ts';
@@ -12,6 +13,7 @@ const start = apiFixture();
 const clients: StreamClient[] = [];
 afterEach(() => {
   for (const client of clients.splice(0)) client.destroy();
+  vi.restoreAllMocks();
 });
 
 async function until(condition: () => boolean): Promise<void> {
@@ -26,8 +28,17 @@ async function prepared() {
   const [node, engine] = [apis.apps[1]!, apis.cluster.engine('n2')];
   apis.cluster.raiseLevel();
   await node.ready();
+  const plainRead = engine.read.bind(engine);
   const read = vi.spyOn(engine, 'read');
   return {
+    /** Lets each read of changes take that long, and return one command. */
+    slowReads(ms: number): void {
+      read.mockImplementation((group, query) => {
+        if (query.type !== 'changes') return plainRead(group, query);
+        clock.ms += ms;
+        return plainRead(group, { ...query, rowsMax: 1 });
+      });
+    },
     app,
     apis,
     clock,
@@ -133,6 +144,69 @@ test('a group without a replica is polled once for all streams, and one that is 
   await until(() => [...streams, ahead].every((client) => (client?.named('change').length ?? 0) >= 2));
   expect(ahead?.named('change')).toEqual(streams[0]?.named('change'));
   expect(relay.mock.calls.filter(([, { body }]) => Buffer.from(body ?? []).includes('"changes"'))).toHaveLength(2);
+});
+
+test('bookmarks are stale while the dispatcher is 5 s behind the state', async () => {
+  const bed = await prepared();
+  const [idle] = await bed.watch(['namespace=other']);
+  bed.engine.holdApply(true);
+  const tokens = [await bed.put('a'), await bed.put('a'), await bed.put('a')];
+  bed.slowReads(3_000);
+  bed.engine.holdApply(false);
+  await until(() => bed.clock.ms === 9_000);
+  tokens.push(await bed.put('a'));
+  await until(() => idle?.named('bookmark').length === 4);
+  const bookmarks = idle?.named('bookmark').map(({ id, data }) => [id, data['stale']]);
+  expect(bookmarks?.slice(2)).toEqual([
+    [tokens[1], true],
+    [tokens[3], undefined],
+  ]);
+});
+
+test('the idle stream of a workload ends when the replica is taken out of service', async () => {
+  const bed = await IdentityFixture.start();
+  await bed.rule('viewer');
+  const engine = bed.apis.cluster.engine('n2');
+  const onApplied = vi.spyOn(engine, 'onApplied');
+  const idle = new StreamClient(bed.apis.apps[1]!, '/api/v1/watch', bearer(await bed.token()));
+  clients.push(idle);
+  await until(() => idle.named('bookmark').length >= 2);
+  const before = idle.events.length;
+  engine.condition = 'quarantined';
+  bed.laterMs += 5_000;
+  // In place of the timer for bookmarks.
+  for (const [, wake] of onApplied.mock.calls) wake(0);
+  await until(() => idle.hasEnded || idle.events.length > before);
+  expect(idle.events.slice(before)).toEqual([]);
+});
+
+test('a backlog of large values in two groups is sent a page at a time', async () => {
+  const bed = await prepared();
+  await ask(bed.app, 'POST', '/api/v1/cluster/groups', { id: 'g' });
+  await ask(bed.app, 'PUT', '/api/v1/cluster/routes', { prefix: 'b', group: 'g' });
+  await new ShardJob(bed.apis.cluster).driveAll();
+  bed.clock.ms += 1_000;
+  const [all] = await bed.watch(['values=true']);
+  for (const group of ['default', 'g']) bed.engine.holdApply(true, group);
+  for (let at = 0; at < 16; at += 1) await bed.put(at % 2 === 0 ? 'a' : 'b', 'v'.repeat(140_000));
+  bed.reads();
+  const pages: number[] = [];
+  vi.spyOn(Subscription.prototype, 'deliver').mockImplementation(() => pages.push(bed.reads().filter(({ values }) => values).length));
+  for (const group of ['default', 'g']) bed.engine.holdApply(false, group);
+  await until(() => pages.reduce((sum, count) => sum + count, 0) === 16);
+  // Only the batch in which the first group ends has a page of each.
+  expect([pages.filter((count) => count > 1), all?.hasEnded]).toEqual([[2], false]);
+});
+
+test('an error in one stream ends only that stream', async () => {
+  const bed = await prepared();
+  const streams = await bed.watch(times(3, () => 'namespace=a'));
+  vi.spyOn(Subscription.prototype, 'deliver').mockImplementationOnce(() => {
+    throw new Error('broken');
+  });
+  await bed.put('a');
+  await until(() => streams.every((client) => client.hasEnded || client.named('change').length === 1));
+  expect(streams.filter(({ hasEnded }) => hasEnded)).toHaveLength(1);
 });
 
 test('idle streams end when their key is revoked or expires, and an expired one gets no further change', async () => {

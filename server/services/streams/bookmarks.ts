@@ -8,6 +8,8 @@ import type { StreamPosition } from './stream-position.ts';
 export const BOOKMARK_MS = 5_000;
 
 export class Bookmarks {
+  /** Time at which the dispatcher began to read what it has not delivered in full; null if it is up to date. */
+  backlogSinceMs: number | null = null;
   readonly #routing: Routing;
   /** Per group, a commit index that the replica has to apply, and since when it is known. */
   readonly #owed = new Map<string, { readonly index: number; readonly sinceMs: number }>();
@@ -17,10 +19,12 @@ export class Bookmarks {
     this.#routing = routing;
   }
 
-  of(position: StreamPosition, { namespacePrefix, subtree }: Filter): Frames {
-    const { map } = this.#routing;
+  /** @param hasJoined false for a stream that has just read to the end of the state itself */
+  of(position: StreamPosition, { namespacePrefix, subtree }: Filter, hasJoined: boolean): Frames {
+    const { map, waits } = this.#routing;
     const groups = namespacePrefix === null || subtree !== false ? map.groups : [map.place(namespacePrefix)];
-    const stale = groups.filter((group) => this.#isStale(group)).length > 0;
+    const isLate = hasJoined && this.backlogSinceMs !== null && waits.nowMs() - this.backlogSinceMs >= BOOKMARK_MS;
+    const stale = groups.filter((group) => this.#isStale(group)).length > 0 || isLate;
     if (this.#last?.position !== position || this.#last.stale !== stale)
       this.#last = { position, stale, frames: framesOf(bookmarkEvent(position, stale)) };
     return this.#last.frames;

@@ -7,6 +7,8 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LogPosition } from '../../../lib/contract/model.ts';
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
+import { ReplicaUnavailableError } from '../../engine/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import type { Routing } from '../routing/routing.ts';
@@ -53,7 +55,7 @@ export interface Member {
   deliver(delivery: Delivery, position: StreamPosition): number | null;
   /** Checks the caller's access, and sends a bookmark if one is due. @returns null to be released */
   check(isBookmarkDue: boolean, position: StreamPosition): number | null;
-  /** The stream gets nothing more until it joins again. @param failure why the dispatcher cannot continue */
+  /** The stream gets nothing more until it joins again. @param failure why the stream has to end */
   released(position: StreamPosition, failure?: Error): void;
 }
 
@@ -66,6 +68,8 @@ export interface Round {
   readonly hasGap: boolean;
   readonly haveRulesChanged: boolean;
 }
+
+const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));
 
 export class Dispatcher {
   readonly turns: Turns;
@@ -181,6 +185,10 @@ export class Dispatcher {
     let failure: Error | undefined;
     try {
       while (!this.#stopping.aborted && this.#isWanted()) {
+        // A replica that is out of service applies nothing, so no read would notice it.
+        const { condition } = engine.view(DEFAULT_GROUP);
+        if (condition !== 'ok') throw new ReplicaUnavailableError(condition);
+        this.bookmarks.backlogSinceMs ??= waits.nowMs();
         map.refresh();
         const here = map.groups.filter((group) => remote.isHere(group));
         for (const group of here)
@@ -204,15 +212,16 @@ export class Dispatcher {
           state = this.#restartAt(feed.position);
           await this.#each([...this.#members.keys()], position, () => null);
         } else await this.#step(state, items, feed.position, here);
+        if (!feed.behind) this.bookmarks.backlogSinceMs = null;
         const wakeAtMs = Math.min(this.#nextTickMs(), here.length < map.groups.length ? pollAtMs : Infinity);
         if (feed.behind) await nextTurn();
         else await this.#alarm.sleep(Math.max(1, wakeAtMs - waits.nowMs()), this.#stopping);
       }
     } catch (error) {
-      failure = error instanceof Error ? error : new Error(String(error));
+      failure = errorOf(error);
     }
     for (const end of listening.values()) end();
-    [this.#state, this.#started] = [null, null];
+    [this.#state, this.#started, this.bookmarks.backlogSinceMs] = [null, null, null];
     // A failure can leave members at different positions, so it ends their streams. Clients resume from their last events.
     const { position } = state;
     for (const member of this.#members.keys()) this.#release(member, position, failure);
@@ -266,12 +275,15 @@ export class Dispatcher {
     if (due.length > 0) await this.#each(due, end, (member) => member.check(true, end));
   }
 
-  /** Reads one page per group of the values that members want. @returns how many of the items can be delivered with them */
+  /**
+   * Reads the values that members want: one page per group, up to the first group that has more. Items are in the order of their groups.
+   *
+   * @returns how many of the items can be delivered with them
+   */
   async #readValues(items: readonly Dispatched[]): Promise<number> {
     const wanted = items.filter(({ command }) => [...this.#audiences.of(command.changes)].some(({ filter }) => filter.values));
-    let count = items.length;
     for (const group of new Set(wanted.map((item) => item.group))) {
-      const missing = wanted.filter((item) => item.group === group && item.values === undefined);
+      const missing = wanted.filter((item) => item.group === group);
       if (missing[0] === undefined) continue;
       const scope = [...new Set(missing.flatMap(({ command }) => command.changes.map(({ namespace }) => namespace)))];
       const query = { ...EVERYTHING, type: 'changes', afterIndex: missing[0].command.position.index - 1, scope, values: true } as const;
@@ -285,9 +297,9 @@ export class Dispatcher {
       }
       const { more, upTo } = page.data;
       const beyond = more ? missing.find(({ command }) => command.position.index > upTo.index) : undefined;
-      if (beyond !== undefined) count = Math.min(count, items.indexOf(beyond));
+      if (beyond !== undefined) return Math.max(1, items.indexOf(beyond));
     }
-    return Math.max(1, count);
+    return items.length;
   }
 
   /** Sends a batch with one write per stream. Streams that join meanwhile do so after it. */
@@ -311,12 +323,17 @@ export class Dispatcher {
     for (const item of batch) delete item.values;
   }
 
-  /** Visits members in slices, so that requests are served in between, and releases those for which `visit` returns null. */
+  /** Visits members in slices, so that requests are served in between, and releases those for which `visit` returns null or throws. */
   async #each(members: Iterable<Member>, position: StreamPosition, visit: (member: Member) => number | null): Promise<void> {
     for (const member of members) {
       if (!this.#members.has(member)) continue;
-      const bytes = visit(member);
-      if (bytes === null) this.#release(member, position);
+      let bytes: number | null = null;
+      try {
+        bytes = visit(member);
+        if (bytes === null) this.#release(member, position);
+      } catch (error) {
+        this.#release(member, position, errorOf(error));
+      }
       this.#work += 1 + (bytes ?? 0) / WORK_BYTES;
       if (this.#work < SLICE_WORK) continue;
       this.#work = 0;

@@ -109,7 +109,7 @@ export class Subscription implements Member {
       for (const event of hasBegun ? ((await ordered?.events(this.feed.position)) ?? []) : []) await this.send(event);
       // Clients take the second bookmark as the sign that they have caught up.
       if (toEnd && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
-        this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter));
+        this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter, false));
       toEnd &&= !hasBegun;
       if (this.#authorize() !== 'same' || this.#isWoken) continue;
       if (hasBegun && dispatcher.join(this, this.#filter, this.feed.position)) return this.#untilReleased();
@@ -159,7 +159,7 @@ export class Subscription implements Member {
     if (!isBookmarkDue || this.#kind !== 'watch' || this.#sink.isBusy) return 0;
     this.#isAhead &&= !position.covers(this.feed.position);
     return this.#write(
-      this.#services.dispatcher.bookmarks.of(this.#isAhead ? this.feed.position.merged(position) : position, this.#filter),
+      this.#services.dispatcher.bookmarks.of(this.#isAhead ? this.feed.position.merged(position) : position, this.#filter, true),
     );
   }
 
