@@ -16,7 +16,9 @@ import { ask } from '../testing/api-fixture.ts';
 import { type TestApis, startTestApis } from '../testing/test-api.ts';
 import { StreamClient } from './testing/stream-client.ts';
 
-const SEEDS = Number(process.env['CONFMAN_SEEDS'] ?? 3);
+const COUNT = Number(process.env['CONFMAN_SEEDS'] ?? 2);
+/** With 17, a stream resumes in the middle of a range's way to another group and back. */
+const SEEDS = [...new Set([...Array.from({ length: COUNT }, (_, at) => at + 1), 17])];
 const STEPS = 160;
 const NAMESPACES = ['a', 'a/x', 'ab', 'b', 'b/x'];
 const KEYS = ['k1', 'k2', 'other', 'secret'];
@@ -244,7 +246,7 @@ function judge(one: Subscriber, isRestricted: boolean): void {
   }
 }
 
-test.each(Array.from({ length: SEEDS }, (_, at) => at + 1))('streams get what the plain query returns: seed %i', async (seed) => {
+test.each(SEEDS)('streams get what the plain query returns: seed %i', async (seed) => {
   const world = new World(seed);
   try {
     await Promise.all(world.apis.apps.map(async (app) => app.ready()));

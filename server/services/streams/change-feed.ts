@@ -4,6 +4,7 @@
  *
  * The dispatcher has one feed for the whole node. A stream uses its own only to catch up.
  */
+import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import { DEFAULT_GROUP, REGISTRY_GROUP, type Token } from '../../../lib/contract/token.ts';
 import type { Query, ReadAnswer } from '../../state/types.ts';
@@ -13,6 +14,9 @@ import type { Routing } from '../routing/routing.ts';
 import { MovedChanges } from './moved-changes.ts';
 import type { StartPosition } from './moved-changes.ts';
 import { LOG_START, StreamPosition } from './stream-position.ts';
+
+/** An index beyond every log. */
+const AFTER_ALL = 2 ** 40;
 
 export type FeedQuery = Omit<Query<'changes'>, 'type' | 'of' | 'afterIndex'>;
 
@@ -68,8 +72,6 @@ export class ChangeFeed {
   /** Whether the position is where the stream starts, by all moves up to then. */
   #hasBegun = false;
   readonly #isResumed: boolean;
-  /** Index up to which a group has no more changes, if that is beyond the last change that was sent. Other groups may wait for it. */
-  #reached: Map<string, number> | null = null;
   /** Whether another page can be read at once. */
   behind = false;
   #waits = false;
@@ -125,7 +127,7 @@ export class ChangeFeed {
       if (!hasTurn && round.turn !== undefined) await round.turn();
       hasTurn = true;
       const quiet = round.quietUntil?.(group, this.#position.indexIn(group)) ?? null;
-      if (quiet !== null && !this.#mustWait(group, quiet)) this.#advance(group, quiet);
+      if (quiet !== null && this.#waitsAt(group, quiet) === null) this.#advance(group, quiet);
       if (this.#position.indexIn(group) < target) yield* this.#page(group, round.query, target);
     }
     if (this.#waits && (this.#advanced || !readsAll)) this.behind = true;
@@ -146,12 +148,14 @@ export class ChangeFeed {
     }
     const isHeld = ({ index }: LogPosition): boolean => held !== null && index >= held;
     for (const found of data.commands) {
-      if (isHeld(found.position) || this.#mustWait(group, found.position)) return;
+      if (isHeld(found.position)) return;
+      if (this.#waitsAt(group, found.position) !== null) return await this.#wait(group, found.position, page);
       const command = this.unseen(group, found);
       this.#advance(group, found.position);
       if (command !== null) yield { kind: 'change', group, command };
     }
-    if (isHeld(data.upTo) || this.#mustWait(group, data.upTo)) return;
+    if (isHeld(data.upTo)) return;
+    if (this.#waitsAt(group, data.upTo) !== null) return await this.#wait(group, data.upTo, page);
     if (data.upTo.index > this.#position.indexIn(group)) this.#advance(group, data.upTo);
     if (data.more) this.behind ||= data.upTo.index < target;
     else if (archived) this.#position = this.#position.after(group);
@@ -170,33 +174,43 @@ export class ChangeFeed {
     this.#advanced = true;
   }
 
-  #indexOf(group: string): number {
-    return Math.max(this.#position.indexIn(group), this.#reached?.get(group) ?? 0);
+  /**
+   * The index before `next` at which a group has to wait, because another one has yet to send its last changes of a namespace that moved
+   * here. Null if there is none.
+   */
+  #waitsAt(group: string, next: LogPosition): number | null {
+    const { map } = this.#services;
+    if (map.epoch === 0) return null;
+    const position = this.#position;
+    const starts = map.registry.ledger
+      .filter(({ to, toStartIndex }) => to === group && next.index >= toStartIndex && position.indexIn(group) < toStartIndex)
+      .filter(({ from, fromFinalIndex }) => map.knows(from) && position.indexIn(from) < fromFinalIndex)
+      .map(({ toStartIndex }) => toStartIndex);
+    return starts.length === 0 ? null : Math.min(...starts) - 1;
   }
 
   /**
-   * Whether a group has to wait because another one has yet to send its last changes of a namespace that moved here. Everything before the
-   * move has been sent then.
+   * Advances a group that has no change before `next` up to the move that it waits at. If a range moved there and back, the other group
+   * waits for just that. The token has to show it as well: a stream that resumes would otherwise repeat what followed the first move.
    */
-  #mustWait(group: string, { index }: LogPosition): boolean {
-    const { map } = this.#services;
-    if (map.epoch === 0) return false;
-    const at = this.#position.indexIn(group);
-    const open = [...map.groups, ...this.#position.ending];
-    const starts = map.registry.ledger
-      .filter(({ to, toStartIndex }) => to === group && index >= toStartIndex && at < toStartIndex)
-      .filter(({ from, fromFinalIndex }) => open.includes(from) && this.#indexOf(from) < fromFinalIndex)
-      .map(({ toStartIndex }) => toStartIndex);
-    if (starts.length === 0) return false;
-    const reached = Math.min(...starts) - 1;
-    // The group can still report that it has no changes before the move. The other group may be waiting for just that, if a range moved
-    // there and back.
-    if (reached > this.#indexOf(group)) {
-      (this.#reached ??= new Map()).set(group, reached);
-      this.#advanced = true;
-    }
+  async #wait(group: string, next: LogPosition, { archived }: Page): Promise<void> {
+    const { engine, reads, remote } = this.#services;
+    const [at, index] = [this.#position.groups.get(group) ?? LOG_START, this.#waitsAt(group, next) ?? 0];
     this.#waits = true;
-    return true;
+    if (index <= at.index) return;
+    // The term is not validated in a retired group, nor below the oldest one that is kept.
+    let { term } = next;
+    // A node of an earlier release would not know the query.
+    const mayAsk = remote.isHere(group) || engine.view(DEFAULT_GROUP).level >= REVIEW_LEVEL;
+    if (!archived && mayAsk && at.term !== term) {
+      // An empty range, of which only the position at its end is wanted.
+      const query = { type: 'touched', afterIndex: AFTER_ALL, toIndex: index, rowsMax: 0 } as const;
+      const read = remote.isHere(group) ? engine.read(group, query) : await reads.ofGroup(group, query, this.#call);
+      // Another replica has answered, which is behind the first one. The next round tries again.
+      if (read.applied.index < index) return;
+      term = read.data?.position.term ?? term;
+    }
+    this.#advance(group, { term, index });
   }
 
   /** Skips changes that a group no longer has, and continues from now. */
