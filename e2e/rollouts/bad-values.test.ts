@@ -199,11 +199,13 @@ describe.concurrent('outside the promise,', () => {
   }) => {
     const web = await Deployment.open(cluster, onTestFinished);
     await web.add(2, { flags: [], liveness: null });
-    const { code, out } = await web.fleet.put('errors', '--stages', '100', '--bake', '1s');
-    expect([code, out, web.reachedBy('errors').length]).toEqual([0, expect.stringContaining('no health check'), 2]);
+    for (const value of ['errors', 'hang']) {
+      const { code, out } = await web.fleet.put(value, '--stages', '100', '--bake', '1s');
+      expect([code, out, web.reachedBy(value).length]).toEqual([0, expect.stringContaining('no health check'), 2]);
+    }
     await web.fleet.client.policies.put(web.fleet.namespace, { rollout: { requireHealthCheck: true } });
-    const refused = await web.fleet.put('hang');
-    expect([refused.code === 0, refused.err, web.reachedBy('hang')]).toEqual([false, expect.stringContaining('health check'), []]);
+    const refused = await web.fleet.put('better');
+    expect([refused.code === 0, refused.err, web.reachedBy('better')]).toEqual([false, expect.stringContaining('health check'), []]);
   });
 
   test('a crash after the last stage finds the value published and saved, and a write repairs it', async ({ expect, onTestFinished }) => {
@@ -225,7 +227,7 @@ describe.concurrent('outside the promise,', () => {
     const web = await Deployment.open(cluster, onTestFinished);
     const { client, namespace } = web.fleet;
     const careful = await web.add(2, { flags: [...HTTP_PROBE, '--fallback'] });
-    const [plain] = await web.add(1, { service: 'plain' });
+    const [plain] = await web.add(1, { service: 'plain', flags: [...HTTP_PROBE, '--splay', '1s'] });
     await client.config.put(namespace, 'v', { value: 'crash' });
     await until('all have tried it', () => web.reachedBy('crash').length === 3 && plain?.exits !== 0);
     await plain?.delete();

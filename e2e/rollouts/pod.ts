@@ -5,6 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
+import { ProcessTree } from '../../server/cli/commands/applications/run/process-tree.ts';
 import { rawRequest } from '../cluster/http.ts';
 
 const PERIOD_MS = 1000;
@@ -53,16 +54,14 @@ export class Pod {
   /** Kills all its processes at once. */
   kill(): void {
     const pid = this.#child?.pid;
-    try {
-      if (pid !== undefined) process.kill(-pid, 'SIGKILL');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-    }
+    // The program of `run` has a session of its own, so a signal to the process group would miss it.
+    if (pid !== undefined) new ProcessTree(pid, false).signal('SIGKILL');
   }
 
   async delete(signal: 'SIGTERM' | 'SIGKILL' = 'SIGKILL'): Promise<void> {
     this.#deleted.abort();
-    this.#child?.kill(signal);
+    if (signal === 'SIGKILL') this.kill();
+    else this.#child?.kill(signal);
     await this.#ended;
   }
 
