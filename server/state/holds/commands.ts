@@ -38,7 +38,9 @@ export const HOLD_COMMANDS: Commands<HoldCommandBody['type']> = {
       const ids = matching(context, holds);
       for (const id of ids) context.statements.holds.remove.run({ id });
       const message = `${holds.service ?? 'all services'} may restart again: ${reason}`;
-      if (ids.length > 0) context.audit({ action: 'restart.released', namespace: holds.namespace, count: ids.length, message });
+      // A service that has also failed with other values is still held back.
+      const isFree = ids.length > 0 && matching(context, { ...holds, values: null }).length === 0;
+      if (isFree) context.audit({ action: 'restart.released', namespace: holds.namespace, count: ids.length, message });
       return { kind: 'holds-released', count: ids.length };
     },
   },

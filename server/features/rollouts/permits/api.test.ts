@@ -134,6 +134,27 @@ test('a newer write ends a hold once nobody waits for the failed values', async 
   expect(await audit(bed, 'restart.released')).toMatchObject([{ message: 'web may restart again: the namespace has a newer write' }]);
 });
 
+test('a service that fails again after a further write is listed once, and is not announced as released', async () => {
+  const bed = await held();
+  const { n } = bed;
+  const worse = { values: 'worse', failure: CRASH };
+  await n.bed.api.put(`${n.path}/config/a`, { value: 'worse' });
+  expect(await say(bed, 'instance-2', 'requested', { values: 'worse' })).toBe('granted');
+  await say(bed, 'instance-2', 'failed', worse);
+  await expect.poll(async () => audit(bed, 'restart.held')).toHaveLength(2);
+  expect.soft((await restarts(bed)).holds).toMatchObject([{ instance: 'instance-2' }]);
+  await vi.waitFor(
+    async () => {
+      await bed.until({});
+      expect(n.bed.apis.cluster.engine('n2').read('default', { type: 'holds' }).data).toMatchObject([{ values: 'worse' }]);
+    },
+    { timeout: 20_000, interval: 20 },
+  );
+  expect(await audit(bed, 'restart.released')).toEqual([]);
+  await n.bed.api.post(`${n.path}/restarts/release`, {});
+  expect(await audit(bed, 'restart.released')).toHaveLength(1);
+});
+
 test('an immediate rollback frees the instances that wait to return', async () => {
   const bed = await prepared();
   await bed.connect();

@@ -58,7 +58,9 @@ export async function getRestarts({ restarts }: RolloutServices, { principal }: 
   else requireNamespace(principal, 'read', namespace);
   const selector = { namespace, scope: principal.scope };
   const conditions = await restarts.gather(selector);
-  return { holds: restarts.holds(selector).slice(0, LISTED_MAX).map(toHold), ...conditions };
+  // A service has a hold for each set of values that has failed, oldest first.
+  const newest = new Map(restarts.holds(selector).map((row) => [`${row.namespace} ${row.service}`, row]));
+  return { holds: [...newest.values()].slice(0, LISTED_MAX).map(toHold), ...conditions };
 }
 
 export async function releaseHolds(
