@@ -24,16 +24,16 @@ export function stageLines({ stages, total, state }: Rollout): readonly string[]
 
 /** With several services, how many instances of each have the candidate. */
 function shareLines({ services = [] }: Rollout): readonly string[] {
-  const shares = services.map(({ name, selected, waiting }) => `${name} ${selected} of ${selected + waiting}`);
-  return services.length < 2 ? [] : [`  ${joinTruncated(shares, SERVICES_SHOWN_MAX)}`];
+  const shares = services.map(({ name, selected, waiting }) => `${name} ${selected} of ${selected + waiting}`).toSorted();
+  return services.length < 2 || services.every(({ selected }) => selected === 0) ? [] : [`  ${joinTruncated(shares, SERVICES_SHOWN_MAX)}`];
 }
 
-/** Failing checks and departures so far. */
+/** Failing checks and departures so far. A check also fails while a good program starts. */
 function eventLines({ instances, services, counts }: Rollout): readonly string[] {
   const departures = (services ?? [{ name: null, left: counts.left }]).filter(({ left }) => left > 0);
   return [
     ...instances.flatMap(({ name, status, failure }) =>
-      failure === undefined || status === 'rejected' ? [] : `  ${name}: ${failureText(failure)}`,
+      failure === undefined || status === 'rejected' ? [] : `  waiting for ${name} (${failureText(failure)})`,
     ),
     ...departures.map(({ name, left }) => `  ${countOf(left, 'instance')}${name === null ? '' : ` of ${name}`} shut down`),
   ];

@@ -163,11 +163,14 @@ test('progress names each batch, failing check and departure once', async () => 
   });
   let written = '';
   const progress = new Progress({ isTerminal: false, columns: 80, write: (text) => Promise.resolve(void (written += String(text))) });
-  for (const rollout of [state(2, 0), state(2, 0), state(4, 1), state(4, 1)]) await progress.show(rollout);
+  const { services = [] } = state(2, 0);
+  const unselected = { ...base, stages: [], instances: [], services: services.map((one) => ({ ...one, selected: 0 })) };
+  const reordered = { ...state(2, 0), services: services.toReversed() };
+  for (const rollout of [unselected, state(2, 0), reordered, state(4, 1), state(4, 1)]) await progress.show(rollout);
   expect(written.trimEnd().split('\n')).toEqual([
     'stage 1 of 1: 3 of 10 instances',
     '  api 2 of 8, web 1 of 2',
-    '  web-1: the HTTP probe returned status 500',
+    '  waiting for web-1 (the HTTP probe returned status 500)',
     'stage 1 of 1: 5 of 10 instances',
     '  api 4 of 8, web 1 of 2',
     '  1 instance of web shut down',
