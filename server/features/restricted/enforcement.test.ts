@@ -165,7 +165,7 @@ test('only instances with the permission get a restricted candidate', async () =
   ]);
   for (const stream of streams) expect(await stream.next(({ event }) => event === 'rollout')).not.toBeNull();
   await shop.propose('ann', [put('host', 'db'), put('password', 'candidate')]);
-  expect(await shop.act('ann', '1/publish', { rollout: { stages: [100] } })).toBe('open');
+  expect(await shop.act('ann', '1/publish', { rollout: { stages: [100], maxUnavailable: '100%' } })).toBe('open');
   const offered = async (stream: EventReader): Promise<unknown> => (await stream.next(({ event }) => event === 'rollout'))?.data['changes'];
   expect(await offered(streams[0])).toMatchObject([{ value: 'db' }, { value: 'candidate' }]);
   expect(await offered(streams[1])).toMatchObject([{ value: 'db' }]);

@@ -67,8 +67,8 @@ test('the state hash notices a change in every column but row ids', () => {
   expect(unnoticed).toEqual(['meta.expired_revision_id', 'entries.revision_id']);
 });
 
-/** Tables with a namespace whose rows belong to the log of a group. */
-const STAYING = new Set(['audit', 'archived_events', 'deletions']);
+/** Tables with a namespace whose rows belong to the log of a group, or to the group `default`. */
+const STAYING = new Set(['audit', 'archived_events', 'deletions', 'restart_holds']);
 /** Columns that mean something only within one group. */
 const LOCAL = new Set(['id', 'revision_id', 'origin']);
 
