@@ -264,11 +264,12 @@ export class Dispatcher {
     this.#tell({ before, after: end, commands: items.map(({ command }) => command), hasGap: false, haveRulesChanged });
     if (this.#woken.size > 0) await this.#each([...this.#woken], end, () => null);
     const due: Member[] = [];
-    const nowMs = waits.nowMs();
+    // Bookmarks wait for their tick. Otherwise each write would send those that have become due, just when its client wants to read.
+    const tickMs = Math.floor(waits.nowMs() / TICK_MS) * TICK_MS;
     for (const [member, known] of this.#members) {
-      if (known.dueMs > nowMs) break;
+      if (known.dueMs > tickMs) break;
       due.push(member);
-      known.dueMs = nowMs + BOOKMARK_MS;
+      known.dueMs = tickMs + BOOKMARK_MS;
       this.#members.delete(member);
       this.#members.set(member, known);
     }
