@@ -240,3 +240,20 @@ test('streams follow a scope that grows, and end when it shrinks', async () => {
   await until(() => watch?.hasEnded === true && events?.hasEnded === true);
   expect(watch?.named('change')).toMatchObject([{ data: { changes: [{ namespace: 'b' }] } }]);
 });
+
+test('a write does not send the bookmarks that have become due since their last tick', async () => {
+  const bed = await prepared();
+  bed.clock.ms = 30;
+  const [client] = await bed.watch(['namespace=a']);
+  const bookmarks = (): number => client!.named('bookmark').length;
+  const before = bookmarks();
+  bed.clock.ms = 5_050;
+  for (const count of [1, 2]) {
+    await bed.put('a', `v${count}`);
+    await until(() => client!.named('change').length === count);
+  }
+  expect(bookmarks()).toBe(before);
+  bed.clock.ms = 5_100;
+  await bed.put('other');
+  await until(() => bookmarks() === before + 1);
+});
