@@ -1,69 +1,26 @@
 /** Tests what a view accepts, saves and reports, with fake timers. The tests against the real API are in `server/features`. */
 import { once } from 'node:events';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { AnswerCache, KeptAnswer } from '../cache.ts';
-import { type ConfmanClient, createClient } from '../create-client.ts';
-import { MemoryNode } from '../testing/memory-node.ts';
-import type { Notice } from '../types.ts';
-import { type SubscribeOptions, View } from './view.ts';
+import { describe, expect, test, vi } from 'vitest';
+import {
+  applied,
+  client,
+  healthy,
+  lastOnRollout,
+  never,
+  node,
+  notices,
+  offer,
+  open,
+  pass,
+  saved,
+  statuses,
+  subscribe,
+  viewFixture,
+  write,
+} from '../testing/view-fixture.ts';
+import { View } from './view.ts';
 
-let node: MemoryNode;
-let client: ConfmanClient;
-let notices: Notice[];
-let applied: unknown[];
-let file: Map<string, KeptAnswer>;
-
-beforeEach(() => {
-  vi.useFakeTimers();
-  [node, notices, applied, file] = [new MemoryNode(), [], [], new Map<string, KeptAnswer>()];
-  const cache: AnswerCache = {
-    load: (path) => Promise.resolve(file.get(path) ?? null),
-    store: (answer) => Promise.resolve(void file.set(answer.path, answer)),
-    drop: () => Promise.resolve(),
-  };
-  const timeouts = { streamIdleMs: 86_400_000 };
-  client = createClient({ endpoints: ['http://node.test'], fetch: node.fetch, cache, timeouts, onNotice: (one) => notices.push(one) });
-});
-afterEach(() => void vi.useRealTimers());
-
-const pass = async (ms = 200): Promise<unknown> => vi.advanceTimersByTimeAsync(ms);
-const saved = (): unknown => /"value":"(\w+)"/.exec([...file.values()][0]?.body ?? '')?.[1];
-const lastOnRollout = (): unknown => node.reports.findLast(({ rollout }) => rollout !== undefined);
-const statuses = (): unknown[] => node.reports.flatMap(({ status }) => status ?? []);
-const switches = (): unknown[] => [...new Set(node.permits.map(({ status }) => status))];
-const never = new Promise(() => undefined);
-/** Fails while the program runs the value `sick`. */
-const healthy = (): boolean => applied.at(-1) !== 'sick';
-
-/** Subscribes with an `apply` that throws for the value `bad`, and never settles for `stuck`. */
-async function subscribe(options: SubscribeOptions = {}): Promise<View> {
-  return client.subscribe('app', {
-    ...options,
-    apply: (snapshot, call) => {
-      const value = snapshot.entries.get('a')?.value;
-      applied.push(value);
-      if (value === 'bad') throw new Error('unusable');
-      return options.apply?.(snapshot, call) ?? (value === 'stuck' ? never : undefined);
-    },
-  });
-}
-
-async function open(options: SubscribeOptions = {}): Promise<View> {
-  const view = await subscribe(options);
-  await pass();
-  return view;
-}
-
-async function write(value: string, ms?: number): Promise<string> {
-  const token = node.write(value);
-  await pass(ms);
-  return token;
-}
-
-async function offer(value: string | null, ms?: number): Promise<void> {
-  node.offer(value);
-  await pass(ms);
-}
+viewFixture();
 
 describe('an instance', () => {
   test('names its service and traits, and shares its id only with views of other namespaces', async () => {
@@ -317,114 +274,5 @@ describe('fallback', () => {
     node.reports.length = 0;
     await write('bad');
     expect(node.reports).toEqual([{ namespace: 'app', version: '1:1' }]);
-  });
-});
-
-describe('pacing', () => {
-  test('makes no request for a write that is not paced, and applies it before its token is reached', async () => {
-    const view = await open();
-    const reached = view.atLeast(node.write('new')).then(() => applied.at(-1));
-    expect([await reached, node.permits]).toEqual(['new', []]);
-  });
-
-  test('delays only apply, and returns the permit after a passed check', async () => {
-    let passes = true;
-    const view = await open({ healthy: () => passes });
-    const seen: unknown[] = [];
-    view.onChange(() => seen.push(view.get('a')));
-    node.permit = 'waiting';
-    await view.atLeast(node.write('first', true));
-    await view.atLeast(node.write('second', true));
-    await pass(10_000);
-    expect([seen, applied, saved(), notices.at(-1)]).toMatchObject([['first', 'second'], ['good'], 'good', { type: 'apply-delayed' }]);
-    [node.permit, node.permits.length] = ['granted', 0];
-    await vi.waitFor(() => expect(applied).toEqual(['good', 'second']), { timeout: 5000 });
-    passes = false;
-    await pass(10_000);
-    expect(switches()).not.toContain('healthy');
-    passes = true;
-    await pass(5000);
-    expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
-  });
-
-  test('delays a rollback until the program fails', async () => {
-    const view = await open({ healthy });
-    await offer('new');
-    node.permit = 'waiting';
-    await offer(null, 10_000);
-    expect([view.get('a'), applied.at(-1)]).toEqual(['good', 'new']);
-    applied.push('sick');
-    await pass(15_000);
-    expect(applied.at(-1)).toBe('good');
-  });
-
-  test('returns at once from a candidate that the program declines after a failed check', async () => {
-    const view = await open({ healthy });
-    await offer('new');
-    node.permit = 'waiting';
-    applied.push('sick');
-    await pass(5000);
-    view.decline(view.snapshot(), 'unhealthy');
-    expect(applied.at(-1)).toBe('good');
-  });
-
-  test('holds values back through a single failed check, and while the view leaves', async () => {
-    const results: boolean[] = [];
-    const view = await open({ healthy: () => results.shift() });
-    node.permit = 'held';
-    node.write('new', true);
-    results.push(false);
-    await pass(20_000);
-    expect([results, applied]).toEqual([[], ['good']]);
-    await view.leave();
-    await pass(5000);
-    expect(applied).toEqual(['good']);
-  });
-
-  test.each([
-    ['responds more slowly than writes arrive', 300, 3000],
-    ['does not respond', 86_400_000, 125_000],
-  ])('ends a wait if the cluster %s', async (_, responseMs, withinMs) => {
-    await open();
-    node.permitMs = responseMs;
-    for (let ms = 0; ms < withinMs; ms += 200) {
-      node.write(`v${ms}`, true);
-      await pass(200);
-    }
-    expect(applied.length).toBeGreaterThan(1);
-  });
-
-  test('reports a failure with a written value, and falls back without a permit', async () => {
-    await open({ fallback: true });
-    node.write('bad', true);
-    await pass();
-    expect([applied, node.permits.at(-1)]).toMatchObject([['good', 'bad', 'good'], { status: 'failed', failure: { source: 'apply' } }]);
-  });
-
-  test('withdraws a failure when the program recovers with the same values', async () => {
-    let passes = true;
-    await open({ healthy: () => passes });
-    passes = false;
-    node.write('new', true);
-    await pass(31_000);
-    expect(node.permits.at(-1)).toMatchObject({ status: 'failed' });
-    passes = true;
-    await pass(5000);
-    expect(node.permits.at(-1)).toMatchObject({ status: 'healthy' });
-  });
-
-  test.each([{ paced: false }, { autoAccept: false }, { rollouts: false }])('is off with %o', async (options) => {
-    await open(options);
-    node.write('new', true);
-    await pass();
-    expect([applied, node.permits]).toEqual([['good', 'new'], []]);
-  });
-
-  test('leaves no timer behind', async () => {
-    const view = await open({ healthy });
-    await offer('stuck');
-    view.close();
-    await pass();
-    expect([switches().at(-1), vi.getTimerCount()]).toEqual(['cancelled', 0]);
   });
 });

@@ -149,13 +149,13 @@ export class ChangeFeed {
     const isHeld = ({ index }: LogPosition): boolean => held !== null && index >= held;
     for (const found of data.commands) {
       if (isHeld(found.position)) return;
-      if (this.#waitsAt(group, found.position) !== null) return await this.#wait(group, found.position, page);
+      if (this.#waitsAt(group, found.position) !== null) return this.#wait(group, found.position, page);
       const command = this.unseen(group, found);
       this.#advance(group, found.position);
       if (command !== null) yield { kind: 'change', group, command };
     }
     if (isHeld(data.upTo)) return;
-    if (this.#waitsAt(group, data.upTo) !== null) return await this.#wait(group, data.upTo, page);
+    if (this.#waitsAt(group, data.upTo) !== null) return this.#wait(group, data.upTo, page);
     if (data.upTo.index > this.#position.indexIn(group)) this.#advance(group, data.upTo);
     if (data.more) this.behind ||= data.upTo.index < target;
     else if (archived) this.#position = this.#position.after(group);
