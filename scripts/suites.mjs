@@ -33,7 +33,7 @@ const onProcesses = [...new Set(Object.values(ON_PROCESSES).flat())];
 
 /** @type {Readonly<Record<string, { suite: Suite, files: readonly string[] }>>} */
 export const LISTED = {
-  // Comparisons with other programs, the stores of the external log, and the slowest runs over many seeds or cases.
+  // Comparisons with other programs, the stores of the external log, and the slowest files.
   unit: {
     suite: 'long',
     files: [
@@ -42,12 +42,24 @@ export const LISTED = {
       'server/external-log/postgres/pooler.test.ts',
       'server/external-log/postgres/postgres-log.test.ts',
       'server/external-log/postgres/psql.test.ts',
+      'server/features/consul/tools.test.ts',
+      'server/features/encryption/encryption.test.ts',
+      'server/features/encryption/redaction.test.ts',
       'server/features/encryption/search.test.ts',
       'server/features/identity/local-users.test.ts',
+      'server/features/identity/people.test.ts',
+      'server/features/identity/removed-users.test.ts',
       'server/features/identity/revocation.test.ts',
+      'server/features/identity/workloads.test.ts',
+      'server/features/rollouts/permits/simulation.test.ts',
+      'server/features/rollouts/protocol.test.ts',
       'server/features/shards/move-events-and-retirement.test.ts',
+      'server/features/shards/moves.test.ts',
       'server/features/shards/retire.test.ts',
+      'server/features/shards/shards.test.ts',
       'server/features/shards/stale-registry.test.ts',
+      'server/features/watch/dispatch.property.test.ts',
+      'server/features/webhooks/webhooks.test.ts',
       'server/history/search.property.test.ts',
       'server/log/crash.test.ts',
       'server/main/offline/restore-backup.test.ts',
@@ -61,6 +73,9 @@ export const LISTED = {
     files: [
       'server/cli/commands/change-requests/converge-cluster.test.ts',
       'server/cli/commands/change-requests/converge-model.test.ts',
+      'server/cli/commands/change-requests/converge.test.ts',
+      'server/cli/commands/import-export/tree.test.ts',
+      'server/cli/commands/rollouts/rollouts.test.ts',
       'server/cli/help/global-options.test.ts',
       'server/cli/real-api.test.ts',
     ],
