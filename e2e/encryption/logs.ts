@@ -58,9 +58,8 @@ export const ETCD: LogKind = { title: 'with an etcd (apt-get install etcd-server
 export const LOGS: readonly LogKind[] = [RAFT, POSTGRES, ETCD];
 
 /**
- * The logs of a slow test. Both stores share all code above their drivers, so the long suite takes one per test, and
- * `npm run test:encryption` takes both.
+ * The logs of a slow test: these in the long suite, and all under `npm run test:encryption`. Both stores share all code above their drivers.
  */
-export function logsWith(store: LogKind): readonly LogKind[] {
-  return chosenSuite() === 'long' ? [RAFT, store] : LOGS;
+export function logsOf(...chosen: readonly LogKind[]): readonly LogKind[] {
+  return chosenSuite() === 'long' ? chosen : LOGS;
 }

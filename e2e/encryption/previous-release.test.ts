@@ -1,5 +1,6 @@
 /** The data and the clients of the last release without encryption. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { entryPath } from '../../lib/contract/api-paths.ts';
@@ -10,7 +11,7 @@ import { type Build, buildOfCommit, hasCommit, PRE_RELEASE } from '../cluster/bu
 import { type NodeProcess, PROGRAM } from '../cluster/node-process.ts';
 import { until } from '../cluster/until.ts';
 import { EncryptionFixture, OLD_KEY } from './fixture.ts';
-import { logsWith, POSTGRES, RAFT } from './logs.ts';
+import { logsOf, POSTGRES, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { findStored, findTraces } from './traces.ts';
 
@@ -51,7 +52,8 @@ function previousRun({ cluster }: EncryptionFixture, key: string): Run {
       CONFMAN_KEY: key,
     },
   });
-  onTestFinished(() => void child.kill());
+  // It saves its state when it ends, so it has to end before the folder is removed.
+  onTestFinished(async () => void (child.kill() && (await once(child, 'exit'))));
   const run: Run = { starts: '', errors: '', code: null };
   child.stdout.on('data', (chunk: Buffer) => (run.starts += chunk.toString()));
   child.stderr.on('data', (chunk: Buffer) => (run.errors += chunk.toString()));
@@ -65,7 +67,7 @@ describe.runIf(hasCommit(PRE_RELEASE))('with the git history of the previous rel
   });
   afterAll(async () => previous?.remove());
 
-  for (const log of logsWith(POSTGRES))
+  for (const log of logsOf(RAFT, POSTGRES))
     describe.runIf(log.isInstalled)(log.title, () => {
       test('its data is encrypted under load, while leaders are killed and a node is down', async () => {
         // That release does not pass `log-password` on to PostgreSQL.

@@ -10,7 +10,7 @@ import type { RawAnswer } from '../cluster/http.ts';
 import { changeRegistry } from '../cluster/registry.ts';
 import { until } from '../cluster/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
-import { ETCD, logsWith, RAFT } from './logs.ts';
+import { ETCD, logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces } from './traces.ts';
 
@@ -81,7 +81,7 @@ function storedEnvelopes({ cluster }: EncryptionFixture): number {
   return count;
 }
 
-for (const log of logsWith(ETCD))
+for (const log of logsOf(RAFT, ETCD))
   describe.runIf(log.isInstalled)(`${log.title}${log === RAFT ? ', after moves and the removal of a group' : ''}`, () => {
     test('a purge leaves no plaintext', async () => {
       const fixture = await EncryptionFixture.start(log);

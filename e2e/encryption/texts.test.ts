@@ -7,7 +7,7 @@ import { WebhookReceiver } from '../../server/features/webhooks/testing/webhook-
 import { expectEqualContents } from '../cluster/convergence.ts';
 import { until } from '../cluster/until.ts';
 import { EncryptionFixture, NEW_KEY, OLD_KEY } from './fixture.ts';
-import { ETCD, logsWith } from './logs.ts';
+import { logsOf, RAFT } from './logs.ts';
 import { Markers } from './markers.ts';
 import { envelopeTraces, findTraces, type Trace } from './traces.ts';
 
@@ -15,7 +15,7 @@ const HOOK = '/api/v1/webhooks/deploy';
 const REQUEST = '/api/v1/namespaces/shop/change-requests';
 const trace = (of: string, text: string): Trace => ({ kind: 'value', of, bytes: Buffer.from(text) });
 
-for (const log of logsWith(ETCD))
+for (const log of logsOf(RAFT))
   describe.runIf(log.isInstalled)(log.title, () => {
     test('a redaction leaves the text in no file and in no response', async () => {
       const fixture = await EncryptionFixture.start(log);
