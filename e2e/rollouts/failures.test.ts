@@ -72,7 +72,8 @@ test.concurrent('the history checker passes while candidates for a contended key
   const seen: Snapshot[] = [];
   const alongside = async ({ nodes, adminKey }: RealCluster, signal: AbortSignal): Promise<void> => {
     const { client, close } = createNodeClient({ endpoints: nodes.map(({ url }) => url), key: adminKey });
-    await client.subscribe(SHARED, { apply: (snapshot) => seen.push(snapshot) });
+    // A new leader grants no permit for longer than these rollouts last.
+    await client.subscribe(SHARED, { paced: false, apply: (snapshot) => seen.push(snapshot) });
     for (let round = 0; !signal.aborted; round++) {
       try {
         // Writes end most rollouts of `s0` before an instance is selected, so every other one changes a key that nobody writes.
