@@ -279,6 +279,11 @@ export interface Engine {
   readonly lab: { state(): Promise<LabState>; set(change: Partial<LabState>): Promise<LabState> } | null;
 }
 
+/** The reader thread has too many unfinished reads. */
+export class ScanBusyError extends Error {
+  override readonly name = 'ScanBusyError';
+}
+
 /** This node has no readable state at the moment. */
 export class ReplicaUnavailableError extends Error {
   override readonly name = 'ReplicaUnavailableError';

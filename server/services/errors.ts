@@ -3,6 +3,7 @@ import type { Problem, ProblemDetailError } from '../../lib/contract/schemas/pro
 import type { ProblemCode } from '../../lib/contract/problems.ts';
 import type { ConsistencyMode, LogPosition } from '../../lib/contract/model.ts';
 import { EncryptionError } from '../encryption/envelope.ts';
+import { ScanBusyError } from '../engine/types.ts';
 
 /** Fields that a code adds to the problem body. */
 export type ProblemExtras = Partial<
@@ -79,6 +80,7 @@ export function asServiceError(error: unknown): ServiceError | null {
     return new ServiceError(error.code, error.message, error.code === 'encryption-key-missing' ? { retryAfterMs: 250 } : {}, {
       cause: error,
     });
+  if (error instanceof ScanBusyError) return new ServiceError('too-many-waiters', error.message, { retryAfterMs: 250 }, { cause: error });
   return error instanceof ServiceError ? error : null;
 }
 

@@ -2,6 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
 import { entryPath } from '../../../lib/contract/api-paths.ts';
+import { ScanBusyError } from '../../engine/types.ts';
 import { SYSTEM_SOURCES } from '../../services/settings.ts';
 import { Subscription } from '../../services/streams/subscription.ts';
 import { IdentityFixture, bearer } from '../identity/testing/identity-fixture.ts';
@@ -256,4 +257,14 @@ test('a write does not send the bookmarks that have become due since their last 
   bed.clock.ms = 5_100;
   await bed.put('other');
   await until(() => bookmarks() === before + 1);
+});
+
+test('a fleet that outruns the reader thread is told to retry', async () => {
+  const { apis, engine, put } = await prepared();
+  await put('shop');
+  vi.spyOn(engine, 'scan').mockRejectedValue(new ScanBusyError('256 lists and searches are already running on this node'));
+  for (const path of ['/api/v1/watch?namespace=shop', '/api/v1/namespaces/shop/config']) {
+    const response = await ask(apis.apps[1]!, 'GET', path);
+    expect([response.statusCode, response.json(), response.headers['retry-after']]).toMatchObject([503, { code: 'too-many-waiters' }, '1']);
+  }
 });

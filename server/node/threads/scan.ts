@@ -1,5 +1,6 @@
 /** Long reads on a thread of their own: searches, exports, audit scans, hashes. */
 import type { MessagePort } from 'node:worker_threads';
+import { ScanBusyError } from '../../engine/types.ts';
 import { GROUPS_MAX } from '../../shards/changes.ts';
 import { StateCorruptionError } from '../../state/errors.ts';
 import type { Query, QueryName, ReadAnswer, StateReader } from '../../state/types.ts';
@@ -21,11 +22,6 @@ interface ScanReply {
 
 /** Most unfinished questions of one thread. More are refused at once. */
 const SCANS_MAX = 256;
-
-/** The thread has too many unfinished long reads. */
-export class ScanBusyError extends Error {
-  override readonly name = 'ScanBusyError';
-}
 
 export class ScanClient {
   readonly #port: MessagePort;
@@ -51,7 +47,7 @@ export class ScanClient {
   }
 
   scan<N extends QueryName>(path: string, generation: number, query: Query<N>): Promise<ReadAnswer<N>> {
-    if (this.#asked.size >= SCANS_MAX) return Promise.reject(new ScanBusyError(`more than ${SCANS_MAX} searches at a time`));
+    if (this.#asked.size >= SCANS_MAX) return Promise.reject(new ScanBusyError(`${SCANS_MAX} lists and searches are already running on this node`));
     const id = this.#nextId;
     this.#nextId += 1;
     return new Promise((resolve, reject) => {
