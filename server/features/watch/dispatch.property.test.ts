@@ -1,7 +1,7 @@
 /**
- * Compares what streams get with the plain query. Each seed makes random writes, moves, retirements, expiries and changes of access, while
- * nodes lag and subscribers come, go, stall and resume elsewhere. The model asks the leader's state after every write what each subscriber
- * is due. `CONFMAN_SEEDS=200` runs more seeds.
+ * Compares what streams get with the plain query. Each seed makes random writes, moves, retirements, expiries, elections and changes of
+ * access, while nodes lag and subscribers come, go, stall and resume elsewhere. A node that has lagged jumps ahead in one step, as after a
+ * snapshot. The model asks the leader's state after every write what each subscriber is due. `CONFMAN_SEEDS=200` runs more seeds.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
@@ -89,6 +89,7 @@ class World {
       [2, () => this.subscribers.map(({ clients }) => clients.at(-1)?.destroy())],
       [10, () => one?.clients.at(-1)?.slow(random.chance(0.6))],
       [12, () => this.apis.cluster.engine(random.pick(['n2', 'n3'])).holdApply(random.chance(0.5), random.pick(this.#groups))],
+      [3, () => this.apis.cluster.newTerm()],
       [4, () => (this.#laterMs += random.pick([250, 5_000]))],
       [6, async () => this.#move(random.pick(['a', 'b']), random.pick(this.#groups))],
       [this.#groups.length < 3 ? 4 : 0, async () => this.#createGroup()],
