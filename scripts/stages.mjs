@@ -72,11 +72,8 @@ const UNIT = vitest('unit', 'unit tests', 'installation', 40);
 const CLI = vitest('cli', 'command line', 'build', 30);
 const API = vitest('api', 'API, on real processes', 'build', 15);
 const FAULTS = vitest('faults', 'faults, on real processes', 'build', 60);
-/** It mostly waits, so it runs while the simulation can use the processors. @type {Stage} */
-const ROLLOUTS = {
-  ...vitest('rollouts', 'rollouts to real programs', 'build', 30),
-  command: ['vitest', 'run', '--project', 'rollouts', '--maxWorkers', '2'],
-};
+/** It mostly waits, so it runs while the simulation can use the processors. */
+const ROLLOUTS = vitest('rollouts', 'rollouts to real programs', 'build', 30);
 const PACKAGES = vitest('packages', 'packages and manual', 'build', 20);
 /** @type {Stage} */
 const BROWSER = {

@@ -25,8 +25,8 @@ import { OWN, SHARED, Workload } from './workload.ts';
 export interface RunOptions extends ProfileOptions {
   /** Path of another build of the program. */
   readonly program?: string | undefined;
-  /** Additional work during the faults. It has to end when `healed` aborts. */
-  readonly alongside?: ((cluster: RealCluster, healed: AbortSignal) => Promise<void>) | undefined;
+  /** Prepares additional work before the faults begin. The returned function does it, and has to end when `healed` aborts. */
+  readonly alongside?: ((cluster: RealCluster) => Promise<(healed: AbortSignal) => Promise<void>>) | undefined;
 }
 
 export interface RunResult {
@@ -79,11 +79,12 @@ class Run {
     const [first] = this.#cluster.nodes as [NodeProcess];
     const since = await written(this.#cluster, first, this.recorder, OWN, 'begin');
     await written(this.#cluster, first, this.recorder, SHARED, 'begin');
+    const work = await alongside?.(this.#cluster);
     const workload = Workload.start(this.#cluster, this.recorder, this.profile.seed, since);
     const healed = new AbortController();
     const acknowledged = (): number => this.recorder.operations.filter(({ op, answer }) => op !== 'read' && answer !== null).length;
     const status = watchStatus(this.#cluster, acknowledged, healed.signal);
-    const additional = alongside?.(this.#cluster, healed.signal);
+    const additional = work?.(healed.signal);
     try {
       await this.#nemesis.run();
       await this.#nemesis.heal();

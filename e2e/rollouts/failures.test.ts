@@ -6,6 +6,7 @@ import { createNodeClient } from '../../lib/client/node/create-node-client.ts';
 import type { Snapshot } from '../../lib/client/view/state.ts';
 import { PostgresPair } from '../../server/external-log/testing/postgres-pair.ts';
 import { RealCluster } from '../cluster/cluster.ts';
+import { until } from '../cluster/until.ts';
 import { SHARED } from '../nemesis/workload.ts';
 import { runSeed } from '../nemesis/run.ts';
 import { Fleet } from './fleet.ts';
@@ -70,26 +71,37 @@ test.concurrent.for(Object.entries(FAULTS))(
 
 test.concurrent('the history checker passes while candidates for a contended key come and go', async ({ expect }) => {
   const seen: Snapshot[] = [];
-  const alongside = async ({ nodes, adminKey }: RealCluster, signal: AbortSignal): Promise<void> => {
+  const alongside = async ({ nodes, adminKey }: RealCluster) => {
     const { client, close } = createNodeClient({ endpoints: nodes.map(({ url }) => url), key: adminKey });
     // A new leader grants no permit for longer than these rollouts last.
     await client.subscribe(SHARED, { paced: false, apply: (snapshot) => seen.push(snapshot) });
-    for (let round = 0; !signal.aborted; round++) {
+    const offer = async (key: string, signal?: AbortSignal): Promise<void> => {
+      const operations = [{ op: 'put' as const, key, value: 'candidate' }];
+      const { data } = await client.changeRequests.create(SHARED, { title: 'Change', operations }, { signal });
+      const before = seen.length;
+      const isOver = async (): Promise<boolean> =>
+        signal?.aborted === true ||
+        seen.slice(before).some(({ rollout }) => rollout !== undefined) ||
+        (await client.changeRequests.get(data, { signal })).data.rollout?.state !== 'running';
       try {
-        // Writes end most rollouts of `s0` before an instance is selected, so every other one changes a key that nobody writes.
-        const operations = [{ op: 'put' as const, key: round % 2 === 0 ? 's0' : 'begin', value: 'candidate' }];
-        const { data } = await client.changeRequests.create(SHARED, { title: 'Change', operations }, { signal });
-        await client.changeRequests
-          .publish(data, { iteration: 1, rollout: { bake: 'manual' } }, { signal })
-          .then(async () => delay(1000))
-          .finally(async () => client.changeRequests.close(data, {}, { signal }));
-      } catch (error) {
-        if (!isConfmanError(error)) throw error;
+        await client.changeRequests.publish(data, { iteration: 1, rollout: { bake: 'manual' } }, { signal });
+        await until('the candidate has arrived, or its rollout has ended', isOver);
+      } finally {
+        await client.changeRequests.close(data, {}, { signal });
       }
-    }
-    await close();
+    };
+    await offer('begin');
+    return async (healed: AbortSignal): Promise<void> => {
+      // Writes end most rollouts of `s0` before an instance is selected, so every other one changes a key that nobody writes.
+      for (let round = 0; !healed.aborted; round++)
+        await offer(round % 2 === 0 ? 's0' : 'begin', healed).catch((error: unknown) => {
+          if (!isConfmanError(error)) throw error;
+        });
+      await close();
+    };
   };
-  expect((await runSeed({ seed: 1, seconds: 40, alongside })).findings).toEqual([]);
+  const { findings } = await runSeed({ seed: 1, seconds: 40, alongside });
+  expect(findings, JSON.stringify(findings)).toEqual([]);
   const offers = seen.flatMap(({ rollout }, at) => (rollout === undefined || rollout.id === seen[at - 1]?.rollout?.id ? [] : rollout.id));
   expect(offers.length).toBeGreaterThan(0);
   expect(offers).toEqual([...new Set(offers)]);
