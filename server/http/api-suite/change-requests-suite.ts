@@ -24,11 +24,12 @@ export function changeRequestsSuite(api: SuiteApi, target: SuiteTarget): void {
     const [username, origin] = [fresh('user'), target.baseUrl()];
     const { url } = (await api.post('/api/v1/users', { username, role: 'editor' })).json;
     const invitation = new URLSearchParams(new URL(String(url)).hash.slice(1)).get('token');
-    const { headers } = await api.post(
+    const { headers, status, text } = await api.post(
       '/api/v1/session/password',
-      { username, invitation, password: fresh('password') },
+      { username, invitation, password: 'four unrelated walnut lanterns' },
       { key: null, headers: { origin } },
     );
+    expect(status, text).toBeLessThan(300);
     return {
       origin,
       cookie: headers
