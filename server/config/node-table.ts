@@ -284,7 +284,7 @@ export const nodeTable = {
     placeholder: 'N',
     parse: whole(0, 1_000_000),
     fallback: 10_000,
-    doc: 'Blocking queries of the Consul protocol that may wait for a change at the same time.',
+    doc: 'Blocking queries of the Consul protocol, and long polls of `resolved`, that may wait for a change at the same time.',
   }),
   'max-voters': value({
     placeholder: 'N',

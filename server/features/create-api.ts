@@ -25,7 +25,7 @@ import { CLUSTER_GROUP } from '../services/routing/placement.ts';
 import { ServiceError } from '../services/errors.ts';
 import { clusterIdOf } from './identity/session.ts';
 import { startJobs } from './jobs.ts';
-import { PathWaits } from './consul/path-waits.ts';
+import { PathWaits } from '../services/streams/path-waits.ts';
 import { Dispatcher } from '../services/streams/dispatcher.ts';
 import { Readers } from '../services/streams/readers.ts';
 import { StatusFeed } from '../services/streams/status-feed.ts';
@@ -34,7 +34,7 @@ import { recordKeyUsage } from './identity/record-key-usage.ts';
 import { TypeGuess } from '../services/values/type-guess.ts';
 import { ValueValidator } from '../services/values/validator.ts';
 import type { ValueThread } from '../services/values/validator.ts';
-import { addConsulRoutes, type ConsulRuntime } from './consul/routes.ts';
+import { addConsulRoutes } from './consul/routes.ts';
 import { consulTarget } from './consul/target.ts';
 import { KeyCatchUp } from '../http/key-catch-up.ts';
 import { openapiDocument } from './api-reference/openapi.ts';
@@ -125,7 +125,7 @@ function runtimeOf(
   uses: KeyUsage,
   readAudit: ReadAudit,
   stopping: AbortSignal,
-): FeatureRuntime & ConsulRuntime {
+): FeatureRuntime {
   const { engine, settings, version } = options;
   const sources = options.sources ?? SYSTEM_SOURCES;
   const { tickMs } = sources;

@@ -1,6 +1,7 @@
 /** Reads the parts of a request that every route needs: id, consistency, parameters. */
 import { hash, randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
+import type * as z from 'zod';
 import { IDEMPOTENCY_KEY_CHARS_MAX, REQUEST_ID_CHARS_MAX } from '../../lib/contract/schemas/common.ts';
 import { RuleName } from '../../lib/contract/schemas/people.ts';
 import { isGroupId } from '../../lib/contract/token.ts';
@@ -74,8 +75,10 @@ export function restrictedOf(request: IncomingMessage): 'omit' | undefined {
   throw new ParameterFault('X-Confman-Restricted', 'it must be omit');
 }
 
+type QueryDeclaration = { readonly query?: z.ZodType | undefined } & Pick<AnyRoute, 'queryLists'>;
+
 /** The route's own query parameters, checked by its schema. Unknown ones are refused. */
-export function queryOf(route: AnyRoute, query: RawQuery): unknown {
+export function queryOf(route: QueryDeclaration, query: RawQuery): unknown {
   if (query !== NO_QUERY) return checkedQuery(route, query);
   let data = withoutQuery.get(route);
   if (data === undefined) {
@@ -86,9 +89,9 @@ export function queryOf(route: AnyRoute, query: RawQuery): unknown {
 }
 
 /** Results of each route's schema for an empty query, which are always the same. */
-const withoutQuery = new WeakMap<AnyRoute, unknown>();
+const withoutQuery = new WeakMap<QueryDeclaration, unknown>();
 
-function checkedQuery(route: AnyRoute, query: RawQuery): unknown {
+function checkedQuery(route: QueryDeclaration, query: RawQuery): unknown {
   // The object has no prototype, so that no parameter's name has a special meaning.
   const own = Object.create(null) as Record<string, string | readonly string[]>;
   for (const name of Object.keys(query)) {
@@ -135,7 +138,7 @@ export function checkParams(names: readonly ParameterName[], params: Readonly<Re
 const CLOSED = new DOMException('the response is closed', 'AbortError');
 
 /** Returns a function for a signal that aborts if the client leaves before it has its answer. The signal is made on first use. */
-export function goneSignal(reply: ApiReply): () => AbortSignal {
+export function goneSignal(reply: Pick<ApiReply, 'raw'>): () => AbortSignal {
   let controller: AbortController | null = null;
   return () => {
     if (controller === null) {

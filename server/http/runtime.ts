@@ -7,6 +7,7 @@ import type { SignInLimit } from '../auth/sign-in-limit.ts';
 import type { ApiMetrics } from '../metrics/api-metrics.ts';
 import type { ServiceSettings } from '../services/settings.ts';
 import type { Services } from '../services/context.ts';
+import type { PathWaits } from '../services/streams/path-waits.ts';
 import type { Readers } from '../services/streams/readers.ts';
 import type { StatusFeed } from '../services/streams/status-feed.ts';
 import type { KeyCatchUp } from './key-catch-up.ts';
@@ -26,7 +27,7 @@ export interface ApiSettings extends ServiceSettings {
   readonly localUsers: boolean;
   /** Addresses and networks of proxies whose `X-Forwarded-For` is trusted. */
   readonly trustedProxies: readonly string[];
-  /** Most blocking queries of Consul's protocol that may wait at the same time. */
+  /** Most blocking queries and long polls that may wait at the same time. */
   readonly blockingQueriesMax: number;
   /** Lifetime of a session of the console. */
   readonly sessionMs: number;
@@ -43,6 +44,8 @@ export interface ApiRuntime {
   readonly statuses: StatusFeed;
   /** Readers that follow namespaces on this node. */
   readonly readers: Readers;
+  /** Blocking queries and long polls that wait for changes. */
+  readonly pathWaits: PathWaits;
   readonly metrics: ApiMetrics;
   readonly headers: VersionHeaders;
   readonly logger: FastifyBaseLogger;

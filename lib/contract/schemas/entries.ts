@@ -70,6 +70,14 @@ export type Entry = model.Entry;
 export const EntryList = pageOf(Entry).meta({ id: 'EntryList' });
 export type EntryList = { readonly items: readonly Entry[]; readonly nextCursor: string | null };
 
+export const Resolved = z
+  .object({
+    namespace: Entry.shape.namespace,
+    entries: z.array(Entry.pick({ key: true, type: true, revision: true, value: true, restricted: true })),
+  })
+  .meta({ id: 'Resolved', description: 'The format `entries`' });
+export type Resolved = z.infer<typeof Resolved>;
+
 const SearchProgress = z
   .object({
     scanned: z.int().meta({ description: 'Entries examined by this page and the earlier ones' }),

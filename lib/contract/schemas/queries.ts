@@ -99,6 +99,20 @@ const At = z
 export const ListEntriesQuery = PrefixQuery.extend({ values: Values, at: orNull(At) });
 export type ListEntriesQuery = z.infer<typeof ListEntriesQuery>;
 
+export const ResolvedQuery = z
+  .strictObject({
+    format: z
+      .enum(['entries', 'json', 'yaml', 'properties', 'env'], { error: 'it must be entries, json, yaml, properties or env' })
+      .meta({ description: '`entries`, or a format of `confman export`' })
+      .default('entries'),
+    plain: flag(false, '`true`: with `json` or `yaml`, a map of keys to values'),
+  })
+  .refine(({ format, plain }) => !plain || format === 'json' || format === 'yaml', {
+    error: 'it needs format=json or format=yaml',
+    path: ['plain'],
+  });
+export type ResolvedQuery = z.infer<typeof ResolvedQuery>;
+
 export const SearchQuery = PrefixQuery.extend({ search: SearchText.default(''), in: SearchIn, values: Values });
 export type SearchQuery = z.infer<typeof SearchQuery>;
 

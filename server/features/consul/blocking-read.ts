@@ -9,7 +9,7 @@ import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import type { ReadFacts } from '../../services/errors.ts';
 import type { Polling } from '../../services/streams/readers.ts';
-import type { PathWaits } from './path-waits.ts';
+import type { PathWaits } from '../../services/streams/path-waits.ts';
 import { type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
 
 /** Largest random part by which a wait is extended, so that clients which began together are not all answered at once. */

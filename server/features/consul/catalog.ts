@@ -16,7 +16,7 @@ export const CATALOG: Readonly<Record<string, object>> = {
   'agent/checks': {},
 };
 
-const INDEX = 1;
+export const CATALOG_INDEX = 1;
 
 export class Catalog {
   readonly #api: ApiRuntime;
@@ -30,8 +30,12 @@ export class Catalog {
   /** A blocking query waits for its whole time, because a watch would otherwise repeat it without a pause. */
   async read(json: object, query: URLSearchParams, gone: () => AbortSignal): Promise<ConsulAnswer> {
     const { index, waitMs, mode } = readParameters(query);
-    if (index === INDEX) await this.#wait(waitMs, gone());
-    return { status: 200, body: { json }, facts: { index: INDEX, read: null, effective: mode === 'eventual' ? 'stale' : 'leader' } };
+    if (index === CATALOG_INDEX) await this.#wait(waitMs, gone());
+    return {
+      status: 200,
+      body: { json },
+      facts: { index: CATALOG_INDEX, read: null, effective: mode === 'eventual' ? 'stale' : 'leader' },
+    };
   }
 
   async #wait(ms: number, gone: AbortSignal): Promise<void> {

@@ -4,13 +4,14 @@
  */
 import { hash } from 'node:crypto';
 import type { FastifyInstance } from 'fastify';
-import { foldedPaths, pathFault, readablePath } from '../../../lib/contract/paths.ts';
+import { pathFault, readablePath } from '../../../lib/contract/paths.ts';
 import type { WriteCall } from '../../services/call.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import { type ReadFacts, ServiceError } from '../../services/errors.ts';
 import { blockingRead, inMode, shownIndex, stateOf } from './blocking-read.ts';
 import { CATALOG, Catalog } from './catalog.ts';
 import { type PathEntry, type PathFound, type PathQuestion, readPaths } from './read-paths.ts';
+import { kvPath, kvRead, kvResponse } from './kv-read.ts';
 import { transact } from './transact.ts';
 import { type PathWritten, deletePath, deleteTree, putPath } from './write-paths.ts';
 import type { ApiReply, ApiRequest } from '../../http/exchange.ts';
@@ -23,21 +24,15 @@ import { CONSUL_PREFIX, splitOnce } from './target.ts';
 import { parseTransaction } from './transaction.ts';
 import { decodeText, entryJson } from './value.ts';
 import type { ApiRuntime } from '../../http/runtime.ts';
-import type { PathWaits } from './path-waits.ts';
 
 const NOTHING: PathFound = { entries: [], index: 0 };
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'PATCH', 'DELETE', 'OPTIONS'] as const;
 
-export interface ConsulRuntime extends ApiRuntime {
-  /** Blocking queries that wait for changes by path. */
-  readonly pathWaits: PathWaits;
-}
-
 interface ConsulRequest {
-  readonly api: ConsulRuntime;
+  readonly api: ApiRuntime;
   readonly method: string;
-  /** Path after `/v1/kv/`, decoded. */
-  readonly path: string;
+  /** Path after `/v1/`. */
+  readonly target: string;
   readonly query: URLSearchParams;
   readonly body: Buffer;
   readonly call: WriteCall;
@@ -45,7 +40,7 @@ interface ConsulRequest {
   readonly reader: string;
 }
 
-export function addConsulRoutes(app: FastifyInstance, api: ConsulRuntime): void {
+export function addConsulRoutes(app: FastifyInstance, api: ApiRuntime): void {
   const sendFailure = (request: ApiRequest, reply: ApiReply, failure: unknown): void => sendConsulFailure(api, request, reply, failure);
   void app.register((scope, _options, done) => {
     // The body is the value, whatever its content type: curl sends it as a form.
@@ -80,14 +75,14 @@ export function addConsulRoutes(app: FastifyInstance, api: ConsulRuntime): void 
   });
 }
 
-async function answer(api: ConsulRuntime, request: ApiRequest, reply: ApiReply): Promise<ConsulAnswer> {
+async function answer(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Promise<ConsulAnswer> {
   const [target, search] = splitOnce((request.raw.url ?? '').slice(CONSUL_PREFIX.length), '?');
   const { method } = request;
   const body = Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0);
   const call = callOf(request, reply, body, `${method} ${CONSUL_PREFIX}${target}`);
-  const asked = { api, method, query: new URLSearchParams(search), body, call, reader: readerName(request, call) };
-  if (target === 'kv' || target.startsWith('kv/')) return keyValue({ ...asked, path: decoded(target.slice('kv/'.length)) });
-  if (target === 'txn') return transaction({ ...asked, path: '' });
+  const asked = { api, method, target, query: new URLSearchParams(search), body, call, reader: readerName(request, call) };
+  if (target === 'kv' || target.startsWith('kv/')) return keyValue(asked);
+  if (target === 'txn') return transaction(asked);
   if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: selfOf(api) } };
   if (method === 'GET' && target === 'status/peers')
     return { status: 200, body: { json: api.services.engine.members().map(({ url }) => new URL(url).host) } };
@@ -107,14 +102,6 @@ function callOf(request: ApiRequest, reply: ApiReply, body: Buffer, resource: st
   };
 }
 
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    throw new ConsulFault(400, 'the path has a percent sign that is not followed by two hex digits of UTF-8');
-  }
-}
-
 async function keyValue(asked: ConsulRequest): Promise<ConsulAnswer> {
   switch (asked.method) {
     case 'GET':
@@ -128,36 +115,24 @@ async function keyValue(asked: ConsulRequest): Promise<ConsulAnswer> {
   }
 }
 
-async function read({ api, path: given, query, call, reader }: ConsulRequest): Promise<ConsulAnswer> {
-  const parameters = readParameters(query);
-  const path = readablePath(given);
-  const isOne = parameters.form === 'entry' || parameters.form === 'raw';
-  if (isOne && path === '') throw new ConsulFault(400, 'Missing key name');
-  const question: PathQuestion = isOne ? { kind: 'entry', path } : { kind: 'entries', prefix: path, values: parameters.form === 'entries' };
+async function read({ api, target, query, call, reader }: ConsulRequest): Promise<ConsulAnswer> {
+  const asked = kvRead(target, query);
+  const { path, parameters } = asked;
+  const question: PathQuestion = asked.isPrefix
+    ? { kind: 'entries', prefix: path, values: parameters.form === 'entries' }
+    : { kind: 'entry', path };
   const { state, found } = await ask(api, { call, reader }, question, parameters);
   const facts: IndexFacts = {
     index: shownIndex(found),
     read: state,
     effective: query.has('stale') ? 'stale' : query.has('consistent') ? 'consistent' : 'leader',
   };
-  const { entries } = found;
-  if (parameters.form === 'keys') {
-    const keys = foldedPaths(
-      entries.map((entry) => entry.path),
-      path,
-      parameters.separator,
-    );
-    return keys.length === 0 && path !== '' ? { status: 404, body: null, facts } : { status: 200, body: { json: keys }, facts };
-  }
-  const [first] = entries;
-  if (first === undefined) return { status: 404, body: null, facts };
-  if (parameters.form === 'raw') return { status: 200, body: { text: first.value ?? '' }, facts };
-  return { status: 200, body: { json: entries.map((entry) => shown(entry)) }, facts };
+  return { ...kvResponse(asked, found.entries.map(numbered)), facts };
 }
 
 /** Answers a question about paths, after a wait if the caller sent an index. */
 async function ask(
-  { services, pathWaits, readers }: ConsulRuntime,
+  { services, pathWaits, readers }: ApiRuntime,
   { call, reader }: Pick<ConsulRequest, 'call' | 'reader'>,
   question: PathQuestion,
   { index, waitMs, mode }: ReadParameters,
@@ -178,11 +153,12 @@ async function ask(
   }
 }
 
-function shown({ path, value, changes }: PathEntry, withValue = true): object {
-  return entryJson({ path, value: value ?? '', created: changes.created, changed: changes.last }, withValue);
+function numbered({ path, value, changes }: PathEntry): Parameters<typeof entryJson>[0] {
+  return { path, value: value ?? '', created: changes.created, changed: changes.last };
 }
 
-async function put({ api, path, query, body, call }: ConsulRequest): Promise<ConsulAnswer> {
+async function put({ api, target, query, body, call }: ConsulRequest): Promise<ConsulAnswer> {
+  const path = kvPath(target);
   const { cas } = writeParameters(query);
   // A key that ends with "/" and has no value is a folder, as user interfaces and exports create them. Confman has no empty folders.
   if (path.endsWith('/') && path !== '/' && body.length === 0) return { status: 200, body: { json: true } };
@@ -191,9 +167,9 @@ async function put({ api, path, query, body, call }: ConsulRequest): Promise<Con
   return written(await putPath(api.services, call, path, decodeText(body, path), cas));
 }
 
-async function remove({ api, path: given, query, call }: ConsulRequest): Promise<ConsulAnswer> {
+async function remove({ api, target, query, call }: ConsulRequest): Promise<ConsulAnswer> {
   const { cas, recurse } = writeParameters(query);
-  const path = readablePath(given);
+  const path = readablePath(kvPath(target));
   if (path === '') throw new ConsulFault(400, recurse ? 'Missing key name: without one this would empty the cluster' : 'Missing key name');
   return written(recurse ? await deleteTree(api.services, call, path) : await deletePath(api.services, call, path, cas));
 }
@@ -212,18 +188,18 @@ async function transaction({ api, method, query, body, call }: ConsulRequest): P
       body: { json: { Results: null, Errors: outcome.faults.map(({ operation, detail }) => ({ OpIndex: operation, What: detail })) } },
     };
   const results = outcome.results.map(({ entry, withValue }) => ({
-    KV: 'changes' in entry ? shown(entry, withValue) : entryJson({ path: entry.path, value: '', created: 0, changed: 0 }),
+    KV: 'changes' in entry ? entryJson(numbered(entry), withValue) : entryJson({ path: entry.path, value: '', created: 0, changed: 0 }),
   }));
   return { status: 200, body: { json: { Results: results, Errors: null } }, wrote: outcome.wrote ?? undefined };
 }
 
-function leaderOf({ services }: ConsulRuntime): string {
+function leaderOf({ services }: ApiRuntime): string {
   const { leader } = services.engine.view(CLUSTER_GROUP);
   return leader === null ? '' : new URL(leader.url).host;
 }
 
 /** Description of this node, which some tools read first. */
-function selfOf({ services, settings }: ConsulRuntime): object {
+function selfOf({ services, settings }: ApiRuntime): object {
   const { engine, version } = services;
   return {
     Config: { Datacenter: 'dc1', NodeName: engine.nodeId, Server: true, Version: version },

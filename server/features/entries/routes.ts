@@ -10,6 +10,7 @@ import { type EntryRead, getEntry, getRevision } from './get-entry.ts';
 import { listDeleted } from './list-deleted.ts';
 import { listEntries } from './list-entries.ts';
 import { dryRunPut, putEntry } from './put-entry.ts';
+import { resolvedRoute } from './resolved.ts';
 import { restoreEntry } from './restore-entry.ts';
 import { searchEntries } from './search-entries.ts';
 import { dryRunBatch, writeBatch } from './write-batch.ts';
@@ -117,6 +118,7 @@ export const entryRoutes = [
       return { status: 200, body, headers: null, read, wrote: null };
     },
   }),
+  resolvedRoute,
   route<queries.PrefixQuery>({
     id: 'listDeleted',
     method: 'GET',

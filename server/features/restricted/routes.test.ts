@@ -15,6 +15,7 @@ const conflicting = { operations: [put('password', 'x', { ifMatch: '1:1' })] };
 const PROBES: Readonly<Record<string, readonly Probe[]>> = {
   getEntry: [[403], [403, 'revision=1'], [404, 'revision=9'], [403, '', undefined, { accept: 'text/plain' }], [403, 'node=n2']],
   listEntries: [[403], [403, 'consistency=linearizable'], [200, 'values=false'], [200, 'prefix=host']],
+  getResolved: [[403], [403, 'consistency=linearizable']],
   entryHistory: [[403]],
   searchEntries: [[403], [200, 'search=pass'], [200, 'search=hunter'], [200, 'values=false']],
   compareNamespaces: [[200, 'namespace=NS&previews=true']],
@@ -111,6 +112,17 @@ test.each(routes.filter(({ id }) => id in PROBES))('$id sends no restricted valu
     expect(!hasValues || omitting.text.includes('"restricted":true'), url).toBe(true);
   }
 });
+
+test.each(['env', 'properties', 'yaml', 'json', 'json&plain=true'])(
+  'resolved as %s omits a value that another caller has just revealed',
+  async (format) => {
+    const url = `${shop.path}/resolved?format=${format}`;
+    expect((await shop.bed.api.get(url)).text).toContain(MARKER);
+    expect((await shop.bed.api.get(url, { key, headers: { 'if-none-match': '*' } })).status).toBe(403);
+    const { text } = await shop.bed.api.get(url, { key, headers: { 'x-confman-restricted': 'omit' } });
+    expect([text.includes('host'), text.includes(MARKER)]).toEqual([true, false]);
+  },
+);
 
 test.each(Object.entries(STREAMS))('the stream %s sends no restricted value', async (id, [query, last]) => {
   const stream = await EventReader.open(`${shop.bed.urls[0]}/api/v1/${id}?${query}`, { 'x-api-key': key, 'last-event-id': since });

@@ -37,10 +37,12 @@ export function consistencySuite(api: SuiteApi, target: SuiteTarget): void {
         expect([answer.status, answer.token]).toEqual([answer.status, expect.stringMatching(HISTORY)]);
         expect(answer.token).toBe(`${historyOf(answer)}/${answer.version}`);
         expect(answer.headers.get('x-confman-replica')).toMatch(
-          /^[A-Za-z*][\w.-]*;role=(leader|follower|candidate|learner);group=default(;lag=\d+|;stale=\?1)/,
+          /^[A-Za-z*][\w.-]*;role=((leader|follower|candidate|learner);group=default(;lag=\d+|;stale=\?1)|agent;group=default)/,
         );
         expect(answer.headers.get('cache-control')).toMatch(/^private, no-(cache|store)$/);
-        expect(answer.headers.get('vary')).toContain('X-Confman-Min-Version');
+        if (answer.headers.get('x-confman-replica')?.startsWith('agent;') === true)
+          expect(answer.headers.get('cache-control')).toContain('no-store');
+        else expect(answer.headers.get('vary')).toContain('X-Confman-Min-Version');
       }
     });
 

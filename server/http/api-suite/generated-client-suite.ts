@@ -46,6 +46,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.purgeRevisions(namespace, 'k', { revisions: [first] }, { dryRun: 'true' });
   await api.writeBatch(namespace, { operations: [{ op: 'put', key: 'b', value: 'x' }, { op: 'delete', key: 'k' }] });
   await api.listEntries(namespace, { limit: '10' });
+  await api.getResolved(namespace);
   await api.listDeleted(namespace);
   await api.entryHistory(namespace, 'k');
   await api.searchEntries({ search: 'x' });

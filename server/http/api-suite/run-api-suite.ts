@@ -16,19 +16,21 @@ import { nodeSuite } from './node-suite.ts';
 import { policiesSuite } from './policies-suite.ts';
 import { openRoutesSuite, rolesSuite } from './permissions-suite.ts';
 import { requestsSuite } from './requests-suite.ts';
+import { resolvedSuite } from './resolved-suite.ts';
 import { sessionsSuite } from './sessions-suite.ts';
 import { streamsSuite } from './streams-suite.ts';
 import { SuiteApi } from '../testing/suite-api.ts';
 import type { SuiteTarget } from '../testing/suite-api.ts';
 
-/** What can be another one on a cluster: the way to the routes, or the log. */
-type Part = 'door' | 'log';
+/** What can be another one on a cluster: the way to the routes, the log, or what serves the reads. */
+type Part = 'door' | 'log' | 'agent';
 
 /** Each suite, with the parts that can break what it expects. Whatever a route decides alone is judged on one cluster. */
 const SUITES: readonly (readonly [suite: (api: SuiteApi, target: SuiteTarget) => void, ...brokenBy: readonly Part[]])[] = [
-  [entriesSuite, 'door', 'log'],
-  [historySuite, 'log'],
-  [consistencySuite, 'door', 'log'],
+  [entriesSuite, 'door', 'log', 'agent'],
+  [historySuite, 'log', 'agent'],
+  [resolvedSuite, 'door', 'agent'],
+  [consistencySuite, 'door', 'log', 'agent'],
   [clockSuite, 'log'],
   [requestsSuite, 'door'],
   [idempotencySuite, 'log'],
@@ -55,6 +57,7 @@ const isWhole = process.env['CONFMAN_WHOLE_SUITE'] === '1';
 export function runApiSuite(target: SuiteTarget, part: Part | null = null): void {
   const api = new SuiteApi(target);
   describe(target.name, () => {
-    for (const [suite, ...brokenBy] of SUITES) if (isWhole || part === null || brokenBy.includes(part)) suite(api, target);
+    for (const [suite, ...brokenBy] of SUITES)
+      if ((isWhole && part !== 'agent') || part === null || brokenBy.includes(part)) suite(api, target);
   });
 }

@@ -15,6 +15,8 @@ export interface SuiteTarget {
   readonly adminKey: () => string;
   /** A follower with routes of the laboratory, so that the suite can hold its applying; undefined if there is none. */
   readonly follower?: (() => { readonly node: string; readonly url: string }) | undefined;
+  /** Returns the URL of an agent if one is to serve this read instead of the node. */
+  readonly agentUrl?: ((path: string, headers: Readonly<Record<string, string>>) => Promise<string | null>) | undefined;
   /** Size of the largest value that the node accepts. */
   readonly valueBytesMax?: number | undefined;
   /** Size of the largest batch that the log of the cluster takes, where that is less than 4 MiB. */
@@ -82,7 +84,9 @@ export class SuiteApi {
 
   async send(method: string, path: string, { headers = {}, body, key, url, signal }: SuiteRequest = {}): Promise<SuiteAnswer> {
     const shown = key === undefined ? this.#target.adminKey() : key;
-    const response = await fetch(`${url ?? this.#target.baseUrl()}${path}`, {
+    const isRead = (method === 'GET' || method === 'HEAD') && url === undefined && key === undefined;
+    const agent = isRead ? await this.#target.agentUrl?.(path, headers) : null;
+    const response = await fetch(`${agent ?? url ?? this.#target.baseUrl()}${path}`, {
       method,
       redirect: 'manual',
       headers: {
@@ -98,7 +102,8 @@ export class SuiteApi {
     const text = await response.text();
     const isJson = /[/+]json/.test(response.headers.get('content-type') ?? '') && text !== '';
     const json = (isJson ? JSON.parse(text) : undefined) as Record<string, unknown>;
-    if (isJson) checkDeclared(method, path, response.status, json);
+    // An exported document has the form of its format.
+    if (isJson && !(response.ok && path.includes('format=json'))) checkDeclared(method, path, response.status, json);
     return {
       status: response.status,
       headers: response.headers,

@@ -4,10 +4,10 @@
  */
 import { ROOT_NAMESPACE, pathOf } from '../../../lib/contract/paths.ts';
 import type { WatchChange } from '../../state/watch-types.ts';
-import { ServiceError } from '../../services/errors.ts';
-import type { Dispatcher, Round } from '../../services/streams/dispatcher.ts';
-import { PrefixIndex } from '../../services/streams/prefix-index.ts';
-import { Alarm } from '../../services/streams/stream-event.ts';
+import { ServiceError } from '../errors.ts';
+import type { Dispatcher, Round } from './dispatcher.ts';
+import { PrefixIndex } from './prefix-index.ts';
+import { Alarm } from './stream-event.ts';
 
 /** Ends a whole path in the index, so that it is the prefix of no other. */
 const END = '\0';
@@ -52,7 +52,7 @@ export class PathWaits {
    */
   async begin({ path, isPrefix }: PathSubject): Promise<PathWait> {
     if (this.#count >= this.#waitsMax)
-      throw new ServiceError('too-many-waiters', `${this.#count} blocking queries are already waiting on this node`, {
+      throw new ServiceError('too-many-waiters', `${this.#count} blocking queries and long polls are already waiting on this node`, {
         retryAfterMs: 1_000,
       });
     const dispatcher = this.#dispatcher;
