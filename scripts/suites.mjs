@@ -71,6 +71,7 @@ export const LISTED = {
   cli: {
     suite: 'long',
     files: [
+      'server/cli/commands/applications/agent/api-suite.test.ts',
       'server/cli/commands/change-requests/converge-cluster.test.ts',
       'server/cli/commands/change-requests/converge-model.test.ts',
       'server/cli/commands/change-requests/converge.test.ts',

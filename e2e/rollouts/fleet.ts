@@ -18,7 +18,7 @@ export class Fleet {
   readonly namespace: string;
   readonly client: NodeClient['client'];
   /** Processes in the order of their names: web-0, web-1 and so on. */
-  readonly members: { readonly child: ChildProcess; output: string }[] = [];
+  readonly members: { readonly child: ChildProcess; output: string; log: string }[] = [];
   readonly env: Record<string, string>;
   readonly #close: NodeClient['close'];
   readonly #key: string;
@@ -47,16 +47,24 @@ export class Fleet {
     return fleet;
   }
 
-  spawn(command: 'run' | 'render', args: readonly string[], cli = CLI): void {
+  spawn(command: 'run' | 'render' | 'agent', args: readonly string[], cli = CLI): void {
     const all = [cli, command, '-n', this.namespace, '--name', `web-${this.members.length}`, ...args];
     const child = spawn(process.execPath, all, {
       cwd: this.folder,
       env: this.env as NodeJS.ProcessEnv,
-      stdio: ['pipe', 'pipe', 'ignore'],
+      stdio: ['pipe', 'pipe', 'pipe'],
     });
-    const member = { child, output: '' };
+    const member = { child, output: '', log: '' };
+    child.stderr.on('data', (chunk: Buffer) => (member.log += chunk.toString()));
     child.stdout.on('data', (chunk: Buffer) => (member.output += chunk.toString()));
     this.members.push(member);
+  }
+
+  /** Starts an agent on a free port, unless `args` name one. @returns its URL */
+  async agent(args: readonly string[] = []): Promise<string> {
+    this.spawn('agent', ['--listen', '127.0.0.1:0', ...args]);
+    const member = this.members.at(-1);
+    return until('the agent listens', () => /agent listening on (\S+)/.exec(member?.log ?? '')?.[1]);
   }
 
   run(count: number, flags: readonly string[] = [], cli = CLI): void {

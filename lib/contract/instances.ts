@@ -21,6 +21,8 @@ export const FAILURE_SOURCES = [
   'health-function',
   'http-probe',
   'tcp-probe',
+  'fetch',
+  'application',
 ] as const;
 export type FailureSource = (typeof FAILURE_SOURCES)[number];
 
@@ -37,7 +39,7 @@ export interface Failure {
 }
 
 /** These texts are stored in audit events, and are part of command level 7. */
-const SOURCES: Readonly<Record<FailureSource, string>> = {
+const SOURCES: Readonly<Record<Exclude<FailureSource, keyof typeof SENTENCES>, string>> = {
   program: 'the program',
   apply: 'apply',
   variables: 'setting the variables',
@@ -50,6 +52,11 @@ const SOURCES: Readonly<Record<FailureSource, string>> = {
   'tcp-probe': 'the TCP probe',
 };
 
+const SENTENCES = {
+  fetch: 'the application did not fetch the values from its agent; if it reads them only at its start, use confman run',
+  application: 'the application rejected the values',
+} as const;
+
 function outcomeOf({ exitCode, signal, status, timedOut }: Failure): string {
   if (timedOut === true) return 'timed out';
   if (signal !== undefined) return `was killed by ${signal}`;
@@ -59,7 +66,8 @@ function outcomeOf({ exitCode, signal, status, timedOut }: Failure): string {
 
 /** Such as "the HTTP probe returned status 500". */
 export function failureText(failure: Failure): string {
-  return `${SOURCES[failure.source]} ${outcomeOf(failure)}`;
+  const { source } = failure;
+  return source === 'fetch' || source === 'application' ? SENTENCES[source] : `${SOURCES[source]} ${outcomeOf(failure)}`;
 }
 
 /** A number of instances, or a percentage of a service such as `25%`. */

@@ -165,7 +165,7 @@ describe('documents', () => {
     expect(textOf('docs/operating/upgrades.md')).toContain(`\n| ${version} | `);
     const named = [...tree]
       .filter(([path]) => /^(?:deploy|docs)\//.test(path))
-      .flatMap(([, text]) => text.match(/(?<=newTag: |confman-\w+-)\d+\.\d+\.\d+/g) ?? []);
+      .flatMap(([, text]) => text.match(/(?<=newTag: |[vV]ersion: |confman:|confman-\w+-)\d+\.\d+\.\d+/g) ?? []);
     expect(new Set(named)).toEqual(new Set([version]));
   });
 

@@ -12,4 +12,6 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 // Without standard error, there is no way to report anything.
 process.stderr.on('error', () => undefined);
 
+if (process.argv[2] === 'agent') (await import('../main/v8-tuning.ts')).keepHeapSmall();
+
 process.exitCode = await runCli(process.argv.slice(2), processIo(dirname(fileURLToPath(import.meta.url))));

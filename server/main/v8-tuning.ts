@@ -7,6 +7,11 @@ const retained: object[] = [];
 /** Major versions of Node.js that `npm run test:nodes` covers. Setting a flag after the start is unsafe in general, so others get none. */
 const TESTED_MAJORS: readonly number[] = [20, 22, 24, 26];
 
+/** For the agent, of which every pod has one. Its garbage is short-lived, so a young generation that grows under load only costs memory. */
+export function keepHeapSmall(): void {
+  if (TESTED_MAJORS.includes(Number.parseInt(process.versions.node, 10))) setFlagsFromString('--semi-space-growth-factor=1');
+}
+
 /** To be called once, on the main thread of a node's own process, before other threads start. */
 export function tuneV8(version = process.versions.node, setFlags = setFlagsFromString): void {
   if (!TESTED_MAJORS.includes(Number.parseInt(version, 10))) return;

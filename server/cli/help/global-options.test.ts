@@ -16,6 +16,7 @@ const INVOCATIONS: Readonly<Record<string, string>> = {
   up: 'up --nodes 0',
   run: 'run -n shop/prod --once -- /usr/bin/true',
   render: 'render -n shop/prod --once app.liquid:app.conf',
+  agent: 'agent -n absent --listen 127.0.0.1:0 --no-state',
   'verify-backup': 'verify-backup saved',
   'members replace': 'members replace n1 --peer n1:1',
   'log create': 'log create --log invalid',

@@ -47,7 +47,8 @@ export class ScanClient {
   }
 
   scan<N extends QueryName>(path: string, generation: number, query: Query<N>): Promise<ReadAnswer<N>> {
-    if (this.#asked.size >= SCANS_MAX) return Promise.reject(new ScanBusyError(`${SCANS_MAX} lists and searches are already running on this node`));
+    if (this.#asked.size >= SCANS_MAX)
+      return Promise.reject(new ScanBusyError(`${SCANS_MAX} lists and searches are already running on this node`));
     const id = this.#nextId;
     this.#nextId += 1;
     return new Promise((resolve, reject) => {

@@ -2,11 +2,8 @@ import { COMMAND } from '../../../config/command-name.ts';
 import { repeated } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
-const commonOptions = [
-  repeated('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
+const sharedOptions = [
   ['--skip-restricted', 'leave out entries with restricted values, which need the reveal permission'],
-  ['--once', 'do not follow changes'],
-  ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
   ['--splay <duration>', 'add a random time up to this, so that a fleet does not act at once (0)'],
   ['--state <file>', 'save the last known good values here, for a start without a cluster'],
   ['--no-state', 'neither save nor use last known good values'],
@@ -17,7 +14,6 @@ const commonOptions = [
   ['--in-place', 'write into files that cannot be replaced; readers may see half of one'],
   repeated('--validate <[file:]command>', 'replace a file only if this succeeds; {} is the new file: "nginx -t -c {}"'),
   ['--command-timeout <duration>', 'how long a reload or validation command may take (30s)'],
-  ['--reload-url <url>', 'POST to this when files have changed'],
   ['--health-http <url>', 'health check: a GET returns a status from 200 to 399; $NAME is replaced by a variable'],
   ['--health-tcp <host:port>', 'health check: a connection is accepted'],
   ['--health-command <command>', 'health check: this exits with 0'],
@@ -28,6 +24,15 @@ const commonOptions = [
   ['--canary', 'volunteer for the first stage of rollouts'],
   ['--no-rollout', 'take no part in rollouts: get new values only when they are published'],
   ['--hand-on-key', 'pass CONFMAN_KEY on to programs and commands'],
+] as const;
+
+/** The options of `run` and `render`. */
+const commonOptions = [
+  repeated('-n, --namespace <namespace>', 'read this namespace; of several, the last one wins'),
+  ['--once', 'do not follow changes'],
+  ['--settle <duration>', 'act when nothing has changed for this long (250ms)'],
+  ['--reload-url <url>', 'POST to this when files have changed'],
+  ...sharedOptions,
 ] as const;
 
 export const applicationCommands: readonly Declaration[] = [
@@ -65,5 +70,25 @@ export const applicationCommands: readonly Declaration[] = [
     ],
     examples: ['render -n shop/prod --once app.liquid:app.conf', "render -n shop/prod 'nginx.liquid:nginx.conf:nginx -s reload'"],
     load: async () => (await import('./render/render.ts')).render,
+  },
+  {
+    usage: 'agent [template:file[:command]...]',
+    description: "serve namespaces from memory to an application in any language, by the REST API and Consul's protocol",
+    section: 'Applications',
+    kind: 'text',
+    options: [
+      repeated('-n, --namespace <namespace>', 'serve this namespace'),
+      ['--listen <address>', 'HOST:PORT, or unix:PATH for a socket with the mode of --mode (127.0.0.1:8500)'],
+      ['--listen-token-file <file>', 'readers must send this bearer token; required unless the address is local'],
+      ['--monitor <host:port>', 'also serve health and metrics here, without a token'],
+      repeated('--only <pattern>', 'serve only keys like this, such as "db/*"'),
+      ['--fetch-timeout <duration>', "time that the application has to fetch a rollout's values (60s)"],
+      ['--min-uptime <duration>', 'values count as working this long after they were fetched (2s with a health check, else 0)'],
+      ['--settle <duration>', 'switch when nothing has changed for this long (0; 250ms with templates)'],
+      ['--reload-url <url>', 'POST to this when values have changed'],
+      ...sharedOptions,
+    ],
+    examples: ['agent -n shop/prod --service web --health-http http://127.0.0.1:8080/health'],
+    load: async () => (await import('./agent/agent.ts')).agent,
   },
 ];

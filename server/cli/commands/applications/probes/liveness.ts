@@ -1,12 +1,17 @@
 /** An HTTP endpoint for the liveness probe of a supervisor such as the kubelet. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { type HostPort, formatHostPort } from '../../../../config/units.ts';
+import { type HostPort, formatHostPort, parseHostPort } from '../../../../config/units.ts';
 import type { AddressInfo } from 'node:net';
 
 export interface LivenessEndpoint {
   readonly url: string;
   readonly close: () => void;
+}
+
+/** Port 0 stands for any free one. */
+export function listenAddress(text: string): HostPort {
+  return text.endsWith(':0') ? { ...parseHostPort(`${text}1`), port: 0 } : parseHostPort(text);
 }
 
 /** Responds to every request with 200 or 503. @throws Error if the address cannot be used */

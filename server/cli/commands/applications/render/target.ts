@@ -1,10 +1,11 @@
 /** Parses and renders targets, which have the form `TEMPLATE:FILE[:COMMAND]`. */
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
+import { must } from '../../../../../lib/kernel/assert.ts';
 import { UsageError } from '../../../exit.ts';
 import { currentText, writeOutputFile } from '../../../output-file.ts';
-import { checkTemplate, renderTemplate, templateData } from './templates.ts';
 import type { Settings } from '../subscription/settings.ts';
+import type * as Templates from './templates.ts';
 import type { OutputFileOptions } from '../../../output-file.ts';
 
 /** The `file` of a target that goes to standard output. */
@@ -29,11 +30,14 @@ export function parseTarget(text: string, cwd: string): Target {
   return { template: resolve(cwd, template), file: file === STDOUT ? file : resolve(cwd, file), command };
 }
 
-export function parseTargets(texts: readonly string[], cwd: string): readonly Target[] {
+/** The template engine. It is loaded with the first target, because it takes a third of the start and several megabytes. */
+let templates: typeof Templates | null = null;
+
+export async function parseTargets(texts: readonly string[], cwd: string): Promise<readonly Target[]> {
   const targets = texts.map((text) => parseTarget(text, cwd));
   const twice = targets.find(({ file }, at) => targets.findIndex((other) => other.file === file) !== at);
   if (twice !== undefined) throw new UsageError(`${twice.file} is made by two templates`);
-  for (const { template } of targets) checkTemplate(template);
+  for (const { template } of targets) (templates ??= await import('./templates.ts')).checkTemplate(template);
   return targets;
 }
 
@@ -48,6 +52,7 @@ export interface Rendered {
 /** Renders all targets. @throws Error for the first template that cannot be rendered */
 export function renderTargets(targets: readonly Target[], settings: Settings): Rendered {
   if (targets.length === 0) return { files: [], keys: [], checksum: '' };
+  const { templateData, renderTemplate } = must(templates, 'targets come from parseTargets');
   const keys = new Set<string>();
   const data = templateData(settings, keys);
   const render = (checksum: () => string): readonly RenderedFile[] =>

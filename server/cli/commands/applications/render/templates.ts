@@ -8,6 +8,7 @@ import { Liquid, LiquidError } from 'liquidjs';
 import { readTextFile } from '../../../../config/text-file.ts';
 import { merged } from '../subscription/settings.ts';
 import { dataOf, toJson, toYaml, WrittenNumber } from './data.ts';
+import { shellWord } from './shell-word.ts';
 import { isPlainObject, registerStrictTags, StrictContext } from './strict-liquid.ts';
 import type { Settings } from '../subscription/settings.ts';
 import type { FS, Template } from 'liquidjs';
@@ -143,12 +144,6 @@ function plainText(value: unknown): string {
 
 function spaces(indent: unknown): number {
   return typeof indent === 'number' && indent >= 0 && indent <= 40 ? Math.floor(indent) : 0;
-}
-
-/** Quotes a text, so that `sh` reads it as a single word. */
-export function shellWord(text: string): string {
-  if (text.includes('\0')) throw new Error('a word of a shell may not contain the character NUL');
-  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 const folderOnly: FS = {

@@ -7,7 +7,7 @@ import { flagOption, listOption } from '../../../arguments.ts';
 import { UsageError } from '../../../exit.ts';
 import { blaming, UnusableError } from '../supervision/desired.ts';
 import { STDOUT } from './target.ts';
-import { shellWord } from './templates.ts';
+import { shellWord } from './shell-word.ts';
 import type { Run } from '../../../declaration.ts';
 import type { RunCommand } from './run-command.ts';
 import type { RenderedFile, Target } from './target.ts';

@@ -112,6 +112,6 @@ function changesLoading(name: string): boolean {
   return !harmlessNames.includes(name) && loading.some((pattern) => pattern.test(name));
 }
 
-function patternOf(pattern: string): RegExp {
+export function patternOf(pattern: string): RegExp {
   return new RegExp(`^${pattern.replaceAll(/[\\^$.+?()[\]{}|]/g, String.raw`\$&`).replaceAll(/\*+/g, '.*')}$`, 'su');
 }

@@ -1,9 +1,8 @@
 import { constants } from 'node:os';
-import { type HostPort, parseHostPort } from '../../../../config/units.ts';
 import { flagOption, listOption, textOption } from '../../../arguments.ts';
 import { CommandError, explain, NOT_STARTED, UsageError } from '../../../exit.ts';
 import { modeOption } from '../../../output-file.ts';
-import { serveLiveness } from '../probes/liveness.ts';
+import { listenAddress, serveLiveness } from '../probes/liveness.ts';
 import { childEnvironment, commandTimeoutMs } from '../render/run-command.ts';
 import { changedFiles, parseTargets, STDOUT, writeOutputFiles } from '../render/target.ts';
 import { openSettings } from '../subscription/open-settings.ts';
@@ -32,7 +31,7 @@ export async function runProgram(run: Run, command: readonly string[]): Promise<
   let driver: Driver | null = null;
   const ended = new AbortController();
   try {
-    const targets = parseTargets(listOption(run, 'template'), io.cwd);
+    const targets = await parseTargets(listOption(run, 'template'), io.cwd);
     const supervision = supervisionOf(run, true);
     const { reloads, checked, fallback, reloadUrl } = supervision;
     const plan = planOf(run, { command, targets, reloads, ended: ended.signal, onNotice });
@@ -96,11 +95,6 @@ async function openLiveness(
   });
   onNotice(`liveness endpoint: ${endpoint.url}`);
   return endpoint;
-}
-
-/** Port 0 stands for any free one. */
-function listenAddress(text: string): HostPort {
-  return text.endsWith(':0') ? { ...parseHostPort(`${text}1`), port: 0 } : parseHostPort(text);
 }
 
 async function supervise({ io }: Run, driver: Driver, first: Desired, options: Omit<FollowerOptions, 'onWanted'>): Promise<number> {

@@ -1,4 +1,4 @@
-/** Shared by `run` and `render`: subscribes to their namespaces. */
+/** Shared by `run`, `render` and `agent`: subscribes to their namespaces. */
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { acceptsCached } from '../../../../../lib/client/request.ts';
@@ -40,6 +40,8 @@ export interface OpenOptions {
 type OnSettings = (settings: readonly Snapshot[], urgent: boolean) => void;
 
 export interface OpenSettings {
+  readonly client: Connection['client'];
+  readonly views: ReadonlyMap<string, View>;
   readonly first: readonly Snapshot[];
   /** The saved state of every namespace; null if one has none, or it may not be used. */
   readonly lastKnownGood: readonly Snapshot[] | null;
@@ -80,6 +82,12 @@ export function durationOption(run: Run, name: string, fallback: number | null):
   }
 }
 
+export function namespacesOf(run: Run): readonly string[] {
+  const namespaces = listOption(run, 'namespace').map(namespaceArgument);
+  if (namespaces.length === 0) throw new UsageError('name the namespaces to read: -n shop/prod');
+  return namespaces;
+}
+
 function identityOf(run: Run, options: OpenOptions): { readonly name: string; readonly service: string; readonly canary: boolean } {
   const name = textOption(run, 'name') ?? `${hostname()}/${process.pid}`;
   if (run.explicit('name') && !READER_NAME.test(name))
@@ -109,11 +117,15 @@ function openSavedState(
   });
 }
 
+function lastKnownGoodOf(namespaces: readonly string[], views: OpenSettings['views'], maxAgeMs = Infinity): OpenSettings['lastKnownGood'] {
+  const kept = namespaces.flatMap((namespace) => views.get(namespace)?.lastKnownGood ?? []);
+  return kept.length === namespaces.length && kept.every(({ confirmedAtMs }) => Date.now() - confirmedAtMs <= maxAgeMs) ? kept : null;
+}
+
 /** Opens the settings. @throws the error with which the cluster has refused them; nothing has been started then */
 export async function openSettings(run: Run, options: OpenOptions): Promise<OpenSettings> {
   const { once, live, checked, onNotice } = options;
-  const namespaces = listOption(run, 'namespace').map(namespaceArgument);
-  if (namespaces.length === 0) throw new UsageError('name the namespaces to read: -n shop/prod');
+  const namespaces = namespacesOf(run);
   const waitMs = durationOption(run, 'wait', null);
   const { name, service, canary } = identityOf(run, options);
   const maxAgeMs = durationOption(run, 'stateMaxAge', null) ?? undefined;
@@ -184,11 +196,11 @@ export async function openSettings(run: Run, options: OpenOptions): Promise<Open
     release();
   }
   const first = published(current());
-  const kept = namespaces.flatMap((namespace) => views.get(namespace)?.lastKnownGood ?? []);
-  const isUsable = !isStrict && kept.every(({ confirmedAtMs }) => Date.now() - confirmedAtMs <= (maxAgeMs ?? Infinity));
   return {
+    client,
+    views,
     first,
-    lastKnownGood: isUsable && kept.length === namespaces.length ? kept : null,
+    lastKnownGood: isStrict ? null : lastKnownGoodOf(namespaces, views, maxAgeMs),
     saved,
     permits,
     follow: (keys, callback) => {

@@ -17,6 +17,10 @@ export function serviceOfFiles(files: readonly string[]): string {
   return valid(['render', ...files.map((file) => basename(file)).toSorted()].join('-'));
 }
 
+export function serviceOfAgent(namespaces: readonly string[]): string {
+  return valid(['agent', ...namespaces].join('-'));
+}
+
 function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();

@@ -13,8 +13,10 @@ import type { Desired } from './desired.ts';
 import type { Supervision } from './options.ts';
 import type { Supervisor, SupervisorEffect, SupervisorEvent } from './types.ts';
 
-/** The program, as `run` or `render` reaches it. */
+/** The program, as `run`, `render` or `agent` reaches it. */
 export interface Workload {
+  /** Gets the settings that the program is to have, whenever they change, which they can without a reload. */
+  readonly show?: (desired: Desired) => void;
   /** Writes the files that have changed. */
   readonly write?: (desired: Desired) => Fault | null;
   readonly start?: (desired: Desired, onEnd: (status: number, failure: Failure) => void) => void;
@@ -49,6 +51,8 @@ const REASONS: Readonly<Partial<Record<Failure['source'], RejectionReason>>> = {
   program: 'exited',
   template: 'invalid',
   reload: 'command-failed',
+  fetch: 'invalid',
+  application: 'invalid',
 };
 
 function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
@@ -125,7 +129,9 @@ export class Driver {
     if (this.#queue.push(event) > 1) return;
     for (const next of this.#queue) {
       const [state, effects] = step(this.#state, next, performance.now(), this.#options);
+      const { has } = this.#state;
       this.#state = state;
+      if (state.has !== has) this.#options.workload.show?.(state.has);
       for (const effect of effects) this.#do(effect);
     }
     this.#queue.length = 0;

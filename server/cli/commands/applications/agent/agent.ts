@@ -1,0 +1,133 @@
+/** `confman agent`: `render` with one more output, the served state. Its program is whatever reads from it. */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { failureText } from '../../../../../lib/contract/instances.ts';
+import { isLoopback } from '../../../../config/units.ts';
+import { flagOption, listOption, textOption } from '../../../arguments.ts';
+import type { Run } from '../../../declaration.ts';
+import { explain, UsageError } from '../../../exit.ts';
+import { modeOption } from '../../../output-file.ts';
+import { listenAddress } from '../probes/liveness.ts';
+import type { Fault } from '../probes/network.ts';
+import { type Parts, follow } from '../render/follow.ts';
+import { withParts } from '../render/render.ts';
+import { commandTimeoutMs } from '../render/run-command.ts';
+import { parseTargets, STDOUT } from '../render/target.ts';
+import { patternOf } from '../run/environment.ts';
+import { durationOption, namespacesOf } from '../subscription/open-settings.ts';
+import { serviceOfAgent } from '../subscription/service-name.ts';
+import type { Desired, Plan } from '../supervision/desired.ts';
+import type { Driver } from '../supervision/driver.ts';
+import { parsed, supervisionOf } from '../supervision/options.ts';
+import { Access } from './access.ts';
+import { agentHandler, monitorHandler } from './handler.ts';
+import { type Address, type Listener, listen } from './listen.ts';
+import { Served } from './served.ts';
+import { Status } from './status.ts';
+
+const TOKEN = /^[\x21-\x7e]{16,}$/;
+const KEYS_SHOWN_MAX = 10;
+
+function listenOptions(run: Run): { readonly address: Address; readonly token: string | null } {
+  const socket = (path: string): Address => ({ path: resolve(run.io.cwd, path), mode: modeOption(textOption(run, 'mode')) });
+  const parse = (text: string): Address => (text.startsWith('unix:') ? socket(text.slice('unix:'.length)) : listenAddress(text));
+  const address = parsed(run, 'listen', '--listen', parse) ?? { host: '127.0.0.1', port: 8500 };
+  const token = parsed(run, 'listenTokenFile', '--listen-token-file', (file) => readFileSync(resolve(run.io.cwd, file), 'utf8').trim());
+  if (token !== null && !TOKEN.test(token))
+    throw new UsageError('--listen-token-file has one token of at least 16 visible ASCII characters, such as from: openssl rand -hex 24');
+  if (token === null && 'host' in address && !isLoopback(address.host))
+    throw new UsageError('--listen on other than loopback needs --listen-token-file; for probes and metrics, use --monitor');
+  return { address, token };
+}
+
+/** Adds the served values to what the application gets, so that a change of them is a switch even if no file changes. */
+function servingPlan(plan: Plan, served: Served, only: readonly string[]): Plan {
+  const digests = (settings: Desired['settings']): string => settings.map((snapshot) => served.table(snapshot).digest).join();
+  return {
+    ...plan,
+    desire: async (settings, validates) => {
+      const desired = await plan.desire(settings, validates);
+      return { ...desired, files: desired.files + digests(settings), keys: only.length === 0 ? ['*'] : [...only, ...desired.keys] };
+    },
+    output: (settings) => [plan.output(settings), digests(settings)],
+  };
+}
+
+/** Completes a switch once the application has the values. */
+function deliverer(
+  run: Run,
+  served: Served,
+  { supervision, variables }: Parts,
+): (desired: Desired, signal: AbortSignal) => Promise<Fault | null> {
+  let isFirst = true;
+  return async (desired, signal) => {
+    // The application may not have started yet.
+    const mayFail = isFirst;
+    isFirst = false;
+    const fault = await supervision.reloadUrl?.({ variables: variables(desired), timeoutMs: commandTimeoutMs(run), signal });
+    if (fault && !mayFail) return fault;
+    const { keys } = desired.rendered;
+    const missed = await served.delivery.missed(desired.settings, (key) => keys.includes('*') || keys.includes(key), signal);
+    if (missed.length === 0) return null;
+    const failure = { source: 'fetch' } as const;
+    return { failure, text: `${failureText(failure)}. Not fetched: ${missed.slice(0, KEYS_SHOWN_MAX).join(', ')}` };
+  };
+}
+
+export async function agent(run: Run, texts: readonly string[]): Promise<number> {
+  const { io } = run;
+  const onNotice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
+  const targets = await parseTargets(texts, io.cwd);
+  if (targets.some(({ file }) => file === STDOUT)) throw new UsageError('the agent writes templates to files, not to standard output');
+  const namespaces = [...new Set(namespacesOf(run))];
+  const { address, token } = listenOptions(run);
+  const monitor = parsed(run, 'monitor', '--monitor', listenAddress);
+  const only = listOption(run, 'only');
+  const patterns = only.map(patternOf);
+  const fetchMs = durationOption(run, 'fetchTimeout', 60_000);
+  if (fetchMs < 100 || fetchMs > 3_600_000) throw new UsageError('--fetch-timeout is from 100ms to 1h');
+  // The application keeps running through a switch, so a candidate gets no more time for its first pass than other values.
+  const supervision = { ...supervisionOf(run, false), limitsCandidates: true };
+  if (targets.length === 0) supervision.settleMs = durationOption(run, 'settle', 0);
+  const served = new Served(namespaces, (key) => only.length === 0 || patterns.some((pattern) => pattern.test(key)), fetchMs);
+  const status = new Status(served);
+  let driver: Driver | null = null;
+  const reject = (): void => driver?.dispatch({ type: 'not-loaded', failure: { source: 'application' } });
+  const access = new Access(token, 'path' in address);
+  const listeners: Listener[] = [];
+  const open = async (flag: string, ...args: Parameters<typeof listen>): Promise<void> => {
+    const listener = await listen(...args).catch((cause: unknown) => {
+      throw new Error(`${flag}: ${explain(cause)}`, { cause });
+    });
+    listeners.push(listener);
+    onNotice(`${flag === '--listen' ? 'agent listening' : 'health and metrics'} on ${listener.url}`);
+  };
+  try {
+    const omitsRestricted = flagOption(run, 'skipRestricted');
+    await open('--listen', address, agentHandler({ served, status, access, omitsRestricted, reject, onNotice }));
+    if (monitor !== null) await open('--monitor', monitor, monitorHandler(status));
+    const service = serviceOfAgent(namespaces);
+    const consumer = ['agent', textOption(run, 'service') ?? service, ...targets.map(({ file }) => file)];
+    return await withParts(run, { targets, supervision, consumer, service, once: false, reloadsItself: true }, async (parts) => {
+      served.cluster = parts.source;
+      if (!supervision.checked && run.options['rollout'] !== false)
+        onNotice('without a health check, values count as working once they are fetched: add one such as --health-http');
+      return follow({ ...parts, plan: servingPlan(parts.plan, served, only) }, io.interrupted, {
+        onDriver: (running) => void (driver = running),
+        show: ({ settings }) => served.show(namespaces.flatMap((name) => settings.find(({ namespace }) => namespace === name) ?? [])),
+        deliver: deliverer(run, served, parts),
+        uses: served.includes,
+        onDrain: () => {
+          status.isDraining = true;
+          onNotice('draining: the agent has left rollouts, and serves its present values until it is stopped');
+        },
+      });
+    });
+  } finally {
+    // Waiting requests are told that the agent stops.
+    served.waits.stop();
+    await nextTurn();
+    for (const listener of listeners) listener.close();
+  }
+}

@@ -1,0 +1,174 @@
+/** Consul's key-value reads and blocking queries on the served state, and the probes that its libraries send. */
+import type { Snapshot } from '../../../../../lib/client/view/state.ts';
+import { MAX_WAIT_MS_DEFAULT } from '../../../../../lib/contract/headers.ts';
+import { pathOf, rangeWithin } from '../../../../../lib/contract/paths.ts';
+import { CATALOG, CATALOG_INDEX } from '../../../../features/consul/catalog.ts';
+import { type KvRead, kvRead, kvResponse } from '../../../../features/consul/kv-read.ts';
+import { ConsulFault, DATACENTER, type ReadParameters, readParameters } from '../../../../features/consul/parameters.ts';
+import { CONSUL_PREFIX } from '../../../../features/consul/target.ts';
+import type { PathEntry } from '../../../../features/consul/value.ts';
+import { ServiceError } from '../../../../services/errors.ts';
+import { type Asked, type Reply, jsonReply, markers } from './reply.ts';
+import type { Served, State } from './served.ts';
+
+/** Greatest index of a caller that the agent continues from. */
+const ADOPTED_MAX = 2 ** 52;
+
+export function textReply(status: number, body: string, headers: readonly string[] = []): Reply {
+  return { status, headers: [...headers, 'content-type', 'text/plain; charset=utf-8'], body };
+}
+
+/**
+ * The served entries by path, with the agent's own indexes, because a candidate or a rollback has none in the cluster. An index is the time
+ * of a change in milliseconds, so it also rises at a restart.
+ */
+class Paths {
+  readonly #served: Served;
+  #of: readonly Snapshot[] = [];
+  #entries = new Map<string, PathEntry>();
+  #latest = Date.now();
+  #floor = this.#latest;
+  #deleted = 0;
+
+  constructor(served: Served) {
+    this.#served = served;
+  }
+
+  /** A caller is ahead if the clock was set back before a restart. No index that it gets is then below its own. */
+  exceed(index: number): void {
+    if (index > this.#latest && index < ADOPTED_MAX) this.#floor = this.#latest = index + 1;
+  }
+
+  find({ path, isPrefix }: KvRead): { readonly entries: readonly PathEntry[]; readonly index: number } {
+    if (this.#of !== this.#served.snapshots) this.#update();
+    const found = isPrefix ? [...this.#entries.values()].filter((one) => one.path.startsWith(path)) : [this.#entries.get(path)];
+    const entries = found.filter((one) => one !== undefined);
+    const least = Math.max(this.#floor, isPrefix || entries.length === 0 ? this.#deleted : 0);
+    return { entries, index: entries.reduce((index, { changed }) => Math.max(index, changed), least) };
+  }
+
+  #update(): void {
+    const before = this.#entries;
+    const index = (this.#latest = Math.max(this.#latest + 1, Date.now()));
+    this.#of = this.#served.snapshots;
+    // Of two entries with one path, that of the longer namespace comes last and wins.
+    const all = this.#of
+      .toSorted((a, b) => a.namespace.length - b.namespace.length)
+      .flatMap((snapshot) => this.#served.table(snapshot).entries)
+      .map((entry) => ({ path: pathOf(entry), value: entry.value, bytes: Buffer.from(pathOf(entry)) }))
+      .toSorted((a, b) => Buffer.compare(a.bytes, b.bytes));
+    this.#entries = new Map(
+      all.map(({ path, value }) => {
+        const old = before.get(path);
+        return [path, old?.value === value ? old : { path, value, created: old?.created ?? index, changed: index }];
+      }),
+    );
+    if ([...before.keys()].some((path) => !this.#entries.has(path))) this.#deleted = index;
+  }
+}
+
+export class Consul {
+  readonly #served: Served;
+  readonly #paths: Paths;
+  readonly #encoded = new WeakMap<PathEntry, Reply>();
+
+  constructor(served: Served) {
+    this.#served = served;
+    this.#paths = new Paths(served);
+  }
+
+  respond(asked: Asked): Reply | Promise<Reply> {
+    const target = asked.path.slice(CONSUL_PREFIX.length);
+    const query = new URLSearchParams(asked.search);
+    if (target === 'kv' || target.startsWith('kv/')) return this.#read(asked, target, query);
+    // The agent counts as the leader, so that a health indicator passes while it serves last known good values.
+    const self = `127.0.0.1:${asked.request.socket.localPort ?? 8500}`;
+    if (target === 'status/leader') return jsonReply(self);
+    if (target === 'status/peers') return jsonReply([self]);
+    if (target === 'agent/self')
+      return jsonReply({
+        Config: { Datacenter: DATACENTER, NodeName: 'agent', Server: false },
+        Member: { Name: 'agent', Addr: '127.0.0.1' },
+      });
+    if (Object.hasOwn(CATALOG, target)) return this.#catalog(asked, CATALOG[target], readParameters(query));
+    throw new ConsulFault(404, "Confman's agent serves reads of /v1/kv only: send writes and transactions to the cluster");
+  }
+
+  async #catalog({ gone }: Asked, json: unknown, { index, waitMs }: ReadParameters): Promise<Reply> {
+    const { waits } = this.#served;
+    if (index === CATALOG_INDEX) await waits.counted(async () => waits.pause(waitMs, Infinity, gone()));
+    return jsonReply(json, 200, indexHeaders(CATALOG_INDEX, null, false));
+  }
+
+  #read(asked: Asked, target: string, query: URLSearchParams): Reply | Promise<Reply> {
+    const served = this.#served;
+    const read = kvRead(target, query);
+    const { path, isPrefix, parameters } = read;
+    const ranges = served.namespaces
+      .map((namespace) => rangeWithin(path, namespace))
+      .filter((range) => range !== null)
+      .filter(({ keyPrefix }) => isPrefix || (keyPrefix !== '' && served.includes(keyPrefix)));
+    if (!isPrefix && ranges.length === 0)
+      throw new ConsulFault(403, `Permission denied: the agent does not serve ${JSON.stringify(path.slice(0, 100))}; ask the cluster`);
+    const isConsistent = query.has('consistent');
+    const reply = (): Reply => {
+      const { entries, index } = this.#paths.find(read);
+      const states = ranges
+        .map(({ namespace, keyPrefix }) => {
+          const state = served.now(namespace);
+          if (state !== null && parameters.form !== 'keys' && asked.request.method === 'GET')
+            served.delivery[isPrefix ? 'gotPrefix' : 'gotKey'](state.snapshot, keyPrefix);
+          return state;
+        })
+        .filter((state) => state !== null);
+      const headers = headersOf(index, states, isConsistent);
+      const one = parameters.form === 'entry' ? entries[0] : undefined;
+      const encoded = (one && this.#encoded.get(one)) ?? encode(read, entries);
+      if (one !== undefined) this.#encoded.set(one, encoded);
+      return { status: encoded.status, headers: headers.concat(encoded.headers), body: encoded.body };
+    };
+    if (parameters.index === null && !isConsistent && served.snapshots.length > 0) return reply();
+    const confirmed = isConsistent ? ranges.map(({ namespace }) => namespace) : [];
+    return this.#wait(read, confirmed, asked.gone()).then(reply);
+  }
+
+  /** @param confirmed namespaces whose served state the cluster has to confirm */
+  async #wait(read: KvRead, confirmed: readonly string[], gone: AbortSignal): Promise<void> {
+    const served = this.#served;
+    const { index, waitMs } = read.parameters;
+    const deadlineMs = served.waits.nowMs() + waitMs;
+    await served.loaded(served.namespaces[0] ?? '', served.waits.nowMs() + MAX_WAIT_MS_DEFAULT, gone);
+    if (index !== null) this.#paths.exceed(index);
+    const isNews = (): boolean => index === null || index >= ADOPTED_MAX || this.#paths.find(read).index > index;
+    while (!isNews() && (await served.changed(deadlineMs, gone)));
+    await Promise.all(confirmed.map(async (namespace) => this.#confirm(namespace, gone)));
+  }
+
+  /** Only the served state has indexes, so a confirmed read waits until that is the latest one. */
+  async #confirm(namespace: string, gone: AbortSignal): Promise<void> {
+    const served = this.#served;
+    const deadlineMs = served.waits.nowMs() + MAX_WAIT_MS_DEFAULT;
+    const { view } = await served.reach(namespace, 'linearizable', '0:0', deadlineMs, gone);
+    while (served.isBehind(view))
+      if (!(await served.changed(deadlineMs, gone)))
+        throw new ServiceError('read-index-timeout', `the agent has not switched to the latest values of ${namespace}: see its log`);
+  }
+}
+
+function encode(read: KvRead, entries: readonly PathEntry[]): Reply {
+  const { status, body } = kvResponse(read, entries);
+  if (body === null) return { status, headers: [], body: '' };
+  return 'text' in body ? textReply(status, body.text) : jsonReply(body.json, status);
+}
+
+function indexHeaders(index: number, staleMs: number | null, isConsistent: boolean): string[] {
+  const contact = ['x-consul-knownleader', String(staleMs === null), 'x-consul-lastcontact', String(Math.round(staleMs ?? 0))];
+  return ['x-consul-index', String(index), ...contact, 'x-consul-effective-consistency', isConsistent ? 'consistent' : 'stale'];
+}
+
+function headersOf(index: number, states: readonly State[], isConsistent: boolean): readonly string[] {
+  const ages = states.map(({ staleMs }) => staleMs).filter((ms) => ms !== null);
+  const staleMs = ages.length === 0 ? null : Math.max(...ages);
+  const { snapshot } = states.find((state) => state.snapshot.rollout !== undefined) ?? states[0] ?? {};
+  return [...indexHeaders(index, staleMs, isConsistent), ...(snapshot === undefined ? [] : markers({ snapshot, staleMs }))];
+}

@@ -1,0 +1,205 @@
+/** The reads of the REST API that the agent serves from memory: an entry, a list, and `resolved`. */
+import { hash, randomUUID } from 'node:crypto';
+import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
+import type { Snapshot } from '../../../../../lib/client/view/state.ts';
+import { GetEntryQuery, ListEntriesQuery, ResolvedQuery } from '../../../../../lib/contract/schemas/queries.ts';
+import { DEFAULT_GROUP, formatBareToken, parseToken } from '../../../../../lib/contract/token.ts';
+import { type ConsistencyRequest, ParameterFault } from '../../../../consistency/request.ts';
+import { type ResolvedDocument, resolvedDocument } from '../../../../features/entries/resolved-document.ts';
+import { VALUE_CONTENT_TYPE, representationOf } from '../../../../http/negotiation.ts';
+import { entityTag, isUnchanged } from '../../../../http/preconditions.ts';
+import { preferredWaitMs } from '../../../../http/prefer.ts';
+import { parseQueryString } from '../../../../http/query-string.ts';
+import { checkParams, consistencyOf, header, queryOf, restrictedOf } from '../../../../http/request-context.ts';
+import { JSON_TYPE } from '../../../../http/response.ts';
+import { ServiceError } from '../../../../services/errors.ts';
+import { type Asked, type Reply, markers } from './reply.ts';
+import type { Served, State } from './served.ts';
+
+const ROUTE = /^\/api\/v1\/namespaces\/([^/]+)\/(?:(resolved)|config(?:\/([^/]+))?)$/;
+const QUERIES = { entry: { query: GetEntryQuery }, list: { query: ListEntriesQuery }, resolved: { query: ResolvedQuery } } as const;
+const PAGE_CHARS_MAX = 4 * 1024 * 1024;
+/** Number of states for which cursors stay valid. */
+const PAGED_MAX = 8;
+
+/** A problem that was found in a state, so that its response has that state's headers. */
+export class ProblemAt extends ServiceError {
+  readonly headers: readonly string[];
+
+  constructor(code: ServiceError['code'], detail: string, headers: readonly string[]) {
+    super(code, detail);
+    this.headers = headers;
+  }
+}
+
+function notServed(what: string): ServiceError {
+  return new ServiceError('not-found', `the agent does not serve ${what}: send this request to the cluster`);
+}
+
+function decoded(segment: string): string {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    throw new ServiceError('bad-request', 'the path has a percent sign that is not followed by two hex digits of UTF-8');
+  }
+}
+
+/** Descriptions are left out, because streams do not carry their changes. */
+function entryJson(entry: FullEntry, withValue: boolean): string {
+  const { namespace, key, type, revision, version, createdAt, updatedAt, updatedBy, message, value } = entry;
+  return JSON.stringify({ namespace, key, type, revision, version, createdAt, updatedAt, updatedBy, message, ...(withValue && { value }) });
+}
+
+export class Rest {
+  readonly #served: Served;
+  readonly #omitsRestricted: boolean;
+  readonly #bodies = new WeakMap<FullEntry, string>();
+  readonly #documents = new WeakMap<Snapshot, Map<string, ResolvedDocument>>();
+  readonly #paged = new Map<Snapshot, string>();
+  #last = { token: '', version: '', group: '' };
+
+  constructor(served: Served, omitsRestricted: boolean) {
+    this.#served = served;
+    this.#omitsRestricted = omitsRestricted;
+  }
+
+  /** @returns no promise unless the read has to wait */
+  respond(asked: Asked): Reply | Promise<Reply> {
+    const { request, gone } = asked;
+    const [, first, isResolved, second] = ROUTE.exec(asked.path) ?? [];
+    if (first === undefined) throw notServed('this path, only config, config/KEY and resolved of its namespaces (write shop%2Fprod)');
+    const [namespace, key] = [decoded(first), second === undefined ? undefined : decoded(second)];
+    const raw = parseQueryString(asked.search);
+    const consistency = consistencyOf(request, raw);
+    const isServed = this.#served.namespaces.includes(namespace);
+    checkParams([...(isServed ? [] : ['namespace' as const]), ...(key === undefined ? [] : ['key' as const])], { namespace, key });
+    if (!isServed) throw notServed(`the namespace ${namespace}`);
+    if (consistency.node !== null) throw notServed('reads at a given node');
+    if (restrictedOf(request) !== undefined && !this.#omitsRestricted)
+      throw new ParameterFault('X-Confman-Restricted', 'the agent cannot omit values for one request: start it with --skip-restricted');
+    if (isResolved !== undefined) return this.#resolved(asked, namespace, consistency, queryOf(QUERIES.resolved, raw) as ResolvedQuery);
+    const query = queryOf(key === undefined ? QUERIES.list : QUERIES.entry, raw) as ListEntriesQuery & GetEntryQuery;
+    if ((key === undefined ? query.at : query.revision) !== null) throw notServed('earlier revisions');
+    if (key !== undefined && !this.#served.includes(key)) throw notServed(`${key}, which --only leaves out`);
+    const reply = (state: State): Reply => (key === undefined ? this.#list(asked, state, query) : this.#entry(asked, state, key));
+    const state = this.#served.read(namespace, consistency, gone);
+    return state instanceof Promise ? state.then(reply) : reply(state);
+  }
+
+  /** The headers of an error that no state has decided. */
+  position(): readonly string[] {
+    const state = this.#served.now(this.#served.namespaces[0] ?? '');
+    return state === null ? [] : this.#position(state);
+  }
+
+  #headers(state: State): string[] {
+    return [...this.#position(state), ...markers(state), 'x-confman-consistency', state.mode];
+  }
+
+  #position(state: State): string[] {
+    const { staleMs } = state;
+    const token = state.token ?? '0:0';
+    if (token !== this.#last.token) {
+      const parsed = parseToken(token);
+      this.#last = { token, version: formatBareToken(parsed), group: parsed[0]?.group ?? DEFAULT_GROUP };
+    }
+    const { version, group } = this.#last;
+    const replica = `agent;role=agent;group=${group}${staleMs === null ? '' : `;stale=?1;contact-ms=${Math.round(staleMs)}`}`;
+    return ['x-confman-version', version, 'x-confman-token', token, 'x-confman-replica', replica];
+  }
+
+  #entry({ request }: Asked, state: State, key: string): Reply {
+    const { snapshot } = state;
+    const { accept, 'if-none-match': known } = request.headers;
+    const [entry, headers] = [snapshot.entries.get(key), this.#headers(state)];
+    const representation = representationOf(accept, entry?.type ?? 'text');
+    if (entry !== undefined && representation === null)
+      throw new ProblemAt(
+        'not-acceptable',
+        'an entry comes as application/json, text/plain, or application/yaml where it is YAML',
+        headers,
+      );
+    if (request.method === 'GET') this.#served.delivery.gotKey(snapshot, key);
+    if (entry === undefined || representation === null)
+      throw new ProblemAt('entry-not-found', `there is no entry ${key} in ${snapshot.namespace}`, headers);
+    // A candidate has the version of its base.
+    const { rollout } = snapshot;
+    const version =
+      rollout === undefined || rollout.published.entries.get(key) === entry ? entry.version : `${entry.version};${rollout.id}`;
+    const etag = entityTag(version, representation !== 'json');
+    headers.push('etag', etag);
+    if (isUnchanged(known, etag)) return { status: 304, headers, body: '' };
+    headers.push('content-type', representation === 'json' ? JSON_TYPE : VALUE_CONTENT_TYPE[representation]);
+    if (representation !== 'json') return { status: 200, headers, body: entry.value };
+    const body = this.#bodies.get(entry) ?? entryJson(entry, true);
+    this.#bodies.set(entry, body);
+    return { status: 200, headers, body };
+  }
+
+  #list({ request }: Asked, state: State, { prefix, values, limit, cursor }: ListEntriesQuery): Reply {
+    const question = hash('sha256', JSON.stringify([state.snapshot.namespace, prefix, values]), 'base64url').slice(0, 16);
+    const { snapshot, after } = cursor === null ? { snapshot: state.snapshot, after: '' } : this.#resume(cursor, question);
+    const isLater = (key: string, than: string): boolean => than === '' || Buffer.compare(Buffer.from(key), Buffer.from(than)) > 0;
+    const { entries } = this.#served.table(snapshot);
+    const items: string[] = [];
+    let [last, chars, more] = ['', 0, false];
+    for (const entry of entries.slice(entries.findIndex(({ key }) => key === after) + 1)) {
+      if (!entry.key.startsWith(prefix)) continue;
+      chars += values ? entry.value.length : 0;
+      more = items.length === limit || (items.length > 0 && chars > PAGE_CHARS_MAX);
+      if (more) break;
+      items.push(entryJson(entry, values));
+      last = entry.key;
+    }
+    if (values && request.method === 'GET')
+      this.#served.delivery.gotPrefix(snapshot, prefix, (key) => isLater(key, after) && !(more && isLater(key, last)));
+    const next = more ? Buffer.from([question, this.#idOf(snapshot), last].join('\n')).toString('base64url') : null;
+    const headers = [...this.#headers({ ...state, snapshot }), 'content-type', JSON_TYPE];
+    return { status: 200, headers, body: `{"items":[${items.join()}],"nextCursor":${JSON.stringify(next)}}` };
+  }
+
+  #idOf(snapshot: Snapshot): string {
+    const id = this.#paged.get(snapshot) ?? randomUUID();
+    this.#paged.set(snapshot, id);
+    for (const oldest of this.#paged.keys()) if (this.#paged.size > PAGED_MAX) this.#paged.delete(oldest);
+    return id;
+  }
+
+  /** Later pages show the state of the first one. */
+  #resume(cursor: string, question: string): { readonly snapshot: Snapshot; readonly after: string } {
+    const [asked, id, after] = Buffer.from(cursor, 'base64url').toString().split('\n');
+    const detail = 'this cursor was not made by this agent for this list and these filters: start again without it';
+    if (asked !== question || after === undefined)
+      throw new ServiceError('invalid-cursor', detail, { errors: [{ parameter: 'cursor', detail }] });
+    const [snapshot] = [...this.#paged].find(([, known]) => known === id) ?? [];
+    if (snapshot === undefined)
+      throw new ServiceError('cursor-expired', 'the state of this cursor is no longer kept: start again without it');
+    return { snapshot, after };
+  }
+
+  async #resolved({ request, gone }: Asked, namespace: string, consistency: ConsistencyRequest, query: ResolvedQuery): Promise<Reply> {
+    const served = this.#served;
+    const known = request.headers['if-none-match'];
+    const waitMs = known === undefined ? 0 : preferredWaitMs(header(request, 'prefer'));
+    const deadlineMs = served.waits.nowMs() + waitMs;
+    for (;;) {
+      const before = served.snapshots;
+      const state = await served.read(namespace, consistency, gone);
+      const { body, contentType, etag } = this.#document(state.snapshot, query);
+      // A caller that names the document has fetched it too.
+      if (request.method === 'GET' && known?.trim() !== '*') served.delivery.gotPrefix(state.snapshot, '');
+      const headers = [...this.#headers(state), 'etag', etag, ...(waitMs === 0 ? [] : ['preference-applied', `wait=${waitMs / 1000}`])];
+      if (!isUnchanged(known, etag)) return { status: 200, headers: [...headers, 'content-type', contentType], body };
+      if (before === served.snapshots && !(await served.changed(deadlineMs, gone()))) return { status: 304, headers, body: '' };
+    }
+  }
+
+  #document(snapshot: Snapshot, query: ResolvedQuery): ResolvedDocument {
+    const documents = this.#documents.get(snapshot) ?? new Map<string, ResolvedDocument>();
+    const name = `${query.format} ${query.plain}`;
+    const items = (): readonly FullEntry[] => this.#served.table(snapshot).entries.map((entry) => ({ ...entry, description: undefined }));
+    const document = documents.get(name) ?? resolvedDocument(snapshot.namespace, items(), query);
+    this.#documents.set(snapshot, documents.set(name, document));
+    return document;
+  }
+}

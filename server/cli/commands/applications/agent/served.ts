@@ -1,0 +1,204 @@
+/** The states that the agent serves. They are those that the supervisor has switched to, which can be behind the views. */
+import { hash } from 'node:crypto';
+import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
+import { type ConfmanError, isConfmanError } from '../../../../../lib/client/errors.ts';
+import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
+import { includes } from '../../../../../lib/client/view/freshness.ts';
+import type { Snapshot } from '../../../../../lib/client/view/state.ts';
+import type { View } from '../../../../../lib/client/view/view.ts';
+import { MAX_WAIT_MS_DEFAULT } from '../../../../../lib/contract/headers.ts';
+import type { ConsistencyMode } from '../../../../../lib/contract/model.ts';
+import { HISTORY_PROBLEMS } from '../../../../../lib/contract/problem-types.ts';
+import { TokenError, formatToken } from '../../../../../lib/contract/token.ts';
+import { selectMode } from '../../../../consistency/mode.ts';
+import { type ConsistencyRequest, checkWait } from '../../../../consistency/request.ts';
+import { ServiceError } from '../../../../services/errors.ts';
+import { Waits } from '../../../../services/routing/waits.ts';
+import { Alarm } from '../../../../services/streams/stream-event.ts';
+import { explain } from '../../../exit.ts';
+import { Delivery } from './delivery.ts';
+
+const WAITERS_MAX = 1024;
+
+/** A namespace as one read sees it. */
+export interface State {
+  readonly snapshot: Snapshot;
+  readonly token: string | null;
+  /** Time since the cluster last confirmed the values, if they may be out of date; otherwise null. */
+  readonly staleMs: number | null;
+  readonly mode: ConsistencyMode;
+}
+
+interface Table {
+  /** In the order of their keys' bytes, as nodes list them. */
+  readonly entries: readonly FullEntry[];
+  /** Of the keys, types and values. */
+  readonly digest: string;
+}
+
+export interface Cluster {
+  readonly client: ConfmanClient;
+  readonly views: ReadonlyMap<string, View>;
+}
+
+const publishedOf = (snapshot: Snapshot): Snapshot => snapshot.rollout?.published ?? snapshot;
+
+export class Served {
+  readonly waits = new Waits(WAITERS_MAX, () => performance.now());
+  readonly namespaces: readonly string[];
+  /** Whether a key is served. */
+  readonly includes: (key: string) => boolean;
+  readonly delivery: Delivery;
+  cluster: Cluster | null = null;
+  /** One snapshot for each namespace; empty until the first switch. */
+  snapshots: readonly Snapshot[] = [];
+  readonly #tables = new WeakMap<Snapshot, Table>();
+  readonly #alarms = new Set<Alarm>();
+
+  constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number) {
+    this.namespaces = namespaces;
+    this.includes = isIncluded;
+    this.delivery = new Delivery(isIncluded, fetchMs);
+  }
+
+  show(snapshots: readonly Snapshot[]): void {
+    if (snapshots.every((snapshot, at) => snapshot === this.snapshots[at])) return;
+    for (const [at, before] of this.snapshots.entries()) this.delivery.switched(before, snapshots[at] ?? before);
+    this.snapshots = snapshots;
+    for (const alarm of this.#alarms) alarm.wake();
+  }
+
+  table(snapshot: Snapshot): Table {
+    let table = this.#tables.get(snapshot);
+    if (table === undefined) {
+      const entries = [...snapshot.entries.values()]
+        .filter(({ key }) => this.includes(key))
+        .map((entry) => ({ entry, bytes: Buffer.from(entry.key) }))
+        .toSorted((a, b) => Buffer.compare(a.bytes, b.bytes))
+        .map(({ entry }) => entry);
+      table = { entries, digest: hash('sha256', entries.map(({ key, type, value }) => `${key}\0${type}${hash('sha256', value)}`).join()) };
+      this.#tables.set(snapshot, table);
+    }
+    return table;
+  }
+
+  /** Whether the view has published values that are not served. */
+  isBehind(view: View): boolean {
+    const latest = publishedOf(view.snapshot());
+    return !this.snapshots.some((snapshot) => publishedOf(snapshot) === latest);
+  }
+
+  /** What a read without a requirement gets; null until the namespace is loaded. */
+  now(namespace: string, mode: ConsistencyMode = 'eventual'): State | null {
+    const snapshot = this.snapshots.find((one) => one.namespace === namespace);
+    const view = this.cluster?.views.get(namespace);
+    if (snapshot === undefined || view === undefined) return null;
+    if (!this.isBehind(view)) return { snapshot, token: view.token, staleMs: view.stale ? view.ageMs : null, mode };
+    return { snapshot, token: snapshot.token, staleMs: Math.max(0, Date.now() - publishedOf(snapshot).confirmedAtMs), mode };
+  }
+
+  /**
+   * Reads as a node does. A version that the served state lacks comes from the view: a permit, a hold or a fallback delays no token.
+   *
+   * @returns no promise unless the read has to wait
+   */
+  read(namespace: string, consistency: ConsistencyRequest, gone: () => AbortSignal): State | Promise<State> {
+    const mode = selectMode({ asked: consistency.mode, constrained: consistency.token.length > 0, defaultMode: 'eventual' });
+    const state = this.now(namespace, mode);
+    const token = mode === 'eventual' ? null : formatToken(consistency.token);
+    const isVerified = state?.snapshot.fromCache === false && mode !== 'linearizable';
+    if (state !== null && (token === null || (isVerified && includes(state.token, token)))) return state;
+    const maxWaitMs = consistency.maxWaitMs ?? MAX_WAIT_MS_DEFAULT;
+    checkWait(mode, maxWaitMs);
+    return this.#wait(namespace, mode, token, this.waits.nowMs() + maxWaitMs, gone());
+  }
+
+  async #wait(namespace: string, mode: ConsistencyMode, demanded: string | null, deadlineMs: number, gone: AbortSignal): Promise<State> {
+    const loaded = await this.loaded(namespace, deadlineMs, gone);
+    if (demanded === null) return loaded;
+    const { token, view } = await this.reach(namespace, mode, demanded, deadlineMs, gone);
+    const state = this.now(namespace, mode) ?? loaded;
+    const latest = view.snapshot();
+    if (latest.deleted && latest.rollout === undefined) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`);
+    if (!this.isBehind(view) || (!state.snapshot.fromCache && includes(state.token, token))) return state;
+    // A candidate is served only once the supervisor has switched to it.
+    const snapshot = latest.rollout?.id === state.snapshot.rollout?.id ? latest : publishedOf(latest);
+    return { snapshot, token: view.token, staleMs: view.stale ? view.ageMs : null, mode };
+  }
+
+  /** @throws ServiceError `node-not-ready` at the deadline */
+  async loaded(namespace: string, deadlineMs: number, gone: AbortSignal): Promise<State> {
+    for (let state = this.now(namespace); ; state = this.now(namespace)) {
+      if (state !== null) return state;
+      if (!(await this.changed(deadlineMs, gone)))
+        throw new ServiceError('node-not-ready', `the agent has not loaded ${namespace} yet`, { retryAfterMs: 1000 });
+    }
+  }
+
+  /** Waits until the view has a version, or with `linearizable` the latest one. @returns the version that it has reached for that */
+  async reach(
+    namespace: string,
+    mode: ConsistencyMode,
+    demanded: string,
+    deadlineMs: number,
+    gone: AbortSignal,
+  ): Promise<{ readonly token: string; readonly view: View }> {
+    const view = this.cluster?.views.get(namespace);
+    if (this.cluster === null || view === undefined) throw new ServiceError('node-not-ready', 'the agent is starting');
+    const { client } = this.cluster;
+    const ends = this.waits.signal(gone);
+    const limits = (): { signal: AbortSignal; timeoutMs: number } => ({
+      signal: ends.signal,
+      timeoutMs: Math.max(1, Math.ceil(this.waits.restMs(deadlineMs))),
+    });
+    const confirmed = async (): Promise<string> =>
+      client.namespaces.get(namespace, { consistency: 'linearizable', minVersion: demanded, ...limits() }).then(
+        ({ meta }) => meta.token ?? demanded,
+        (error: unknown) => {
+          if (isConfmanError(error, 'namespace-not-found') && error.token !== null) return error.token;
+          throw error;
+        },
+      );
+    return this.waits
+      .counted(async () => {
+        const token = mode === 'linearizable' ? await confirmed() : demanded;
+        await view.atLeast(token, limits());
+        return { token, view };
+      })
+      .catch((error: unknown) => {
+        this.waits.throwIfEnded(gone);
+        throw isConfmanError(error) ? refusalOf(error, mode, namespace) : error;
+      })
+      .finally(() => ends.release());
+  }
+
+  /** Waits for the next switch, or the deadline. @returns false at once if that has passed */
+  async changed(deadlineMs: number, gone: AbortSignal): Promise<boolean> {
+    const restMs = this.waits.restMs(deadlineMs);
+    if (restMs === 0) return false;
+    const [alarm, ends] = [new Alarm(), this.waits.signal(gone)];
+    this.#alarms.add(alarm);
+    try {
+      await this.waits.counted(async () => alarm.sleep(Math.ceil(restMs), ends.signal));
+    } finally {
+      this.#alarms.delete(alarm);
+      ends.release();
+    }
+    this.waits.throwIfEnded(gone);
+    return true;
+  }
+}
+
+/** The cluster's verdict on a token is passed on. Its other errors concern the agent, and would mislead the application. */
+function refusalOf(error: ConfmanError, mode: ConsistencyMode, namespace: string): ServiceError {
+  const { problem, cause } = error;
+  // The token contradicts a position that the client has seen.
+  if (cause instanceof TokenError && cause.kind === 'conflict') return new ServiceError('version-of-another-history', cause.message);
+  if (problem !== null && (HISTORY_PROBLEMS as ReadonlySet<string>).has(problem.code)) {
+    const { type: _type, title: _title, status: _status, instance: _instance, retryable: _retryable, code, detail, ...extras } = problem;
+    return new ServiceError(code, detail, extras);
+  }
+  const [code, what] =
+    mode === 'linearizable' ? (['read-index-timeout', 'confirm'] as const) : (['version-not-reached', 'reach that version of'] as const);
+  return new ServiceError(code, `the agent could not ${what} ${namespace}: ${explain(error).replace(/\n.*/s, '')}`, { retryAfterMs: 1000 });
+}

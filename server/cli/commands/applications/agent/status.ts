@@ -1,0 +1,82 @@
+/** Health and Prometheus metrics of the agent. They contain no keys or values. */
+import { jsonReply, type Reply } from './reply.ts';
+import type { Served } from './served.ts';
+
+interface NamespaceStatus {
+  readonly namespace: string;
+  /** `behind`: newer values wait for a permit, are held back or have failed. `refused`: the cluster has withdrawn access. */
+  readonly state: 'loading' | 'current' | 'behind' | 'unavailable' | 'refused';
+  readonly ageSeconds: number | null;
+  /** Code of the error that keeps updates away. */
+  readonly error: string | null;
+  readonly rollout: string | null;
+}
+
+export class Status {
+  /** Whether the agent has left rollouts, and follows no more changes. */
+  isDraining = false;
+  readonly #served: Served;
+  readonly #requests = { rest: new Map<number, number>(), consul: new Map<number, number>() };
+
+  constructor(served: Served) {
+    this.#served = served;
+  }
+
+  count(protocol: 'rest' | 'consul', status: number): void {
+    const counts = this.#requests[protocol];
+    counts.set(status, (counts.get(status) ?? 0) + 1);
+  }
+
+  /** @returns null for any other path */
+  respond(path: string): Reply | null {
+    if (path === '/metrics') return { status: 200, headers: ['content-type', 'text/plain; version=0.0.4'], body: this.#metrics() };
+    if (path !== '/health' && path !== '/health/ready') return null;
+    const namespaces = this.#namespaces();
+    const isLoading = namespaces.some(({ state }) => state === 'loading');
+    const isDegraded = namespaces.some(({ state }) => state !== 'current');
+    const status = isLoading ? 'loading' : this.isDraining ? 'draining' : isDegraded ? 'degraded' : 'ready';
+    // An outage or withdrawn access fails no probe, because the application still gets its values.
+    return jsonReply({ status, namespaces }, path === '/health/ready' && isLoading ? 503 : 200);
+  }
+
+  #namespaces(): readonly NamespaceStatus[] {
+    const served = this.#served;
+    return served.namespaces.map((namespace) => {
+      const [now, view] = [served.now(namespace), served.cluster?.views.get(namespace)];
+      if (now === null || view === undefined) return { namespace, state: 'loading', ageSeconds: null, error: null, rollout: null };
+      const { error } = view;
+      const state = error === null ? (served.isBehind(view) ? 'behind' : 'current') : error.retryable ? 'unavailable' : 'refused';
+      const ageSeconds = Math.round(now.staleMs ?? view.ageMs) / 1000;
+      return { namespace, state, ageSeconds, error: error?.code ?? null, rollout: now.snapshot.rollout?.id ?? null };
+    });
+  }
+
+  #metrics(): string {
+    const namespaces = this.#namespaces();
+    const each = (value: (status: NamespaceStatus) => number | null, more?: (status: NamespaceStatus) => string): readonly string[] =>
+      namespaces.flatMap((one) => (value(one) === null ? [] : `{namespace="${one.namespace}"${more?.(one) ?? ''}} ${value(one)}`));
+    const requests = Object.entries(this.#requests).flatMap(([protocol, counts]) =>
+      [...counts].map(([status, count]) => `{protocol="${protocol}",status="${status}"} ${count}`),
+    );
+    const families: readonly (readonly [name: string, help: string, samples: readonly string[]])[] = [
+      ['confman_agent_age_seconds', 'Time since the cluster confirmed the served values', each(({ ageSeconds }) => ageSeconds)],
+      [
+        'confman_agent_state',
+        'State of each namespace',
+        each(
+          () => 1,
+          ({ state }) => `,state="${state}"`,
+        ),
+      ],
+      ['confman_agent_candidate', 'Whether the candidate of a rollout is served', each(({ rollout }) => Number(rollout !== null))],
+      ['confman_agent_waiters', 'Requests that wait for a change or a version', [` ${this.#served.waits.count}`]],
+      ['confman_agent_requests_total', 'Responses by protocol and status', requests],
+    ];
+    const lines = families.flatMap(([name, help, samples]) => [
+      `# HELP ${name} ${help}.`,
+      `# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
+      ...samples.map((sample) => name + sample),
+    ]);
+    return `${lines.join('\n')}\n`;
+  }
+}
