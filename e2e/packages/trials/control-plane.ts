@@ -90,6 +90,10 @@ export class ControlPlane {
     this.#run('kube-scheduler', own);
   }
 
+  get kubeconfig(): string {
+    return join(this.#dir, 'kubeconfig');
+  }
+
   #put(name: string, content: string): string {
     const path = join(this.#dir, name);
     writeFileSync(path, content, { mode: 0o600 });
@@ -104,7 +108,7 @@ export class ControlPlane {
 
   /** Runs kubectl, with an object for its standard input if there is one. */
   try(args: readonly string[], input?: object): Ending {
-    const env = { PATH: process.env['PATH'], HOME: this.#dir, KUBECONFIG: join(this.#dir, 'kubeconfig') } as unknown as NodeJS.ProcessEnv;
+    const env = { PATH: process.env['PATH'], HOME: this.#dir, KUBECONFIG: this.kubeconfig } as unknown as NodeJS.ProcessEnv;
     return spawnSync(join(client!, 'kubectl'), args, { env, encoding: 'utf8', input: JSON.stringify(input ?? null), maxBuffer: 1 << 28 });
   }
 

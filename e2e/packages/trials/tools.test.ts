@@ -7,29 +7,14 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { condaForge, debian, ensureTool, type Tool } from '../../../scripts/tools.mjs';
+import { debian } from '../../../scripts/tools.mjs';
 import { stopProcess } from '../../../server/external-log/testing/stop-process.ts';
 import { confman } from '../../cluster/cli.ts';
 import { RealCluster } from '../../cluster/cluster.ts';
 import { freePorts } from '../../cluster/ports.ts';
 import { until } from '../../cluster/until.ts';
 import { DEPLOY } from '../manifests.ts';
-
-async function programOf(name: string, version: string, source: Partial<Tool> = {}): Promise<string | null> {
-  const tool: Tool = {
-    name,
-    version,
-    title: name,
-    program: name,
-    variable: `CONFMAN_TOOL_${name.toUpperCase()}`,
-    folders: () => [],
-    ways: condaForge,
-    advice: 'install micromamba',
-    ...source,
-  };
-  const folder = await ensureTool(tool);
-  return folder === null ? null : join(folder, name);
-}
+import { programOf } from '../programs.ts';
 
 const consul = await programOf('consul', '1.7.3');
 const traefik = await programOf('traefik', '3.7.1');

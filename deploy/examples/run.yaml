@@ -1,0 +1,81 @@
+# An unchanged image under `confman run`, which an init container provides: docs/guides/kubernetes.md
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: web }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: web }
+spec:
+  replicas: 4
+  selector: { matchLabels: { app.kubernetes.io/name: web } }
+  template:
+    metadata: { labels: { app.kubernetes.io/name: web } }
+    spec:
+      # The preStop pause, a last health check, --grace and the final reports.
+      terminationGracePeriodSeconds: 30
+      serviceAccountName: web
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        seccompProfile: { type: RuntimeDefault }
+      initContainers:
+        - name: confman
+          image: confman:0.3.0
+          command: [cp, -R, /confman/., /copy/]
+          resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          volumeMounts: [{ name: confman, mountPath: /copy }]
+      containers:
+        - name: web
+          image: web
+          command:
+            [
+              /confman/bin/tini,
+              --,
+              /confman/bin/confman,
+              run,
+              -n,
+              shop/prod,
+              --service,
+              web,
+              --fallback,
+              --health-http,
+              'http://127.0.0.1:8080/health',
+              --liveness,
+              '0.0.0.0:8501',
+              --,
+            ]
+          # The image's own command.
+          args: [/app/server]
+          env:
+            - { name: CONFMAN_ENDPOINT, value: 'https://confman.confman.svc:6100' }
+            - { name: CONFMAN_CA, value: /var/run/confman/ca.crt }
+            - { name: CONFMAN_TOKEN_FILE, value: /var/run/confman/token }
+            - { name: XDG_STATE_HOME, value: /state }
+          ports: [{ name: http, containerPort: 8080 }, { name: confman, containerPort: 8501 }]
+          # Liveness goes to `run`, so that a restart with new values is no failure.
+          startupProbe: { httpGet: { port: confman }, periodSeconds: 1, failureThreshold: 30 }
+          livenessProbe: { httpGet: { port: confman }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 }
+          readinessProbe: { httpGet: { port: http, path: /health }, periodSeconds: 2, failureThreshold: 1 }
+          # The Service drops the pod before its port closes. `sleep` needs Kubernetes 1.30.
+          lifecycle: { preStop: { sleep: { seconds: 5 } } }
+          # `run` takes about 70 MB of this.
+          resources: { requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 512Mi } }
+          securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+          volumeMounts:
+            - { name: confman, mountPath: /confman, readOnly: true }
+            - { name: credentials, mountPath: /var/run/confman, readOnly: true }
+            - { name: state, mountPath: /state }
+      volumes:
+        - { name: confman, emptyDir: {} }
+        # Last known good values. They outlive a container, but not its pod.
+        - { name: state, emptyDir: {} }
+        - name: credentials
+          projected:
+            sources:
+              - serviceAccountToken: { path: token, audience: confman, expirationSeconds: 3600 }
+              - configMap: { name: confman-ca }

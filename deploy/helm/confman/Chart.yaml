@@ -1,0 +1,7 @@
+apiVersion: v2
+name: confman
+description: A Confman cluster, on embedded Raft or on a log in PostgreSQL or etcd
+type: application
+version: 0.3.0
+appVersion: 0.3.0
+kubeVersion: '>=1.27.0-0'

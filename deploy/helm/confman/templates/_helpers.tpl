@@ -1,0 +1,46 @@
+{{- define "confman.labels" -}}
+{ app.kubernetes.io/name: {{ .Values.name }} }
+{{- end }}
+
+{{- define "confman.image" -}}
+{{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- end }}
+
+{{- define "confman.tlsSecret" -}}
+{{ .Values.tlsSecret | default .Values.existingSecret | quote }}
+{{- end }}
+
+{{/* Fields of every pod. Called with the root and whether the pod has a persistent volume. */}}
+{{- define "confman.pod" -}}
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  {{- if .persistent }}
+  fsGroupChangePolicy: OnRootMismatch
+  {{- end }}
+  seccompProfile: { type: RuntimeDefault }
+{{- with .root.Values.image.pullSecrets }}
+imagePullSecrets: {{ toJson . }}
+{{- end }}
+{{- with .root.Values.nodeSelector }}
+nodeSelector: {{ toJson . }}
+{{- end }}
+{{- with .root.Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "confman.containerSecurity" -}}
+{ allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+{{- end }}
+
+{{- define "confman.claim" -}}
+accessModes: [ReadWriteOnce]
+resources: { requests: { storage: {{ .size | quote }} } }
+{{- with .className }}
+storageClassName: {{ quote . }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,52 @@
+{{- if .Values.backup.enabled }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: {{ .Values.name }}-backups
+  labels: {{ include "confman.labels" . }}
+  annotations: { helm.sh/resource-policy: keep }
+spec: {{- include "confman.claim" .Values.backup | nindent 2 }}
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata: { name: {{ .Values.name }}-backup, labels: {{ include "confman.labels" . }} }
+spec:
+  schedule: {{ quote .Values.backup.schedule }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 4
+      activeDeadlineSeconds: 7200
+      template:
+        metadata: { labels: { app.kubernetes.io/name: {{ .Values.name }}-backup } }
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          {{- include "confman.pod" (dict "root" . "persistent" true) | nindent 10 }}
+          containers:
+            - name: backup
+              image: {{ include "confman.image" . }}
+              args: [backup, /backups, --keep, {{ int .Values.backup.keep | quote }}]
+              env:
+                - { name: CONFMAN_ENDPOINT, value: 'https://{{ .Values.name }}:6100' }
+                - { name: CONFMAN_CA, value: /etc/confman/ca.crt }
+                - { name: CONFMAN_KEY_FILE, value: /etc/confman/backup-key }
+                - { name: XDG_STATE_HOME, value: /tmp }
+              resources:
+                requests: { cpu: 100m, memory: 128Mi }
+                limits: { memory: 512Mi }
+              securityContext: {{ include "confman.containerSecurity" . }}
+              volumeMounts:
+                - { name: backups, mountPath: /backups }
+                - { name: secrets, mountPath: /etc/confman, readOnly: true }
+                - { name: tmp, mountPath: /tmp }
+          volumes:
+            - { name: backups, persistentVolumeClaim: { claimName: {{ .Values.name }}-backups } }
+            - { name: tmp, emptyDir: {} }
+            - name: secrets
+              projected:
+                defaultMode: 0440
+                sources:
+                  - secret: { name: {{ include "confman.tlsSecret" . }}, items: [{ key: ca.crt, path: ca.crt }] }
+                  - secret: { name: {{ quote .Values.backup.existingSecret }}, items: [{ key: backup-key, path: backup-key }] }
+{{- end }}

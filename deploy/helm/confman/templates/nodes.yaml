@@ -1,0 +1,144 @@
+{{- /* deploy/kubernetes and deploy/kubernetes-external-log give the reasons for these settings. A test compares both with this. */ -}}
+{{- $name := .Values.name }}
+{{- $log := .Values.externalLog.existingSecret }}
+{{- if and (not $log) (has (int .Values.replicas) (list 1 2)) }}
+{{- fail "replicas: embedded Raft forms a cluster of three pods, so it needs at least 3" }}
+{{- end }}
+{{- if lookup "apps/v1" (ternary "StatefulSet" "Deployment" (ne $log "")) .Release.Namespace $name }}
+{{- fail "externalLog.existingSecret: changing it would not move the data between embedded Raft and an external log; restore a backup into a new release" }}
+{{- end }}
+apiVersion: apps/v1
+kind: {{ if $log }}Deployment{{ else }}StatefulSet{{ end }}
+metadata: { name: {{ $name }}, labels: {{ include "confman.labels" . }} }
+spec:
+  replicas: {{ .Values.replicas }}
+  selector: { matchLabels: {{ include "confman.labels" . }} }
+  {{- if $log }}
+  strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
+  {{- else }}
+  serviceName: {{ $name }}-nodes
+  podManagementPolicy: Parallel
+  updateStrategy: { type: RollingUpdate }
+  persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec: {{- include "confman.claim" .Values.storage | nindent 8 }}
+  {{- end }}
+  template:
+    metadata:
+      labels: {{ include "confman.labels" . }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
+    spec:
+      terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: true
+      {{- include "confman.pod" (dict "root" . "persistent" (not $log)) | nindent 6 }}
+      {{- if $log }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: {{ include "confman.labels" . }} }
+      {{- else if not .Values.singleMachine }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector: { matchLabels: {{ include "confman.labels" . }} }
+      {{- end }}
+      containers:
+        - name: confman
+          image: {{ include "confman.image" . }}
+          command: [tini, --, sh, -c]
+          args:
+            - |
+              {{- if $log }}
+              host=`echo "$POD_IP" | tr . -`.$POD_NAMESPACE.pod
+              export CONFMAN_ADVERTISE_URL=https://$host:6100 CONFMAN_ADVERTISE_PEER=$host:6101
+              {{- else }}
+              case $CONFMAN_ID in
+                {{ $name }}-[012])
+                  export CONFMAN_INITIAL_CLUSTER={{ range until 3 }}{{ if . }},{{ end }}{{ $name }}-{{ . }}={{ $name }}-{{ . }}.$NODES_DOMAIN:6101{{ end }} ;;
+                *) export CONFMAN_JOIN=https://{{ $name }}:6100 ;;
+              esac
+              {{- end }}
+              # This file exists only while the cluster secret is rotated.
+              accepted=/etc/confman/cluster-secret-accepted
+              if [ -s "$accepted" ]; then export CONFMAN_CLUSTER_SECRET_ACCEPTED_FILE="$accepted"; fi
+              {{- if .Values.encryption.existingSecret }}
+              export CONFMAN_ENCRYPTION_KEY_FILE=/etc/confman-encryption/encryption-keys
+              {{- else }}
+              # This file exists only with encryption at rest.
+              keys=/etc/confman/encryption-keys
+              if [ -s "$keys" ]; then export CONFMAN_ENCRYPTION_KEY_FILE="$keys"; fi
+              {{- end }}
+              exec confman node
+          {{- $tls := ternary "/etc/confman-tls" "/etc/confman" (ne .Values.tlsSecret "") }}
+          env:
+            - { name: CONFMAN_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            {{- if $log }}
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+            - { name: CONFMAN_LOG, valueFrom: { secretKeyRef: { name: {{ quote $log }}, key: url } } }
+            - { name: CONFMAN_LOG_PASSWORD_FILE, value: /etc/confman-log/password }
+            {{- else }}
+            - { name: NODES_DOMAIN, value: '{{ $name }}-nodes.$(POD_NAMESPACE).svc' }
+            - { name: CONFMAN_ADVERTISE_URL, value: 'https://$(CONFMAN_ID).$(NODES_DOMAIN):6100' }
+            - { name: CONFMAN_ADVERTISE_PEER, value: '$(CONFMAN_ID).$(NODES_DOMAIN):6101' }
+            {{- end }}
+            - { name: CONFMAN_LISTEN, value: '0.0.0.0:6100' }
+            - { name: CONFMAN_PEER_LISTEN, value: '0.0.0.0:6101' }
+            - { name: CONFMAN_PUBLIC_URL, value: {{ quote .Values.publicUrl }} }
+            - { name: CONFMAN_CLUSTER_SECRET_FILE, value: /etc/confman/cluster-secret }
+            - { name: CONFMAN_ADMIN_KEY_FILE, value: /etc/confman/admin-key }
+            - { name: CONFMAN_TLS_CERT, value: {{ $tls }}/tls.crt }
+            - { name: CONFMAN_TLS_KEY, value: {{ $tls }}/tls.key }
+            - { name: CONFMAN_PEER_TLS_CERT, value: {{ $tls }}/tls.crt }
+            - { name: CONFMAN_PEER_TLS_KEY, value: {{ $tls }}/tls.key }
+            - { name: CONFMAN_PEER_TLS_CA, value: {{ $tls }}/ca.crt }
+            {{- if .Values.trustedIssuers }}
+            - { name: CONFMAN_TRUSTED_ISSUERS, value: /etc/confman-issuers/issuers.json }
+            {{- end }}
+            {{- range .Values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
+          ports:
+            - { name: api, containerPort: 6100 }
+            - { name: peers, containerPort: 6101 }
+          startupProbe: { httpGet: { path: /health/ready, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 43200 }
+          livenessProbe: { httpGet: { path: /health, port: api, scheme: HTTPS }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
+          readinessProbe: { httpGet: { path: /health/readable, port: api, scheme: HTTPS }, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 2 }
+          lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
+          resources: {{ toJson (merge (deepCopy .Values.resources) (ternary (dict "requests" (dict "ephemeral-storage" "2Gi")) dict (ne $log ""))) }}
+          securityContext: {{ include "confman.containerSecurity" . }}
+          {{- $secrets := dict "log" $log "tls" .Values.tlsSecret "encryption" .Values.encryption.existingSecret }}
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/confman }
+            - { name: secrets, mountPath: /etc/confman, readOnly: true }
+            {{- range $volume, $secret := $secrets }}{{ if $secret }}
+            - { name: {{ $volume }}, mountPath: /etc/confman-{{ $volume }}, readOnly: true }
+            {{- end }}{{ end }}
+            {{- if .Values.trustedIssuers }}
+            - { name: issuers, mountPath: /etc/confman-issuers, readOnly: true }
+            {{- end }}
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        {{- if $log }}
+        - { name: data, emptyDir: {} }
+        {{- end }}
+        - { name: secrets, secret: { secretName: {{ quote .Values.existingSecret }}, defaultMode: 0440 } }
+        {{- range $volume, $secret := $secrets }}{{ if $secret }}
+        - { name: {{ $volume }}, secret: { secretName: {{ quote $secret }}, defaultMode: 0440 } }
+        {{- end }}{{ end }}
+        {{- if .Values.trustedIssuers }}
+        - { name: issuers, configMap: { name: {{ $name }}-issuers } }
+        {{- end }}
+        - { name: tmp, emptyDir: {} }
+{{- with .Values.trustedIssuers }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: {{ $name }}-issuers, labels: {{ include "confman.labels" $ }} }
+data: { issuers.json: {{ toJson . | quote }} }
+{{- end }}

@@ -1,0 +1,74 @@
+# docs/operating/helm.md has the steps.
+
+# Name of the workload and its Service. The certificate of make-secrets.sh covers only "confman".
+name: confman
+
+image:
+  repository: confman
+  # By default the chart's appVersion.
+  tag: ''
+  pullSecrets: []
+
+# On embedded Raft, change this only as "Scale up" and "Scale down" in docs/operating/deployment.md say.
+replicas: 3
+
+# Secret with the keys cluster-secret, admin-key, tls.crt, tls.key and ca.crt. The chart creates no secret.
+existingSecret: confman
+# Secret with tls.crt, tls.key and ca.crt, such as one of cert-manager, if they are not in existingSecret.
+tlsSecret: ''
+
+encryption:
+  # Secret with the key encryption-keys. With it, a pod does not start without its keys.
+  existingSecret: ''
+
+externalLog:
+  # Secret with the keys url and password, and the files that the URL names in /etc/confman-log. With it, pods have no volumes.
+  existingSecret: ''
+
+# Where browsers reach the console. The default fits `kubectl port-forward service/confman 6100`.
+publicUrl: https://localhost:6100
+
+# Issuers of workload tokens, as in docs/operating/workload-identity.md.
+trustedIssuers: []
+
+# Further settings of the nodes, as variables of the container: docs/reference/settings.md.
+extraEnv: []
+
+storage:
+  size: 20Gi
+  # Block storage, never NFS. By default the cluster's default class.
+  className: ''
+
+resources:
+  requests: { cpu: 250m, memory: 512Mi }
+  limits: { memory: 2Gi }
+
+# Lets all pods run on one machine, as on kind or minikube.
+singleMachine: false
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+
+disruptionBudget:
+  enabled: true
+  maxUnavailable: 1
+
+backup:
+  enabled: false
+  # Secret with a backup-only API key under backup-key.
+  existingSecret: confman-backup
+  schedule: 0 */6 * * *
+  keep: 28
+  # Room for one more backup than `keep`, on storage that does not fail together with the nodes' volumes.
+  size: 50Gi
+  className: ''
+
+# Resources of the Prometheus Operator: a ServiceMonitor, and the alerts as a PrometheusRule.
+monitoring:
+  enabled: false
+  # Secret with a viewer's API key under key.
+  existingSecret: confman-metrics
+  # Labels by which your Prometheus selects both.
+  labels: {}
+  # Put in front of each alert's runbook_url, such as https://git.example.com/confman/blob/main/
+  runbookBase: ''

@@ -1,0 +1,68 @@
+/** Checks the Helm chart with Helm, and compares it with the Kustomize folders. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import manifest from '../../package.json' with { type: 'json' };
+import { DEPLOY, documents, type Resource } from './manifests.ts';
+import { helmProgram } from './programs.ts';
+
+const program = await helmProgram();
+
+function helm(command: string, ...settings: readonly string[]) {
+  return spawnSync(program!, [command, join(DEPLOY, 'helm', 'confman'), ...settings.flatMap((one) => ['--set', one])], {
+    encoding: 'utf8',
+  });
+}
+
+function rendered(...settings: readonly string[]): readonly Resource[] {
+  const { status, stdout, stderr } = helm('template', ...settings);
+  expect(status, stderr).toBe(0);
+  return parseAllDocuments(stdout).map((document) => document.toJS() as Resource);
+}
+
+/** By kind and name, without the labels and image tags that Kustomize adds, and without the order of variables. */
+function comparable(resources: readonly unknown[]): unknown {
+  const named = (resources as readonly Resource[]).map(({ metadata, ...rest }) => [`${rest.kind} ${metadata.name}`, rest]);
+  const text = JSON.stringify(Object.fromEntries(named), (key, value: unknown) => {
+    if (key === 'env') return Object.fromEntries((value as { name: string }[]).map((one) => [one.name, one]));
+    return key === 'image' && value === 'confman' ? `confman:${manifest.version}` : value;
+  });
+  return JSON.parse(text);
+}
+
+describe.runIf(program !== null)('the Helm chart', () => {
+  const shared = ['kubernetes/services.yaml', 'kubernetes/disruption.yaml'];
+  const everything = ['backup.enabled=true', 'monitoring.enabled=true', 'tlsSecret=tls', 'encryption.existingSecret=keys'];
+
+  test.each([
+    [[], ['kubernetes/nodes.yaml']],
+    [['externalLog.existingSecret=confman-log'], ['kubernetes-external-log/nodes.yaml']],
+    [['backup.enabled=true'], ['kubernetes/nodes.yaml', 'kubernetes-backup/backup.yaml']],
+  ])('with %j has what Kustomize makes of %j', (settings, files) => {
+    expect(comparable(rendered(...settings))).toEqual(comparable([...files, ...shared].flatMap(documents)));
+  });
+
+  test('passes lint, and refuses values that would do nothing or cannot work', () => {
+    for (const settings of [[], everything]) expect(helm('lint', ...settings).status).toBe(0);
+    expect(helm('template', 'encryption.enabled=true').stderr).toContain('enabled');
+    expect(helm('template', 'replicas=1').stderr).toContain('needs at least 3');
+  });
+
+  test('mounts every file that its settings name', () => {
+    const set = JSON.stringify(rendered(...everything, 'trustedIssuers[0].issuer=https://i').find(({ kind }) => kind === 'StatefulSet'));
+    const folders = new Set(set.match(/(?<=\/etc\/)confman[\w-]*(?=\/)/g));
+    expect([...folders].toSorted()).toEqual(['confman', 'confman-encryption', 'confman-issuers', 'confman-tls']);
+    for (const folder of folders) expect(set).toContain(`"mountPath":"/etc/${folder}"`);
+  });
+
+  test('has the alerts, for the job that its ServiceMonitor names', () => {
+    const rule = rendered('monitoring.enabled=true', 'name=config', 'monitoring.runbookBase=https://x/').find(
+      ({ kind }) => kind === 'PrometheusRule',
+    );
+    const expected = JSON.stringify(documents('prometheus/alerts.yaml')[0])
+      .replaceAll(String.raw`job=\"confman\"`, String.raw`job=\"config\"`)
+      .replaceAll('"runbook_url":"', '$&https://x/');
+    expect(rule).toMatchObject({ spec: JSON.parse(expected) as unknown });
+  });
+});

@@ -1,0 +1,23 @@
+/** Programs of other makers that tests install from conda-forge. */
+import { join } from 'node:path';
+import { condaForge, ensureTool, type Tool } from '../../scripts/tools.mjs';
+
+/** @returns the path of the program; null if it cannot be installed */
+export async function programOf(name: string, version: string, source: Partial<Tool> = {}): Promise<string | null> {
+  const tool: Tool = {
+    name,
+    version,
+    title: name,
+    program: name,
+    variable: `CONFMAN_TOOL_${name.toUpperCase()}`,
+    folders: () => [],
+    ways: condaForge,
+    advice: 'install micromamba',
+    ...source,
+  };
+  const folder = await ensureTool(tool);
+  return folder === null ? null : join(folder, tool.program);
+}
+
+export const helmProgram = async (): Promise<string | null> =>
+  programOf('kubernetes-helm', '4.2.0', { title: 'Helm', program: 'helm', variable: 'CONFMAN_TOOL_HELM' });
