@@ -20,10 +20,13 @@ export function snippetsOf({
   namespace,
   key,
   skipsRestricted,
-}: Connection): Readonly<Record<'credentials' | 'run' | 'curl' | 'client', string>> {
+}: Connection): Readonly<Record<'credentials' | 'run' | 'render' | 'agent' | 'curl' | 'client', string>> {
+  const reading = `-n ${namespace}${skipsRestricted ? ' --skip-restricted' : ''}`;
   return {
     credentials: `export CONFMAN_ENDPOINT=${shellQuoted(endpoint)}${key === '' ? '' : `\nexport CONFMAN_KEY=${shellQuoted(key)}`}`,
-    run: `${command} run -n ${namespace}${skipsRestricted ? ' --skip-restricted' : ''} -- env`,
+    run: `${command} run ${reading} -- env`,
+    render: `${command} render ${reading} app.liquid:app.conf`,
+    agent: `${command} agent ${reading}`,
     curl: `curl -H "Authorization: Bearer $CONFMAN_KEY"${skipsRestricted ? ' -H "X-Confman-Restricted: omit"' : ''} \\\n  "$CONFMAN_ENDPOINT${withNamesInQuery(`${namespacePath(namespace)}/config`)}"`,
     client: `import { createNodeClient } from '@confman/client';
 

@@ -7,6 +7,7 @@ import { useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
+import { agentExamplesOf } from './agent-examples.ts';
 import { snippetsOf } from './code-snippets.ts';
 import { Button, buttonStyle } from '../../ui/button.tsx';
 import { copyText } from '../../ui/copy-text.ts';
@@ -20,10 +21,19 @@ import { useHydrated } from '../../ui/use-hydrated.ts';
 import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
 import { useMayAct } from '../../shell/permissions.ts';
 
-const TAB_LABELS = { run: 'confman run', curl: 'curl', client: 'Node.js client' } as const;
+const TAB_LABELS = {
+  run: 'confman run',
+  render: 'confman render',
+  agent: 'confman agent',
+  curl: 'curl',
+  client: 'Node.js client',
+} as const;
 
 const TAB_HINTS = {
   run: 'Replace env with your command. It gets the entries as environment variables, and restarts when they change.',
+  render: 'Writes app.conf from your Liquid template, and again when its entries change.',
+  agent:
+    'Serves the entries on 127.0.0.1:8500 to any language, also to Consul libraries. The code below gets every change, and joins rollouts.',
   curl: 'Returns the entries as JSON.',
   client: 'Install @confman/client (npm run package builds it), save this as app.mjs, and run node app.mjs.',
 } as const;
@@ -113,7 +123,7 @@ export function ConnectDialog({
         {create.data === key ? <Notice look="info" live="polite" title={newKeyHint(reveals)} /> : null}
         <CodeBlock name="credentials" code={snippets.credentials} />
         <h3 className="mt-2 -mb-2 font-semibold">2. Read the configuration</h3>
-        <Snippets snippets={snippets} />
+        <Snippets snippets={snippets} namespace={namespace} />
       </DialogBody>
     </Dialog>
   );
@@ -166,24 +176,45 @@ function RevealOffer({ patterns, reveals, locked, onChange }: RevealOfferProps):
   );
 }
 
-function Snippets({ snippets }: { readonly snippets: ReturnType<typeof snippetsOf> }): ReactElement {
+function Snippets({ snippets, namespace }: { readonly snippets: ReturnType<typeof snippetsOf>; readonly namespace: string }): ReactElement {
   const [tab, setTab] = useState<keyof typeof TAB_LABELS>('run');
   return (
     <Tabs
       label="2. Read the configuration"
       value={tab}
       onChange={setTab}
-      tabs={(['run', 'curl', 'client'] as const).map((value) => ({
+      tabs={(['run', 'render', 'agent', 'curl', 'client'] as const).map((value) => ({
         value,
         label: TAB_LABELS[value],
         content: (
           <>
             <CodeBlock name={TAB_LABELS[value]} code={snippets[value]} />
             <p className="mt-2 text-sm text-ink-soft">{TAB_HINTS[value]}</p>
+            {value === 'agent' ? <AgentExample namespace={namespace} /> : null}
           </>
         ),
       }))}
     />
+  );
+}
+
+function AgentExample({ namespace }: { readonly namespace: string }): ReactElement {
+  const examples = agentExamplesOf(namespace);
+  const [language, setLanguage] = useState<keyof typeof examples>('Python');
+  return (
+    <div className="mt-3 flex flex-col items-start gap-2 [&>figure]:w-full">
+      <NativeSelect
+        aria-label="Language"
+        value={language}
+        onChange={(event) => setLanguage(event.target.value as typeof language)}
+        className="w-auto"
+      >
+        {Object.keys(examples).map((each) => (
+          <option key={each}>{each}</option>
+        ))}
+      </NativeSelect>
+      <CodeBlock name={`${language} example`} code={examples[language]} />
+    </div>
   );
 }
 
