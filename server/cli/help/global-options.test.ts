@@ -16,7 +16,7 @@ const INVOCATIONS: Readonly<Record<string, string>> = {
   up: 'up --nodes 0',
   run: 'run -n shop/prod --once -- /usr/bin/true',
   render: 'render -n shop/prod --once app.liquid:app.conf',
-  agent: 'agent -n absent --listen 127.0.0.1:0 --no-state',
+  agent: 'agent -n shop/prod --listen 127.0.0.1:0 --no-state',
   'verify-backup': 'verify-backup saved',
   'members replace': 'members replace n1 --peer n1:1',
   'log create': 'log create --log invalid',
@@ -81,13 +81,13 @@ test.each(COMMANDS.filter(({ kind }) => kind !== 'settings'))(
       const stop = new AbortController();
       // Each run has its own proxy, because requests of a failed command may arrive after it has ended.
       const proxy = await ScriptedServer.start((asked) => {
-        if (kind === 'watch') stop.abort();
+        if (kind === 'watch' || (name === 'agent' && option !== 'timeout')) stop.abort();
         if (option === 'timeout' && kind !== 'download') return { handle: () => undefined };
         return asked.headers.authorization === `Bearer ${apiKey}` ? cli.api.pass(asked) : problem('unauthenticated');
       });
       onTestFinished(() => proxy.stop());
       // These commands retry until --wait is over.
-      const wait = option === 'timeout' && ['run', 'render'].includes(name) ? ' --wait 200ms' : '';
+      const wait = option === 'timeout' && ['run', 'render', 'agent'].includes(name) ? ' --wait 200ms' : '';
       const line = `${name}${wait} --${option} ${value.replace('FILE', cli.path('credential'))}${(INVOCATIONS[name] ?? examples[0]).slice(name.length)}`;
       const env = { CONFMAN_ENDPOINT: proxy.url, EDITOR: 'echo 50 >', ...(option === 'token-file' ? { CONFMAN_KEY: '' } : {}) };
       const ended = await cli.confman(line, {
