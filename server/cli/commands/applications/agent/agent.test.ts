@@ -175,6 +175,18 @@ test('an application that does not fetch all values ends the rollout, which says
   expect(JSON.parse((await get(RESOLVED)).body)).toEqual({ v: 'good' });
 });
 
+test('an application that dies with an accepted candidate is noticed, although it fetches none of the later writes', async () => {
+  const check = ['--health-command', '! test -e dead', '--health-interval', '1h', '--startup-timeout', '1s', '--min-uptime', '0s'];
+  const { get } = await start(...check, '--fetch-timeout', '1h');
+  const rollout = await rollOut({ v: 'bad' });
+  await expect.poll(async () => (await get(RESOLVED)).body).toContain('bad');
+  await expect.poll(rollout).toMatchObject({ instances: [{ status: 'accepted' }] });
+  writeFileSync(join(workspace.cwd, 'dead'), '');
+  let writes = 0;
+  await expect.poll(async () => put('w', String(writes++)).then(rollout)).not.toMatchObject({ instances: [{ status: 'accepted' }] });
+  await expect.poll(rollout).toMatchObject({ state: 'rolled-back' });
+});
+
 test('with --only, other keys are neither served nor tried', async () => {
   await put('other', 'x');
   const { get } = await start('--only', 'v*');

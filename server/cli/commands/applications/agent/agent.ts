@@ -68,7 +68,7 @@ function deliverer(
     const fault = await supervision.reloadUrl?.({ variables: variables(desired), timeoutMs: commandTimeoutMs(run), signal });
     if (fault && !mayFail) return fault;
     const { keys } = desired.rendered;
-    const missed = await served.delivery.missed(desired.settings, (key) => keys.includes('*') || keys.includes(key), signal);
+    const missed = await served.delivery.missed((key) => keys.includes('*') || keys.includes(key), signal);
     if (missed.length === 0) return null;
     const failure = { source: 'fetch' } as const;
     return { failure, text: `${failureText(failure)}. Not fetched: ${missed.slice(0, KEYS_SHOWN_MAX).join(', ')}` };

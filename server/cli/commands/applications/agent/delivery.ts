@@ -1,6 +1,7 @@
 /** Tracks which changed values the application has yet to fetch. Until it has, a health check says nothing about them. */
 import { type Snapshot, differences } from '../../../../../lib/client/view/state.ts';
 import { Alarm } from '../../../../services/streams/stream-event.ts';
+import { hasCandidate } from '../subscription/candidates.ts';
 
 /** Most prefixes that are remembered for a namespace. With more, the application counts as reading all of it. */
 const PREFIXES_MAX = 100;
@@ -32,6 +33,7 @@ export class Delivery {
   readonly #includes: (key: string) => boolean;
   readonly #fetchMs: number;
   readonly #readings = new Map<string, Reading>();
+  #snapshots: readonly Snapshot[] = [];
   #alarm: Alarm | null = null;
 
   /** @param fetchMs time that the application has for fetching a change */
@@ -40,15 +42,24 @@ export class Delivery {
     this.#fetchMs = fetchMs;
   }
 
+  /** Takes the served states, one for each namespace. The first ones can have a candidate already. */
+  switched(snapshots: readonly Snapshot[]): void {
+    for (const [at, after] of snapshots.entries()) this.#owe(this.#snapshots[at] ?? after.rollout?.published ?? after, after);
+    this.#snapshots = snapshots;
+  }
+
   /** A candidate's values are always owed, and published ones if the application has read their keys before. */
-  switched(before: Snapshot, after: Snapshot): void {
+  #owe(before: Snapshot, after: Snapshot): void {
+    if (before === after) return;
     const reading = this.#of(after);
     for (const { key, entry, previous } of differences(before.entries, after.entries)) {
-      const { had } = reading.owed.get(key) ?? { had: previous?.value };
+      const earlier = reading.owed.get(key);
+      const { had } = earlier ?? { had: previous?.value };
       const value = entry?.value;
       if (value === previous?.value) continue;
-      const isOwed = value !== had && this.#includes(key) && (isCandidate(after, key) || reading.uses(key));
-      if (isOwed) reading.owed.set(key, { value, had, dueMs: performance.now() + this.#fetchMs });
+      const isOnTrial = isCandidate(after, key);
+      const dueMs = (isOnTrial ? undefined : earlier?.dueMs) ?? performance.now() + this.#fetchMs;
+      if (value !== had && this.#includes(key) && (isOnTrial || reading.uses(key))) reading.owed.set(key, { value, had, dueMs });
       else reading.owed.delete(key);
     }
   }
@@ -68,27 +79,29 @@ export class Delivery {
   }
 
   /**
-   * Waits until nothing is owed, or its time is up. An overdue published value is written off.
+   * Waits until nothing is owed, or the time for one value is up. Published values are then written off. While a candidate is served, they
+   * are not waited for, because no health check runs meanwhile and the candidate may have killed the application.
    *
    * @param isInFile whether a key reaches the application through a template
    * @returns the keys of candidates that were not fetched in time
    */
-  async missed(snapshots: readonly Snapshot[], isInFile: (key: string) => boolean, superseded: AbortSignal): Promise<readonly string[]> {
+  async missed(isInFile: (key: string) => boolean, superseded: AbortSignal): Promise<readonly string[]> {
     const alarm = (this.#alarm = new Alarm());
     while (!superseded.aborted) {
-      const missed: string[] = [];
-      let nextMs = Infinity;
-      for (const snapshot of snapshots) {
+      const isOnTrial = hasCandidate(this.#snapshots);
+      const awaited: { readonly key: string; readonly dueMs: number }[] = [];
+      for (const snapshot of this.#snapshots) {
         const reading = this.#of(snapshot);
         for (const [key, { dueMs }] of reading.owed) {
-          const isByFile = isInFile(key) && !reading.uses(key);
-          if (!isByFile && dueMs > performance.now()) nextMs = Math.min(nextMs, dueMs);
-          else if (!isByFile && isCandidate(snapshot, key)) missed.push(key);
-          else reading.owed.delete(key);
+          if (isInFile(key) && !reading.uses(key)) reading.owed.delete(key);
+          else if (!isOnTrial || isCandidate(snapshot, key)) awaited.push({ key, dueMs });
         }
       }
-      if (missed.length > 0 || nextMs === Infinity) return missed;
-      await alarm.sleep(Math.ceil(nextMs - performance.now()), superseded);
+      if (awaited.length === 0) break;
+      const restMs = awaited.reduce((first, { dueMs }) => Math.min(first, dueMs), Infinity) - performance.now();
+      if (restMs > 0) await alarm.sleep(Math.ceil(restMs), superseded);
+      else if (isOnTrial) return awaited.map(({ key }) => key);
+      else for (const { owed } of this.#readings.values()) owed.clear();
     }
     return [];
   }

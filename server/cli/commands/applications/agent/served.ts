@@ -63,7 +63,7 @@ export class Served {
 
   show(snapshots: readonly Snapshot[]): void {
     if (snapshots.every((snapshot, at) => snapshot === this.snapshots[at])) return;
-    for (const [at, before] of this.snapshots.entries()) this.delivery.switched(before, snapshots[at] ?? before);
+    this.delivery.switched(snapshots);
     this.snapshots = snapshots;
     for (const alarm of this.#alarms) alarm.wake();
   }

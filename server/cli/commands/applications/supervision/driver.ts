@@ -77,6 +77,8 @@ export class Driver {
   /** Signals that wait for the last health check; null if none is running. */
   #delayed: NodeJS.Signals[] | null = null;
   #changedAtMs: number | null = null;
+  /** The rollouts of the settings that were accepted last. */
+  #acceptedIds: readonly string[] = [];
 
   /** @param good the last known good settings */
   constructor(first: Desired, good: Desired | null, options: DriverOptions) {
@@ -88,7 +90,9 @@ export class Driver {
       onResult: (health) => {
         const { verdict, failures, cause } = health;
         const isEarly = verdict === 'starting' && failures < startFailuresMax && cause?.timedOut !== true;
-        if (!isEarly) source.setFailing(this.#state.has.settings, cause);
+        // Each write beneath an accepted candidate restarts the checks, so frequent ones would hide its failure until the publication.
+        const isBaking = !options.starts && this.#state.has.candidate?.ids.some((id) => this.#acceptedIds.includes(id)) === true;
+        if (!isEarly || isBaking) source.setFailing(this.#state.has.settings, cause);
         this.dispatch({ type: 'checked', health });
       },
     });
@@ -232,6 +236,7 @@ export class Driver {
   #accept({ wanted, fallback }: Extract<SupervisorEffect<Desired>, { type: 'accept' }>): void {
     const { source, workload } = this.#options;
     const usage = workload.usage(wanted);
+    this.#acceptedIds = wanted.candidate?.ids ?? [];
     if (fallback === null) source.accept(usage);
     else source.reportFallback(usage, fallback);
     if (wanted.candidate === undefined) source.saved.trial.end();
