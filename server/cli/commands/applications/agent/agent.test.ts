@@ -97,6 +97,15 @@ test('values that wait for their switch are marked stale, and delay no token', a
   expect(await health()).toMatchObject({ status: 'degraded', namespaces: [{ state: 'behind' }] });
 });
 
+test('a client that returns its last token does not get values that wait for their switch', async () => {
+  const { get, health } = await start('--settle', '1h');
+  const elsewhere = (await client.config.put('shop/staging', 'v', { value: 'x' })).meta.token!;
+  const { headers } = await get(ENTRY, { 'x-confman-min-version': elsewhere });
+  await put('v', 'held');
+  await expect.poll(health).toMatchObject({ namespaces: [{ state: 'behind' }] });
+  expect(await get(ENTRY, { 'x-confman-min-version': headers['x-confman-token']!, accept: 'text/plain' })).toMatchObject({ body: 'good' });
+});
+
 test('in an outage it starts from last known good values, marks them stale, and satisfies no requirement', async () => {
   const token = await put('v', 'kept');
   const first = await start();

@@ -53,6 +53,8 @@ export class Served {
   /** One snapshot for each namespace; empty until the first switch. */
   snapshots: readonly Snapshot[] = [];
   readonly #tables = new WeakMap<Snapshot, Table>();
+  /** The last token under which a published state was served. It can be later than the token of the state's last change. */
+  readonly #tokens = new WeakMap<Snapshot, string | null>();
   readonly #alarms = new Set<Alarm>();
 
   constructor(namespaces: readonly string[], isIncluded: (key: string) => boolean, fetchMs: number) {
@@ -93,8 +95,13 @@ export class Served {
     const snapshot = this.snapshots.find((one) => one.namespace === namespace);
     const view = this.cluster?.views.get(namespace);
     if (snapshot === undefined || view === undefined) return null;
-    if (!this.isBehind(view)) return { snapshot, token: view.token, staleMs: view.stale ? view.ageMs : null, mode };
-    return { snapshot, token: snapshot.token, staleMs: Math.max(0, Date.now() - publishedOf(snapshot).confirmedAtMs), mode };
+    const published = publishedOf(snapshot);
+    if (this.isBehind(view)) {
+      const token = this.#tokens.get(published) ?? snapshot.token;
+      return { snapshot, token, staleMs: Math.max(0, Date.now() - published.confirmedAtMs), mode };
+    }
+    this.#tokens.set(published, view.token);
+    return { snapshot, token: view.token, staleMs: view.stale ? view.ageMs : null, mode };
   }
 
   /**
