@@ -1,9 +1,11 @@
 /** Tests the agent against the real API, with an ordinary key, at a node that can lag and a connection that can break. */
+import { once } from 'node:events';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
-import { type RequestOptions, request } from 'node:http';
+import { type RequestOptions, createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { type ConfmanClient, createClient } from '../../../../../lib/client/create-client.ts';
 import { BreakableConnection } from '../../../../../lib/client/testing/breakable-connection.ts';
 import type { RolloutPlan } from '../../../../../lib/contract/schemas/rollouts.ts';
@@ -194,6 +196,22 @@ test('an application that dies with an accepted candidate is noticed, although i
   let writes = 0;
   await expect.poll(async () => put('w', String(writes++)).then(rollout)).not.toMatchObject({ instances: [{ status: 'accepted' }] });
   await expect.poll(rollout).toMatchObject({ state: 'rolled-back' });
+});
+
+test('an agent that leaves with a candidate tells the application to read the published values', async () => {
+  const read: string[] = [];
+  const application = createServer((_, response) => {
+    void fetch(`${agents[0]?.url}/v1/kv/shop/prod/v?raw`)
+      .then(async (value) => read.push(await value.text()))
+      .catch(() => undefined)
+      .finally(() => response.end());
+  });
+  onTestFinished(() => void application.close());
+  await once(application.listen(0, '127.0.0.1'), 'listening');
+  const { stop } = await start('--reload-url', `http://127.0.0.1:${(application.address() as AddressInfo).port}/`);
+  const rollout = await rollOut({ v: 'untested' });
+  await expect.poll(rollout).toMatchObject({ instances: [{ status: 'accepted' }] });
+  expect([await stop(), read.slice(-2)]).toEqual([0, ['untested', 'good']]);
 });
 
 test('with --only, other keys are neither served nor tried', async () => {

@@ -9,8 +9,7 @@ import type { Run } from '../../../declaration.ts';
 import { explain, UsageError } from '../../../exit.ts';
 import { modeOption } from '../../../output-file.ts';
 import { listenAddress } from '../probes/liveness.ts';
-import type { Fault } from '../probes/network.ts';
-import { type Parts, follow } from '../render/follow.ts';
+import { type Outlet, type Parts, follow } from '../render/follow.ts';
 import { withParts } from '../render/render.ts';
 import { commandTimeoutMs } from '../render/run-command.ts';
 import { parseTargets, STDOUT } from '../render/target.ts';
@@ -54,19 +53,21 @@ function servingPlan(plan: Plan, served: Served, only: readonly string[]): Plan 
   };
 }
 
-/** Completes a switch once the application has the values. */
-function deliverer(
-  run: Run,
-  served: Served,
-  { supervision, variables }: Parts,
-): (desired: Desired, signal: AbortSignal) => Promise<Fault | null> {
+/** Sends the POST of `--reload-url`. */
+function notifier(run: Run, { supervision, variables }: Parts): Outlet['notify'] {
   let isFirst = true;
   return async (desired, signal) => {
     // The application may not have started yet.
     const mayFail = isFirst;
     isFirst = false;
     const fault = await supervision.reloadUrl?.({ variables: variables(desired), timeoutMs: commandTimeoutMs(run), signal });
-    if (fault && !mayFail) return fault;
+    return mayFail ? null : (fault ?? null);
+  };
+}
+
+/** Completes a switch once the application has the values. */
+function deliverer(served: Served): Outlet['deliver'] {
+  return async (desired, signal) => {
     const { keys } = desired.rendered;
     const missed = await served.delivery.missed((key) => keys.includes('*') || keys.includes(key), signal);
     if (missed.length === 0) return null;
@@ -116,7 +117,8 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
       return follow({ ...parts, plan: servingPlan(parts.plan, served, only) }, io.interrupted, {
         onDriver: (running) => void (driver = running),
         show: ({ settings }) => served.show(namespaces.flatMap((name) => settings.find(({ namespace }) => namespace === name) ?? [])),
-        deliver: deliverer(run, served, parts),
+        notify: notifier(run, parts),
+        deliver: deliverer(served),
         uses: served.includes,
         onDrain: () => {
           status.isDraining = true;

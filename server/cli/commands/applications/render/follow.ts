@@ -27,7 +27,9 @@ export interface Outlet {
   readonly onDriver: (driver: Driver) => void;
   /** As `Workload.show`. */
   readonly show: (desired: Desired) => void;
-  /** Called after the files are written. Resolves when the program has the values. */
+  /** Tells the program to read its values again. Called after the files are written. */
+  readonly notify: (desired: Desired, superseded: AbortSignal) => Promise<Fault | null>;
+  /** Called after `notify`. Resolves when the program has the values. */
   readonly deliver: (desired: Desired, superseded: AbortSignal) => Promise<Fault | null>;
   readonly uses: (key: string) => boolean;
   /** Called at SIGUSR2, which ends following as a shutdown does, but not the process. */
@@ -73,8 +75,11 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
     const first = fallback && good !== null ? await firstDesired(source, plan, good, notice) : NOTHING;
     if (stopping.signal.aborted) return EXIT.ok;
     const workload = {
-      reload: async (desired: Desired, superseded: AbortSignal) =>
-        (await reloader.attempt(desired, superseded)) ?? (superseded.aborted ? null : (outlet?.deliver(desired, superseded) ?? null)),
+      reload: async (desired: Desired, superseded: AbortSignal) => {
+        let fault = await reloader.attempt(desired, superseded);
+        for (const next of [outlet?.notify, outlet?.deliver]) if (!superseded.aborted) fault ??= (await next?.(desired, superseded)) ?? null;
+        return fault;
+      },
       show: (desired: Desired) => outlet?.show(desired),
       variables,
       usage: (desired: Desired) => desired,
@@ -93,7 +98,8 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
     await running.left;
     await source.leave();
     // Once this process has exited, nothing would roll a candidate back.
-    const status = (await reloader.holdsCandidate()) ? await restore(running, follower, parts, outlet) : EXIT.ok;
+    const holdsCandidate = (await reloader.holdsCandidate()) || (outlet !== undefined && running.has.candidate !== undefined);
+    const status = holdsCandidate ? await restore(running, follower, parts, outlet) : EXIT.ok;
     if (!ending.signal.aborted) await once(ending.signal, 'abort');
     return status;
   } finally {
@@ -109,7 +115,11 @@ async function restore(driver: Driver, follower: Follower, parts: Parts, outlet:
   const restored = driver.resolve((isPublished ? has : await parts.plan.desire(follower.published).catch(unusable)) ?? undefined);
   if (restored.files === '') return EXIT.other;
   outlet?.show(restored);
-  return (await load(restored, parts)) ? EXIT.ok : EXIT.other;
+  if (!(await load(restored, parts))) return EXIT.other;
+  // The program may have ended first, so this is no reason to fail.
+  const fault = await outlet?.notify(restored, new AbortController().signal);
+  if (fault) parts.notice(fault.text);
+  return EXIT.ok;
 }
 
 function isOutdated({ rendered }: Desired, reloader: Reloader): boolean {
