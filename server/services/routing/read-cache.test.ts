@@ -287,3 +287,17 @@ test('a small heap limits the number of items', () => {
   for (let n = 0; n < 100; n += 1) cache.read(replica.view, entry('a', `absent-${n}`));
   expect(cache.usage().items).toBe(10);
 });
+
+test('the lists that one change wakes share a scan, also of a later page, but not with a list that begins after the next change', async () => {
+  const replica = new Replica();
+  replica.run(write('a', [put('x', '1'), put('y', '1')]));
+  const cache = new ReadCache(replica, 1 << 20);
+  const queries = [list('a'), { ...list('a'), after: 'x', asOf: replica.view.appliedIndex }];
+  const woken = Array.from({ length: 300 }, () => queries.map(async (query) => cache.scan(replica.view, query))).flat();
+  expect(replica.scans).toHaveLength(2);
+  replica.run(write('a', [put('x', '2')]));
+  const later = cache.scan(replica.view, list('a'));
+  for (const deliver of replica.scans) deliver();
+  await Promise.all(woken);
+  expect((await later).data.rows[0]?.value).toBe('2');
+});

@@ -85,6 +85,8 @@ export class ReadCache {
   readonly #shelves = new Map<string, Map<string, Shelf>>();
   readonly #recent = new RecencyList<Item>();
   readonly #checked = new Map<string, Checked>();
+  /** Unfinished scans of lists, by group, applied index and query. */
+  readonly #scans = new Map<string, { readonly identity: Checked['identity']; readonly answer: Promise<ReadAnswer<QueryName>> }>();
   #texts: TextStore | null = null;
   #bytes = 0;
   #refused = 0;
@@ -121,9 +123,9 @@ export class ReadCache {
   async scan<N extends QueryName>(view: View, query: Query<N>): Promise<CachedAnswer<N>> {
     const { group } = view;
     if (query.type === 'entry') return this.read(view, query);
-    if (query.type !== 'entries' || !this.#serves(view)) return this.#engine.scan(group, query);
+    if (query.type !== 'entries' || view.condition !== 'ok') return this.#engine.scan(group, query);
     const { namespace, values, after, asOf } = query as Query<'entries'>;
-    if (!values || after !== null || asOf !== null) return this.#engine.scan(group, query);
+    if (!values || after !== null || asOf !== null || !this.#serves(view)) return this.#sharedScan(view, query);
     const checked = this.#catchUp(view);
     const place = { group, namespace, key: '', variant: JSON.stringify(query) };
     const found = this.#find(group, namespace, '');
@@ -131,12 +133,23 @@ export class ReadCache {
     this.#misses += 1;
     // Changes that are invalidated during the scan remove this placeholder, and the result is then not stored.
     const pending = found?.applied === null ? found : this.#add(place, null, false, 0);
-    const answer = await this.#engine.scan(group, query);
+    const answer = await this.#sharedScan(view, query);
     const { data } = answer as ReadAnswer<'entries'>;
     if (data.more || this.#find(group, namespace, '') !== pending) return answer;
     // The placeholder of an earlier miss shows that the list is in demand.
     if (!this.#admits(view, answer, data.rows, pending === found)) return answer;
     return this.#store(place, answer, data.namespaceExists, listJson(group, data.rows));
+  }
+
+  /** Equal lists at one applied index share a scan. Otherwise the long polls that one change wakes would fill the reader thread. */
+  async #sharedScan<N extends QueryName>({ group, appliedIndex }: View, query: Query<N>): Promise<ReadAnswer<N>> {
+    const name = JSON.stringify([group, appliedIndex, query]);
+    const [running, identity] = [this.#scans.get(name), this.#engine.identity(group)];
+    // A scan that began just after a snapshot may read the previous state file.
+    if (running !== undefined && running.identity === identity) return running.answer as Promise<ReadAnswer<N>>;
+    const answer = this.#engine.scan(group, query).finally(() => this.#scans.delete(name));
+    this.#scans.set(name, { identity, answer });
+    return answer;
   }
 
   #serves(view: View): boolean {
