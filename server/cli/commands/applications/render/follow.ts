@@ -77,7 +77,8 @@ export async function follow(parts: Parts, interrupted: AbortSignal, outlet?: Ou
     const workload = {
       reload: async (desired: Desired, superseded: AbortSignal) => {
         let fault = await reloader.attempt(desired, superseded);
-        for (const next of [outlet?.notify, outlet?.deliver]) if (!superseded.aborted) fault ??= (await next?.(desired, superseded)) ?? null;
+        for (const next of [outlet?.notify, outlet?.deliver])
+          if (!superseded.aborted) fault ??= (await next?.(desired, superseded)) ?? null;
         return fault;
       },
       show: (desired: Desired) => outlet?.show(desired),
