@@ -19,6 +19,7 @@ import { explain } from '../../../exit.ts';
 import { Delivery } from './delivery.ts';
 
 const WAITERS_MAX = 1024;
+const TOKEN_PROBLEMS: ReadonlySet<string> = new Set([...HISTORY_PROBLEMS, 'version-of-unknown-group']);
 
 /** A namespace as one read sees it. */
 export interface State {
@@ -201,7 +202,7 @@ function refusalOf(error: ConfmanError, mode: ConsistencyMode, namespace: string
   const { problem, cause } = error;
   // The token contradicts a position that the client has seen.
   if (cause instanceof TokenError && cause.kind === 'conflict') return new ServiceError('version-of-another-history', cause.message);
-  if (problem !== null && (HISTORY_PROBLEMS as ReadonlySet<string>).has(problem.code)) {
+  if (problem !== null && TOKEN_PROBLEMS.has(problem.code)) {
     const { type: _type, title: _title, status: _status, instance: _instance, retryable: _retryable, code, detail, ...extras } = problem;
     return new ServiceError(code, detail, extras);
   }
