@@ -50,8 +50,8 @@ spec:
           ports: [{ name: http, containerPort: 8080 }]
           startupProbe: { httpGet: { port: http, path: /health }, periodSeconds: 1, failureThreshold: 60 }
           readinessProbe: { httpGet: { port: http, path: /health }, periodSeconds: 2, failureThreshold: 1 }
-          # This outlasts three checks of the agent, which restores the published values before the container is killed.
-          livenessProbe: { httpGet: { port: http, path: /health }, periodSeconds: 10, failureThreshold: 3 }
+          # This outlasts the agent's --startup-timeout (60 s), so that a bad candidate is rejected before the container is killed.
+          livenessProbe: { httpGet: { port: http, path: /health }, periodSeconds: 10, failureThreshold: 9 }
           # Time for the agent's last check, and for the Service to drop the pod.
           lifecycle: { preStop: { sleep: { seconds: 10 } } }
           resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { memory: 256Mi } }
