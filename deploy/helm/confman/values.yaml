@@ -34,6 +34,7 @@ trustedIssuers: []
 # Further settings of the nodes, as variables of the container: docs/reference/settings.md.
 extraEnv: []
 
+# Kubernetes refuses to change these after the installation. To grow a volume, edit its claim.
 storage:
   size: 20Gi
   # Block storage, never NFS. By default the cluster's default class.
