@@ -28,7 +28,9 @@ afterEach(() => {
 
 test('no client command needs a home directory', async () => {
   cli.write({ 'config/eu/prod.env': 'A=1' });
-  const ending = COMMANDS.filter(({ kind, name }) => kind !== 'server' && kind !== 'settings' && !/^(?:watch|run|render|agent)$/.test(name));
+  const ending = COMMANDS.filter(
+    ({ kind, name }) => kind !== 'server' && kind !== 'settings' && !/^(?:watch|run|render|agent)$/.test(name),
+  );
   for (const { examples } of ending) expect((await cli.confman(examples[0], homeless)).stderr, examples[0]).not.toContain('uv_os_');
 });
 

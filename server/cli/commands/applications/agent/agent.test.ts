@@ -335,3 +335,17 @@ test('waiters are bounded, leave with their clients, and are told of a shutdown'
   await stop();
   expect(await last).toMatchObject({ status: 500, body: expect.stringContaining('stopping') as unknown });
 });
+
+test('while it waits for the cluster, it logs why', async () => {
+  const env = { CONFMAN_ENDPOINT: line.url, CONFMAN_KEY: key.secret! };
+  line.stop();
+  const agent = await startAgent(workspace.cwd, env, ['-n', 'shop/prod', '--no-state', '--timeout', '200ms']);
+  agents.push(agent);
+  await expect.poll(agent.log).toMatch(/shop\/prod: waiting for the cluster: .*127\.0\.0\.1/);
+});
+
+test('mistakes in its arguments say what would be right', async () => {
+  await expect(start('python3')).rejects.toThrow('confman run');
+  await expect(start('--listen', 'unix:absent/agent.sock')).rejects.toThrow('ENOENT');
+  await expect.poll((await start('--only', 'zz*')).log).toContain("--only 'zz*' matches no key");
+});

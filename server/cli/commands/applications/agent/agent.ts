@@ -40,6 +40,10 @@ function listenOptions(run: Run): { readonly address: Address; readonly token: s
   return { address, token };
 }
 
+function matchesAny(pattern: RegExp, settings: Desired['settings']): boolean {
+  return settings.some(({ entries }) => [...entries.keys()].some((key) => pattern.test(key)));
+}
+
 /** Adds the served values to what the application gets, so that a change of them is a switch even if no file changes. */
 function servingPlan(plan: Plan, served: Served, only: readonly string[]): Plan {
   const digests = (settings: Desired['settings']): string => settings.map((snapshot) => served.table(snapshot).digest).join();
@@ -79,6 +83,9 @@ function deliverer(served: Served): Outlet['deliver'] {
 export async function agent(run: Run, texts: readonly string[]): Promise<number> {
   const { io } = run;
   const onNotice = (text: string): void => void io.stderr.write(`confman: ${text}\n`).catch(() => undefined);
+  const stray = texts.find((text) => !text.includes(':'));
+  if (stray !== undefined)
+    throw new UsageError(`'${stray}' is not TEMPLATE:FILE. Name a namespace with -n; to start a program, use confman run`);
   const targets = await parseTargets(texts, io.cwd);
   if (targets.some(({ file }) => file === STDOUT)) throw new UsageError('the agent writes templates to files, not to standard output');
   const namespaces = [...new Set(namespacesOf(run))];
@@ -112,11 +119,16 @@ export async function agent(run: Run, texts: readonly string[]): Promise<number>
     const consumer = ['agent', textOption(run, 'service') ?? service, ...targets.map(({ file }) => file)];
     return await withParts(run, { targets, supervision, consumer, service, once: false, reloadsItself: true }, async (parts) => {
       served.cluster = parts.source;
+      const unchecked = [...only];
       if (!supervision.checked && run.options['rollout'] !== false)
         onNotice('without a health check, values count as working once they are fetched: add one such as --health-http');
       return follow({ ...parts, plan: servingPlan(parts.plan, served, only) }, io.interrupted, {
         onDriver: (running) => void (driver = running),
-        show: ({ settings }) => served.show(namespaces.flatMap((name) => settings.find(({ namespace }) => namespace === name) ?? [])),
+        show: ({ settings }) => {
+          for (const pattern of unchecked.splice(0))
+            if (!matchesAny(patternOf(pattern), settings)) onNotice(`--only '${pattern}' matches no key`);
+          served.show(namespaces.flatMap((name) => settings.find(({ namespace }) => namespace === name) ?? []));
+        },
         notify: notifier(run, parts),
         deliver: deliverer(served),
         uses: served.includes,

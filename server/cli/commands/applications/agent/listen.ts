@@ -1,8 +1,9 @@
 /** Opens the agent's ports and Unix sockets. */
 import { once } from 'node:events';
-import { lstatSync, rmSync } from 'node:fs';
+import { accessSync, lstatSync, rmSync } from 'node:fs';
 import { type RequestListener, createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import { dirname } from 'node:path';
 import { type HostPort, formatHostPort } from '../../../../config/units.ts';
 import { HTTP_SERVER_OPTIONS } from '../../../../http/limits.ts';
 
@@ -34,6 +35,8 @@ export async function listen(address: Address, handler: RequestListener): Promis
     await once(server.listen(address.port, address.host), 'listening');
     return { url: `http://${formatHostPort({ ...address, port: (server.address() as AddressInfo).port })}`, close };
   }
+  // `listen` reports a missing directory as EACCES.
+  accessSync(dirname(address.path));
   await removeDeadSocket(address.path);
   // The socket gets its mode when it is created, so nobody can connect before that applies.
   const before = process.umask(0o777 & ~address.mode);

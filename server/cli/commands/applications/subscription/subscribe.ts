@@ -26,6 +26,7 @@ export async function subscribe(
 ): Promise<View> {
   const endMs = performance.now() + (waitMs ?? Infinity);
   const timer = setTimeout(onNotice, waitingMs, `${namespace}: waiting for the cluster`);
+  let logged = '';
   try {
     for (;;) {
       try {
@@ -36,6 +37,8 @@ export async function subscribe(
         if (error.code === 'version-not-reached' && options.maxWaitMs !== undefined && waitMs === Infinity) throw error;
         if (performance.now() + retryMs >= endMs)
           throw new CommandError(`${namespace} could not be read within the time that --wait allows: ${explain(error)}`, EXIT.unavailable);
+        if (logged !== error.code) onNotice(`${namespace}: waiting for the cluster: ${reasonOf(error)}`);
+        logged = error.code;
       }
       await delay(retryMs, undefined, { signal: options.signal });
     }
