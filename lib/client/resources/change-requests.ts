@@ -63,8 +63,12 @@ export class ChangeRequests {
     );
   }
 
-  async get(request: RequestName, options: ReadOptions = {}): Promise<Answer<ChangeRequest>> {
-    return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(request), options, cacheable: false });
+  /** With `iteration`, the changes are those of an earlier iteration that was reviewed or rolled out. */
+  async get(
+    request: RequestName,
+    { iteration, ...options }: ReadOptions & { readonly iteration?: number | undefined } = {},
+  ): Promise<Answer<ChangeRequest>> {
+    return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(request) + query({ iteration }), options, cacheable: false });
   }
 
   async create(namespace: string, body: NewChangeRequest, options: WriteOptions = {}): Promise<Answer<RequestReceipt>> {

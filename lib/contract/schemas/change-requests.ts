@@ -159,6 +159,10 @@ export type RequestReceipt = z.infer<typeof RequestReceipt>;
 
 const Actor = z.object({ id: z.string(), name: z.string(), kind: z.enum(ACTOR_KINDS) }).meta({ id: 'RequestActor' });
 
+const Eligible = z.int().optional().meta({
+  description: 'Approvers who have signed in before and wrote no iteration. Only for a single open request, and with up to 200 users',
+});
+
 export const RequestSummary = z
   .object({
     ...identity,
@@ -167,12 +171,15 @@ export const RequestSummary = z
     createdAt: Time,
     updatedAt: Time,
     changeCount: z.int(),
+    keys: z.array(KeyName).optional().meta({ description: 'Keys that it changes, while it is open or a draft' }),
     commentCount: z.int(),
     reviews: z
       .array(z.object({ reviewer: Actor, verdict: z.enum(['approve', 'request-changes']) }))
       .meta({ description: 'Of the current iteration' }),
     requirements: z
-      .array(z.object({ path: z.string(), required: z.int(), given: z.int(), approvers: z.array(z.string()).nullable() }))
+      .array(
+        z.object({ path: z.string(), required: z.int(), given: z.int(), approvers: z.array(z.string()).nullable(), eligible: Eligible }),
+      )
       .meta({
         description: 'Approvals by policy. `approvers` names access rules; null means editors and administrators. Empty once finished',
       }),
@@ -180,10 +187,11 @@ export const RequestSummary = z
     outOfDate: z.array(KeyName).meta({ description: 'Keys whose entries have changed since their base revision' }),
     status: z.string().meta({ description: 'One sentence on what the request still needs' }),
     whenApproved: Actor.nullable().meta({ description: 'Who turned automatic publication on' }),
+    plan: RolloutPlan.optional().meta({ description: 'With `whenApproved`: the plan of the rollout that starts then' }),
     rollout: z
-      .object({ id: RolloutId, state: z.enum(ROLLOUT_STATES) })
+      .object({ id: RolloutId, state: z.enum(ROLLOUT_STATES), outdated: z.literal(true).optional() })
       .optional()
-      .meta({ description: 'The latest rollout, if any' }),
+      .meta({ description: 'The latest rollout, if any. It is `outdated` if the open request was edited after its start' }),
     publishedVersion: Version.nullable(),
     emergency: z.object({ reason: z.string(), acknowledgedBy: Actor.nullable() }).nullable(),
     reverts: z.int().nullable().meta({ description: 'Number of the request that this one reverts' }),

@@ -147,6 +147,17 @@ export const RequestsQuery = z.strictObject({
 });
 export type RequestsQuery = z.infer<typeof RequestsQuery>;
 
+export const RequestQuery = z.strictObject({
+  iteration: orNull(
+    z
+      .string()
+      .regex(/^[1-9][0-9]{0,3}$/, 'it must be the number of an iteration, from 1')
+      .meta({ description: '`changes` are those of this iteration, which must be the current one, or one that was reviewed or rolled out' })
+      .transform(Number),
+  ),
+});
+export type RequestQuery = z.infer<typeof RequestQuery>;
+
 export const BatchQuery = ConfirmQuery.extend(DryRunQuery.shape);
 export type BatchQuery = z.infer<typeof BatchQuery>;
 

@@ -1,6 +1,6 @@
 /** Reads and lists change requests. */
 import { REVIEW_LEVEL } from '../../../lib/contract/command-levels.ts';
-import type { RequestState } from '../../../lib/contract/change-requests.ts';
+import type { RequestState, StepKind } from '../../../lib/contract/change-requests.ts';
 import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import type { AnswerOf, Query, RequestPlace, RequestRow } from '../../state/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
@@ -11,13 +11,18 @@ import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { decodeCursor, encodeVectorCursor, isRevision, isText, reachingCursor } from '../../services/lists/cursor.ts';
 import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
 import { timeOf } from '../../services/rows.ts';
-import { Approvals } from './approvals.ts';
+import { Approvals, isApprover } from './approvals.ts';
 import { type RequestName, notFound } from './errors.ts';
 import { summaryOf, toActor } from './summary.ts';
 import { checkSchemas } from './validate.ts';
 
 /** Rows that a list reads from each group at a time, and how often it does so for one page. */
 const [SCAN_ROWS, SCANS_MAX] = [200, 25];
+
+/** Most users among whom the eligible approvers of a request are counted. */
+const USERS_MAX = 200;
+/** Steps that keep their iteration readable. Any other iteration may have been a private draft, or a mistake that was corrected at once. */
+const KEEPING: ReadonlySet<StepKind> = new Set(['approve', 'request-changes', 'rollout-start']);
 
 export type FoundRequest = NonNullable<AnswerOf<'changeRequest'>>;
 
@@ -42,11 +47,16 @@ export async function findRequest(
   call: Call,
   name: RequestName,
   detail: Query<'changeRequest'>['detail'],
+  asOf?: number,
 ): Promise<ReadResult<FoundRequest> & { readonly approvals: Approvals }> {
   const { namespace, number } = name;
   const approvals = await approvalsFor(services, call, namespace);
   if (mayAskOlderNode(services)) throw notFound(name);
-  const read = await services.reads.scan(namespace, { type: 'changeRequest', namespace, number, detail }, call);
+  const read = await services.reads.scan(
+    namespace,
+    { type: 'changeRequest', namespace, number, detail, ...(asOf === undefined ? {} : { asOf }) },
+    call,
+  );
   if (read.data === null || !approvals.maySee(call.principal, read.data)) throw notFound(name, { read });
   return { ...read, data: read.data, approvals };
 }
@@ -70,10 +80,39 @@ async function violationsOf(
   }
 }
 
-export async function getRequest(services: Services, call: Call, name: RequestName): Promise<ReadResult<ChangeRequest>> {
-  const { data: row, approvals, ...read } = await findRequest(services, call, name, 'all');
+function requireReadable({ number, iteration, steps, asOf }: FoundRequest, wanted: number): void {
+  if (wanted === iteration) return;
+  if (!steps.some((step) => step.iteration === wanted && KEEPING.has(step.kind)))
+    throw new ServiceError(
+      'request-state',
+      `iteration ${wanted} of change request ${number} is not the current one, and was neither reviewed nor rolled out`,
+    );
+  if (asOf !== wanted) throw new ServiceError('level-too-low', 'earlier iterations can be read once all nodes are upgraded');
+}
+
+/** Adds to each requirement how many users can still approve. */
+async function withEligible(
+  services: Services,
+  call: Call,
+  approvals: Approvals,
+  row: FoundRequest,
+  { requirements }: RequestSummary,
+): Promise<RequestSummary['requirements']> {
+  if (row.state !== 'open' || requirements.length === 0) return requirements;
+  const { rows, more } = (await services.reads.ofCluster({ type: 'people', after: null, rowsMax: USERS_MAX }, call, 'scan')).data;
+  if (more) return requirements;
+  const others = rows.filter((user) => !row.writers.some(({ id }) => id === user.id)).map((user) => approvals.membershipOf(user));
+  return requirements.map((one) => ({ ...one, eligible: others.filter((user) => isApprover(user, one.approvers, row.namespace)).length }));
+}
+
+/** @param asOf the iteration whose changes are wanted; by default the current one */
+export async function getRequest(services: Services, call: Call, name: RequestName, asOf?: number): Promise<ReadResult<ChangeRequest>> {
+  const { data: row, approvals, ...read } = await findRequest(services, call, name, 'all', asOf);
+  if (asOf !== undefined) requireReadable(row, asOf);
   const summary = summaryOf(services, approvals, call.principal, row);
-  const { schemaErrors, status = summary.status } = await violationsOf(services, row);
+  const requirements = await withEligible(services, call, approvals, row, summary);
+  const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, row) : null;
+  const { schemaErrors = [], status = summary.status } = violations ?? {};
   const steps = row.steps.map(({ step, kind, iteration, actorId, actor, timeMs, subject, text }) => ({
     step,
     kind,
@@ -83,7 +122,10 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
     subject,
     text,
   }));
-  return { ...read, data: { ...summary, status, description: row.description, changes: [...row.changes], steps, schemaErrors } };
+  return {
+    ...read,
+    data: { ...summary, requirements, status, description: row.description, changes: [...row.changes], steps, schemaErrors },
+  };
 }
 
 export function placeOf({ createdMs, namespace, number }: RequestRow): RequestPlace {

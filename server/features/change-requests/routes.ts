@@ -99,7 +99,7 @@ export const changeRequestRoutes = [
     answers: { 201: { description: 'Created', schema: schemas.RequestReceipt } },
     handle: async ({ api, write, params, body }) => wroteAnswer(await createRequest(api.services, write(), params.namespace, body), 201),
   }),
-  route({
+  route<queries.RequestQuery>({
     id: 'getChangeRequest',
     method: 'GET',
     path: `${REQUESTS_PATH}/:number`,
@@ -107,8 +107,10 @@ export const changeRequestRoutes = [
     kind: 'read',
     summary: 'Get a change request',
     description: 'Returns its changes with their base values, its reviews and comments, and what it still needs.',
+    query: queries.RequestQuery,
     answers: { 200: { description: 'The request', schema: schemas.ChangeRequest } },
-    handle: async ({ api, call, params }) => readAnswer(await getRequest(api.services, call, requestNameOf(params))),
+    handle: async ({ api, call, params, query }) =>
+      readAnswer(await getRequest(api.services, call, requestNameOf(params), query.iteration ?? undefined)),
   }),
   requestAction('edits', {
     id: 'editChangeRequest',

@@ -28,7 +28,8 @@ function statusOf(row: RequestRow, { missing }: ApprovalStatus): string {
   if (row.rollout?.state === 'paused') return 'The rollout is paused.';
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';
-  if (missing.length === 0 && row.rollout?.state === 'rolled-back') return 'The last rollout was rolled back, and nothing was published.';
+  if (missing.length === 0 && row.rollout?.state === 'rolled-back' && row.isRolloutOutdated !== true)
+    return 'The last rollout was rolled back, and nothing was published.';
   const order = row.waitsFor === undefined ? '' : ` It can be published only after #${row.waitsFor}.`;
   if (missing.length > 0) return `Not approved yet: ${missing.join('; ')}.${order}`;
   return order === '' ? 'Ready to publish.' : `Approved.${order}`;
@@ -77,6 +78,13 @@ function emergencyOf({ published }: RequestRow): RequestSummary['emergency'] {
   return { reason: published.emergency, acknowledgedBy: published.acknowledgedBy === null ? null : toActor(published.acknowledgedBy) };
 }
 
+function rolloutOf({ whenApproved, plan, rollout, isRolloutOutdated: outdated }: RequestRow): Pick<RequestSummary, 'plan' | 'rollout'> {
+  return {
+    ...(whenApproved === null || plan === undefined ? {} : { plan: { ...plan, stages: [...plan.stages] } }),
+    ...(rollout === undefined ? {} : { rollout: { id: rollout.id, state: rollout.state, ...(outdated === true ? { outdated } : {}) } }),
+  };
+}
+
 export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approvals, principal: Principal, row: RequestRow): RequestSummary {
   const { namespace, number, iteration, state, title, changeCount, commentCount, published, reverts } = row;
   const standing = state === 'open' || state === 'draft' ? approvals.standingOf(row) : { requirements: [], counted: [], missing: [] };
@@ -91,6 +99,7 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     createdAt: timeOf(row.createdMs),
     updatedAt: timeOf(row.updatedMs),
     changeCount,
+    ...(row.keys !== undefined && (state === 'open' || state === 'draft') ? { keys: [...row.keys] } : {}),
     commentCount,
     reviews: approvals.reviewsOf(row).map((review) => ({ reviewer: toActor(review), verdict: review.verdict })),
     requirements: standing.requirements,
@@ -98,7 +107,7 @@ export function summaryOf(services: Pick<Services, 'rules'>, approvals: Approval
     outOfDate: [...row.outOfDate],
     status: statusOf(row, standing),
     whenApproved: row.whenApproved === null ? null : toActor(row.whenApproved),
-    ...(row.rollout === undefined ? {} : { rollout: { id: row.rollout.id, state: row.rollout.state } }),
+    ...rolloutOf(row),
     publishedVersion: published === null ? null : formatVersion(published.at.group, published.at),
     emergency: emergencyOf(row),
     reverts,

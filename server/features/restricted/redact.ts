@@ -65,7 +65,8 @@ const REDACTORS: { readonly [N in ValueQueryName]: Redactor<N> } = {
   },
   changeRequest: (request, by) => {
     if (request === null) return null;
-    const { namespace, number, iteration } = request;
+    const { namespace, number } = request;
+    const iteration = request.asOf ?? request.iteration;
     const changes = request.changes.map((change) => {
       const { key } = change;
       const isHidden =

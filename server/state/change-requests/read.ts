@@ -61,12 +61,18 @@ export function prepareRequestReads(
     const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
     const isEmergency = head.published !== null && head.published.emergency !== null;
     const keys = (isEmergency ? store.changes(head) : changes).map(({ key }) => key);
-    return { ...head, keys, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }) };
+    const outdated = isRolloutOutdated(head) ? ({ isRolloutOutdated: true } as const) : {};
+    return { ...head, keys, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }), ...outdated };
   }
 
-  function changesOf(head: RequestHead, withBases: boolean, moment: ReadPoint): readonly RequestChangeRow[] {
+  function isRolloutOutdated({ namespace, number, state, iteration, rollout }: RequestHead): boolean {
+    if (state !== 'open' || iteration === 1 || rollout?.state !== 'rolled-back') return false;
+    return !store.steps.all({ namespace, number }).some((step) => step.kind === 'rollout-start' && step.iteration === iteration);
+  }
+
+  function changesOf(head: RequestHead, withBases: boolean, moment: ReadPoint, asOf?: number): readonly RequestChangeRow[] {
     let baseBytes = 0;
-    return store.changes(head).map((change) => {
+    return store.changes(head, asOf).map((change) => {
       const { op, key, revision, type, description } = change;
       const header = withBases ? history.header(head.namespace, key, revision) : null;
       baseBytes += header?.bytes ?? 0;
@@ -94,11 +100,16 @@ export function prepareRequestReads(
   }
 
   return {
-    changeRequest({ namespace, number, detail }, moment) {
+    changeRequest({ namespace, number, detail, asOf }, moment) {
       const head = store.head({ namespace, number });
       if (head === null) return null;
-      const changes = detail === 'head' ? [] : changesOf(head, detail === 'all', moment);
-      return { ...rowOf(head, moment), changes, steps: detail === 'all' ? store.steps.all({ namespace, number }) : [] };
+      const changes = detail === 'head' ? [] : changesOf(head, detail === 'all', moment, asOf);
+      return {
+        ...rowOf(head, moment),
+        changes,
+        steps: detail === 'all' ? store.steps.all({ namespace, number }) : [],
+        ...(asOf === undefined ? {} : { asOf }),
+      };
     },
 
     changeRequests({ namespace, scope, among, before, rowsMax }, moment) {

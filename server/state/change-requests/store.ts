@@ -38,7 +38,17 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
     .where(and(ofRequest(requestSteps), eq(requestSteps.step, p('step'))))
     .prepare();
   const changes = db
-    .select({ id, op, key, revision, type, description, hash, bytes: plaintextBytesIn(requestChanges) })
+    .select({
+      id,
+      op,
+      key,
+      revision,
+      type,
+      description,
+      hash,
+      iteration: requestChanges.iteration,
+      bytes: plaintextBytesIn(requestChanges),
+    })
     .from(requestChanges)
     .where(ofRequest(requestChanges))
     .orderBy(key, requestChanges.iteration)
@@ -55,9 +65,14 @@ export function prepareRequestStore(db: BetterSQLite3Database) {
       const found = JSON.parse(head.get({ namespace, number })?.head ?? 'null') as RequestHead | null;
       return found === null || step.get({ namespace, number, step: found.stepCount }) === undefined ? null : found;
     },
-    /** The changes of the current iteration, in the order of their keys. */
-    changes({ namespace, number }: Name): readonly StoredChange[] {
-      const newest = new Map(changes.all({ namespace, number }).map((row) => [row.key, row]));
+    /** The changes of an iteration, by default the current one, in the order of their keys. */
+    changes({ namespace, number }: Name, iteration = Infinity): readonly StoredChange[] {
+      const newest = new Map(
+        changes
+          .all({ namespace, number })
+          .filter((row) => row.iteration <= iteration)
+          .map((row) => [row.key, row]),
+      );
       return [...newest.values()].flatMap((row) =>
         row.op === 'drop'
           ? []

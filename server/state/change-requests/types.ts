@@ -194,6 +194,8 @@ export interface RequestRow extends RequestHead {
   readonly keys?: readonly string[] | undefined;
   /** Number of the request with the part before, while that is not published. */
   readonly waitsFor?: number | undefined;
+  /** Set if the open request was edited after the start of its latest rollout. */
+  readonly isRolloutOutdated?: true | undefined;
 }
 
 export interface RequestChangeRow extends ProposedChange {
@@ -221,10 +223,24 @@ export interface StepRow {
 export type RequestPlace = readonly [createdMs: number, namespace: string, number: number];
 
 export interface RequestQueries {
-  /** One request. `changes` adds its changes; `all` also their base values, and its steps. */
+  /**
+   * One request. `changes` adds its changes; `all` also their base values, and its steps. The changes are those of the iteration `asOf`
+   * if the result repeats it, which nodes of earlier releases do not.
+   */
   changeRequest: {
-    readonly q: { readonly namespace: string; readonly number: number; readonly detail: 'head' | 'changes' | 'all' };
-    readonly a: (RequestRow & { readonly changes: readonly RequestChangeRow[]; readonly steps: readonly StepRow[] }) | null;
+    readonly q: {
+      readonly namespace: string;
+      readonly number: number;
+      readonly detail: 'head' | 'changes' | 'all';
+      readonly asOf?: number | undefined;
+    };
+    readonly a:
+      | (RequestRow & {
+          readonly changes: readonly RequestChangeRow[];
+          readonly steps: readonly StepRow[];
+          readonly asOf?: number | undefined;
+        })
+      | null;
   };
   /** Requests, newest first. `active` are drafts, open ones and unacknowledged emergencies; `automatic` those with `whenApproved`. */
   changeRequests: {
