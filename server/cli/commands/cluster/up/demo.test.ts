@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { createClient } from '../../../../../lib/client/create-client.ts';
 import { startTestApis } from '../../../../features/testing/test-api.ts';
-import { loadDemo } from './demo.ts';
+import { loadDemo, loadDemoReview } from './demo.ts';
 
 test('loads the demo into an empty cluster, and never overwrites data', async () => {
   const apis = startTestApis({ nodes: ['n1'] });
@@ -11,6 +11,8 @@ test('loads the demo into an empty cluster, and never overwrites data', async ()
   expect(await loadDemo(client)).toBe(true);
   expect(await client.namespaces.list().all()).toHaveLength(9);
   expect(await client.config.value('shop/checkout/prod', 'db/pool-size')).toBe(40);
+  expect(await loadDemoReview(client)).toMatchObject([{ username: 'demo-reviewer' }, { username: 'demo-editor' }]);
+  expect(await client.changeRequests.list().all()).toMatchObject([{ state: 'open', keys: ['page-size'], requirements: [{ required: 1 }] }]);
   await client.config.put('shop/checkout/prod', 'db/pool-size', { value: '41' });
   expect(await loadDemo(client)).toBe(false);
   expect(await client.config.value('shop/checkout/prod', 'db/pool-size')).toBe(41);

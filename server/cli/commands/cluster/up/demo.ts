@@ -1,6 +1,7 @@
 /** Sample data for `confman up --demo`: three services of an online shop, each with dev, staging and prod. */
 import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import type { EntryType } from '../../../../../lib/contract/model.ts';
+import type { Invitation } from '../../../../../lib/contract/schemas/users.ts';
 
 const ENVIRONMENTS = ['dev', 'staging', 'prod'] as const;
 
@@ -79,6 +80,26 @@ const CHANGES: readonly (readonly [namespace: string, message: string, values: R
   ['shop/storefront/prod', 'Announce the spring sale', { banner: 'Spring sale: 20% off until Sunday' }],
   ['shop/checkout/prod', 'Add capacity for the spring sale', { 'db/pool-size': '40', limits: limits(600, 60) }],
 ];
+
+const REVIEWED = 'shop/search/prod';
+const DEMO_USERS = ['demo-reviewer', 'demo-editor'] as const;
+
+/** Invites the demo's users and opens a change request for them. Returns the invitations; none where local users are off. */
+export async function loadDemoReview({ users, policies, changeRequests, signIn }: ConfmanClient): Promise<readonly Invitation[]> {
+  if (!(await users.list()).data.enabled) return [];
+  const invitations: Invitation[] = [];
+  for (const username of DEMO_USERS) invitations.push((await users.invite({ username, role: 'editor', namespaces: ['shop'] })).data);
+  const review = { approvals: 1, trustedProposers: [(await signIn.whoAmI()).data.key.name] };
+  const { own } = (await policies.get(REVIEWED)).data;
+  // Invited users do not count as approvers yet.
+  await policies.put(REVIEWED, { ...own?.policy, review, rollout: { bake: '10s' } }, { confirm: true });
+  await changeRequests.create(REVIEWED, {
+    title: 'Show longer result pages',
+    description: 'Staging has run with 48 results per page without slower searches.',
+    operations: [{ op: 'put', key: 'page-size', value: '48' }],
+  });
+  return invitations;
+}
 
 /** Loads the demo. Returns false, and changes nothing, if the cluster already has a namespace. */
 export async function loadDemo({ config, namespaces, policies }: ConfmanClient): Promise<boolean> {

@@ -8,7 +8,7 @@ import { CommandError, EXIT } from '../../../exit.ts';
 import { ensureLog } from '../external-log.ts';
 import { Child, describeExit } from './child.ts';
 import { deleteSecrets, saveShape, ensureSecrets, resolveShape } from './cluster-file.ts';
-import { loadDemo } from './demo.ts';
+import { loadDemo, loadDemoReview } from './demo.ts';
 import { checkPortsAreFree, layOut } from './ports.ts';
 import { untilReady } from './readiness.ts';
 import type { UnreadyNode } from './readiness.ts';
@@ -88,10 +88,11 @@ export async function up(run: Run): Promise<number> {
 }
 
 async function fillWithDemo(client: ConfmanClient, io: Io): Promise<void> {
-  const loaded = await loadDemo(client);
-  await io.stderr.write(
-    loaded ? 'confman: loaded the demo into shop/\n' : 'confman: the demo was not loaded, because this cluster already has data\n',
-  );
+  if (!(await loadDemo(client))) return io.stderr.write('confman: the demo was not loaded, because this cluster already has data\n');
+  const invitations = await loadDemoReview(client);
+  await io.stderr.write('confman: loaded the demo into shop/\n');
+  for (const { username, url } of invitations)
+    if (url !== null) await io.stderr.write(`confman: to sign in as ${username}, set a password at ${url}\n`);
 }
 
 async function resolveUpSettings(run: Run): Promise<UpValues> {
