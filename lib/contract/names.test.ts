@@ -15,7 +15,7 @@ describe('namespaceFault', () => {
     ['.', /starts with/],
     ['a/..', /starts with/],
     ['-a', /starts with/],
-    ['a b', /not " "/],
+    ['a b', /cannot contain spaces/],
     ['a/ü', /starts with/],
     ['aü', /not "ü"/],
     ['x'.repeat(64), /at most 63/],

@@ -51,6 +51,7 @@ export function namespaceFault(name: string): NameFault {
     if (!/^[A-Za-z0-9]/.test(segment))
       return `a segment of a namespace starts with a letter or digit (A-Z, a-z, 0-9), not ${quote(firstCodePoint(segment))}`;
     const odd = /[^A-Za-z0-9._-]/u.exec(segment);
+    if (odd?.[0] === ' ') return 'names cannot contain spaces';
     return `a segment of a namespace may only have A-Z, a-z, 0-9, ".", "_" and "-", not ${quote(odd?.[0] ?? segment)}`;
   }
   return null;

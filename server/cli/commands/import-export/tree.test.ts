@@ -101,7 +101,7 @@ describe('import', () => {
     expect(reasons['app/binary']).toContain('it is not text: encode it first');
     expect(reasons['-bad/k']).toContain('starts with a letter or digit');
     expect(reasons['app/.hidden/k']).toContain('starts with a letter or digit');
-    expect(reasons['a b/k']).toContain('not " "');
+    expect(reasons['a b/k']).toContain('cannot contain spaces');
     expect(reasons['app/e\u0301']).toContain('NFC');
     expect(reasons['app/link']).toContain('symbolic link');
     expect(reasons['app/pipe']).toContain('neither a file nor a folder');
