@@ -7,6 +7,7 @@ import { Button } from '../ui/button.tsx';
 import { Field, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
+import { writeClipboard } from '../ui/copy-text.ts';
 import { toast } from '../ui/toast.ts';
 import { useHydrated } from '../ui/use-hydrated.ts';
 import type { Operation, Parameter, Schema } from './openapi.ts';
@@ -156,12 +157,8 @@ function Confirm({ request, onCancel, onSend }: ConfirmProps): ReactElement {
 
 function Curl({ curl }: { readonly curl: string }): ReactElement {
   const copy = async (): Promise<void> => {
-    try {
-      await navigator.clipboard.writeText(curl);
-      toast({ title: 'Copied as curl', look: 'ok' });
-    } catch {
-      toast({ title: 'Your browser did not allow copying. Select the text and copy it.', look: 'bad' });
-    }
+    if (await writeClipboard(curl)) toast({ title: 'Copied as curl', look: 'ok' });
+    else toast({ title: 'Your browser did not allow copying. Select the text and copy it.', look: 'bad' });
   };
   return (
     <div>

@@ -2,7 +2,7 @@
 
 import { useInfiniteQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { requestsQuery } from './queries.ts';
+import { requestsQuery } from '../shell/queries/requests.ts';
 import { useConsole } from '../shell/console-provider.tsx';
 
 /** Number of change requests that wait for the user; nothing if there are none. */

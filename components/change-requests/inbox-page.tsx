@@ -11,7 +11,7 @@ import { EmptyState } from '../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
 import { pluralize } from '../ui/format.ts';
-import { RequestBadges } from './request-badges.tsx';
+import { RequestBadge } from './request-badge.tsx';
 import { Ago } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { LinkTabs } from '../ui/link-tabs.tsx';
@@ -19,7 +19,7 @@ import { Link } from '../ui/link.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import { useHydrated } from '../ui/use-hydrated.ts';
-import { requestsQuery } from './queries.ts';
+import { requestsQuery } from '../shell/queries/requests.ts';
 
 const FILTER_LABELS = { waiting: 'Waiting for me', open: 'Open', draft: 'Drafts', published: 'Published', closed: 'Closed' } as const;
 
@@ -68,7 +68,7 @@ export function InboxPage(): ReactElement {
                 <Link href={paths.request(request)} className="flex flex-col gap-1 px-4 py-3 -outline-offset-2 hover:bg-ink/4">
                   <span className="flex flex-wrap items-center gap-2">
                     <span className="min-w-0 font-medium break-words">{request.title}</span>
-                    <RequestBadges request={request} />
+                    <RequestBadge request={request} />
                     <EnvironmentBadge namespace={request.namespace} />
                   </span>
                   <span className="text-xs break-words text-ink-soft">

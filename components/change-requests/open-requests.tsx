@@ -5,7 +5,7 @@ import type { RequestSummary } from '../../lib/contract/schemas/change-requests.
 import { leafOf } from '../../lib/changes/stages.ts';
 import { paths } from '../shell/paths.ts';
 import { Link } from '../ui/link.tsx';
-import { RequestBadges } from './request-badges.tsx';
+import { RequestBadge } from './request-badge.tsx';
 
 const SHOWN_MAX = 3;
 
@@ -24,7 +24,7 @@ export function OpenRequests({ requests }: { readonly requests: readonly Request
             </span>{' '}
             {request.title}
           </span>
-          <RequestBadges request={request} />
+          <RequestBadge request={request} />
         </Link>
       ))}
       {sorted.length > SHOWN_MAX ? (

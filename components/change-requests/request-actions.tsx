@@ -1,82 +1,108 @@
 'use client';
 
+import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
+import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
+import { completePlan, isActive } from '../../lib/contract/rollouts.ts';
+import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { confirmDeletionLabel } from '../entries/review/strings.ts';
 import { useIsProtected } from '../policies/environment.tsx';
+import { PlanSummary } from '../rollouts/plan-summary.tsx';
+import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
+import { useConsole } from '../shell/console-provider.tsx';
 import { paths } from '../shell/paths.ts';
+import { revertQuery } from '../shell/queries/requests.ts';
 import type { ButtonProps } from '../ui/button.tsx';
 import { Button, buttonStyle } from '../ui/button.tsx';
-import { fieldText } from '../ui/field.tsx';
+import { fieldText, TextArea } from '../ui/field.tsx';
 import { Link } from '../ui/link.tsx';
 import type { NoticeProps } from '../ui/notice.tsx';
 import { Notice } from '../ui/notice.tsx';
-import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
+import { operationFor } from './change-edits.ts';
+import { ACTION_LABELS, type RequestAction, actionsOf, isBlocked, lacksApprovers } from './next-actions.ts';
+import { isRolledBack } from './request-badge.tsx';
+import { StartRolloutDialog } from './start-rollout-dialog.tsx';
 import type { StepDialogProps } from './step-dialog.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
-import type { RequestProps } from './use-request-step.ts';
+import type { RequestProps, StepCall } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
-import { useRolloutPreviews } from '../rollouts/use-rollout-previews.ts';
-import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
-import { StartRolloutDialog } from './start-rollout-dialog.tsx';
 
-const PUBLISH_LABELS = {
-  publish: 'Publish',
-  publishAnyway: 'Publish anyway',
-  whenApproved: 'Publish when approved',
-  publishEmergency: 'Emergency publish',
-} as const;
+const PUBLICATIONS = ['publish', 'publishAnyway', 'whenApproved', 'publishEmergency'] as const;
+type Publication = (typeof PUBLICATIONS)[number];
 
-type Publication = 'publish' | 'publishAnyway' | 'whenApproved' | 'publishEmergency';
+const LOOKS: Partial<Record<RequestAction, ButtonProps['look']>> = { publishAnyway: 'danger', publishEmergency: 'danger', close: 'quiet' };
 
-/** One sentence on what a change request still needs, and the steps that change its state. */
+/** Returns the step of an action; null if a dialog comes first. */
+function stepOf(action: RequestAction, { request, iteration }: RequestProps, guarded: boolean): StepCall | null {
+  switch (action) {
+    case 'close':
+    case 'reopen':
+    case 'revert':
+    case 'acknowledge':
+    case 'cancelAutoPublish':
+      return async (api) => api[action](request, { iteration });
+    case 'ready':
+      return async (api) => api.edit(request, { iteration, draft: false });
+    case 'approve':
+      return async (api) => api.review(request, { iteration, verdict: 'approve' });
+    case 'proposeAgain':
+      return async (api) => {
+        const { namespace, title, description, changes } = request;
+        // Closing fails if the request was edited meanwhile. It can be reopened if the second step fails.
+        await api.close(request, { iteration });
+        return api.create(namespace, { title, description, operations: changes.map(operationFor) });
+      };
+    case 'publish':
+    case 'whenApproved':
+      return guarded || isRolledBack(request)
+        ? null
+        : async (api) => api.publish(request, { iteration, whenApproved: action === 'whenApproved' });
+    default:
+      return null;
+  }
+}
+
+/** One sentence on what a change request still needs, the next action, and the other steps that change its state. */
 export function RequestActions(props: RequestProps): ReactElement {
   const { request, iteration } = props;
-  const { namespace, state, allowed, whenApproved, publishedVersion } = request;
+  const { namespace, state, whenApproved, plan, publishedVersion } = request;
+  const { reader, session } = useConsole();
   const { pending, error, run } = useRequestStep(props);
-  const [asking, setAsking] = useState<Publication | null>(null);
+  const [asking, setAsking] = useState<RequestAction | null>(null);
   const deletions = request.changes.filter(({ op }) => op === 'delete');
   const guarded = useIsProtected()(namespace, deletions) && deletions.length > 0;
-  const blocked = state === 'open' && request.outOfDate.length + request.schemaErrors.length > 0;
   const preview = useRolloutPreviews([namespace]).get(namespace);
-  const [starting, setStarting] = useState<RolloutPreview | undefined>();
-  const rolledBack = request.rollout?.state === 'rolled-back';
-  const ways = waysToPublish(request, blocked, preview);
-  const publish = (how: Publication) => (): void =>
-    guarded || rolledBack || how === 'publishEmergency'
-      ? setAsking(how)
-      : run(async (api) => api.publish(request, { iteration, whenApproved: how === 'whenApproved' }));
-  const step = (method: 'close' | 'reopen' | 'revert' | 'acknowledge' | 'cancelAutoPublish') => (): void =>
-    run(async (api) => api[method](request, { iteration }));
-  const buttons: readonly (readonly [shown: boolean, label: string, onClick: () => void, look?: ButtonProps['look']])[] = [
-    [ways.now && !rolledBack, 'Publish', publish('publish'), 'primary'],
-    [ways.gradually, 'Roll out gradually', () => setStarting(preview)],
-    [ways.now && rolledBack, 'Publish anyway', publish('publishAnyway'), 'danger'],
-    [state === 'draft', 'Ready for review', () => run(async (api) => api.edit(request, { iteration, draft: false })), 'primary'],
-    [allowed.includes('acknowledge'), 'Acknowledge', step('acknowledge'), 'primary'],
-    [ways.later, 'Publish when approved', publish('whenApproved')],
-    [allowed.includes('publish') && whenApproved !== null, 'Cancel auto-publish', step('cancelAutoPublish')],
-    [ways.emergency, 'Emergency publish', publish('publishEmergency'), 'danger'],
-    [
-      allowed.includes('revert') && !request.changes.some(({ op, basePurged }) => op !== 'describe' && basePurged === true),
-      'Revert',
-      step('revert'),
-    ],
-    [allowed.includes('reopen') && !request.changes.some(({ purged }) => purged === true), 'Reopen', step('reopen')],
-    [allowed.includes('close'), 'Close request', step('close'), 'quiet'],
-  ];
+  const revert = useQuery({ ...revertQuery(reader, request), enabled: state === 'published' }).data ?? null;
+  const { actions, next } = actionsOf({ request, preview, userId: session.actor.id, isReverted: revert !== null });
+  const choose = (action: RequestAction): void => {
+    const step = stepOf(action, props, guarded);
+    if (step === null) setAsking(action);
+    else run(step);
+  };
+  const dialog = { ...props, guarded, onClose: () => setAsking(null) };
+  const publication = PUBLICATIONS.find((one) => one === asking);
   return (
     <>
-      <Notice look={blocked ? 'warn' : lookOf(request)} title={<output>{request.status}</output>}>
-        {state === 'open' && whenApproved !== null ? `It will be published once approved (set by ${whenApproved.name}).` : null}
+      <Notice look={lookOf(request)} title={<output>{request.status}</output>}>
+        {state === 'open' && whenApproved !== null ? (
+          <p>
+            {plan === undefined ? 'It will be published once approved' : 'Rolls out after approval'} (set by {whenApproved.name}).
+          </p>
+        ) : null}
+        {plan === undefined ? null : <PlanSummary plan={completePlan(plan)} preview={preview} />}
+        <ApprovalHint request={request} />
         <div className="mt-2 flex flex-wrap gap-2 empty:hidden">
-          {buttons
-            .filter(([shown]) => shown)
-            .map(([, label, onClick, look]) => (
-              <Button key={label} look={look} aria-disabled={pending} onClick={onClick}>
-                {label}
-              </Button>
-            ))}
+          {actions.map((action) => (
+            <Button key={action} look={action === next ? 'primary' : LOOKS[action]} aria-disabled={pending} onClick={() => choose(action)}>
+              {ACTION_LABELS[action]}
+            </Button>
+          ))}
+          {revert === null ? null : (
+            <Link href={paths.request(revert)} className={buttonStyle()}>
+              {revert.state === 'published' ? 'Reverted by' : 'Revert proposed in'} #{revert.number}
+            </Link>
+          )}
           {publishedVersion === null ? null : (
             <Link href={paths.change(namespace, publishedVersion)} className={buttonStyle({ look: 'quiet' })}>
               Version {publishedVersion}
@@ -85,34 +111,46 @@ export function RequestActions(props: RequestProps): ReactElement {
         </div>
       </Notice>
       <StepError error={error} />
-      {starting === undefined ? null : (
-        <StartRolloutDialog {...props} preview={starting} guarded={guarded} onClose={() => setStarting(undefined)} />
-      )}
-      {asking === null ? null : <PublishDialog {...props} how={asking} guarded={guarded} onClose={() => setAsking(null)} />}
+      {preview !== undefined && (asking === 'rollOut' || asking === 'approveAndRollOut') ? (
+        <StartRolloutDialog {...dialog} preview={preview} approves={asking === 'approveAndRollOut'} />
+      ) : null}
+      {publication === undefined ? null : <PublishDialog {...dialog} how={publication} />}
+      {asking === 'requestChanges' ? (
+        <StepDialog
+          {...props}
+          title={ACTION_LABELS.requestChanges}
+          lead={isActive(request.rollout?.state) ? 'This rolls back the rollout in progress.' : undefined}
+          submit={ACTION_LABELS.requestChanges}
+          onClose={dialog.onClose}
+          call={async (api, form) => api.review(request, { iteration, verdict: 'request-changes', text: fieldText(form, 'text') })}
+        >
+          <TextArea name="text" aria-label="What should change?" placeholder="What should change?" rows={4} maxLength={COMMENT_CHARS_MAX} />
+        </StepDialog>
+      ) : null}
     </>
   );
 }
 
-function waysToPublish(
-  { allowed, approved, whenApproved, part }: ChangeRequest,
-  blocked: boolean,
-  preview: RolloutPreview | undefined,
-): Readonly<Record<'now' | 'later' | 'gradually' | 'emergency', boolean>> {
-  const { required = false, instances = 0 } = preview ?? {};
-  const publishes = allowed.includes('publish') && !blocked;
-  const isNext = (part?.waitsFor ?? null) === null;
-  return {
-    now: publishes && !required && approved && isNext,
-    later: publishes && !required && !(approved && isNext) && whenApproved === null,
-    gradually: publishes && whenApproved === null && (required || instances > 0),
-    emergency: publishes && isNext && (required || !approved) && allowed.includes('emergency'),
-  };
+/** Says why the user, or anybody, cannot approve. */
+function ApprovalHint({ request }: Pick<RequestProps, 'request'>): ReactElement | null {
+  const { actor } = useConsole().session;
+  if (request.state !== 'open' || request.approved || request.requirements.length === 0) return null;
+  const wrote = request.steps.some((step) => (step.kind === 'create' || step.kind === 'edit') && step.actor.id === actor.id);
+  if (lacksApprovers(request))
+    return (
+      <p className="font-medium text-warn">
+        Too few users can approve it: writers of a request cannot, and no more approvers have signed in yet.
+      </p>
+    );
+  if (wrote) return <p>You wrote or edited this request, so another user has to approve it.</p>;
+  return actor.kind === 'person' ? null : <p>API keys cannot approve. Sign in as a user to review.</p>;
 }
 
-function lookOf({ state, approved, emergency, rollout }: ChangeRequest): NoticeProps['look'] {
-  if (emergency?.acknowledgedBy === null) return 'warn';
-  if (state === 'open' && rollout !== undefined) return rollout.state === 'running' ? 'info' : 'warn';
-  return approved || state === 'published' ? 'ok' : 'info';
+function lookOf(request: ChangeRequest): NoticeProps['look'] {
+  const { state, approved, emergency, rollout } = request;
+  if (emergency?.acknowledgedBy === null || isBlocked(request)) return 'warn';
+  if (state === 'open' && (rollout?.state === 'paused' || isRolledBack(request))) return 'warn';
+  return state === 'published' || (approved && rollout?.state !== 'running') ? 'ok' : 'info';
 }
 
 /** Confirms a risky publication: an emergency, one after a rollback, or deletions in a protected namespace. */
@@ -132,12 +170,12 @@ function PublishDialog({
   return (
     <StepDialog
       {...props}
-      title={PUBLISH_LABELS[how]}
+      title={ACTION_LABELS[how]}
       lead={urgent ? 'Publishes without approvals. The request stays flagged until an approver acknowledges it.' : undefined}
-      submit={PUBLISH_LABELS[how]}
+      submit={ACTION_LABELS[how]}
       call={call}
     >
-      {request.rollout?.state === 'rolled-back' ? (
+      {isRolledBack(request) ? (
         <Notice
           look="warn"
           title="The last rollout was rolled back. Publishing sends this change to every client at once, with no automatic rollback."

@@ -20,48 +20,22 @@ import type { MenuPart } from '../ui/menu.tsx';
 import { Menu } from '../ui/menu.tsx';
 import { COMMENT_CHARS_MAX } from '../../lib/contract/change-requests.ts';
 import type { EntryType } from '../../lib/contract/model.ts';
-import type { ChangeRequest, RequestEdit } from '../../lib/contract/schemas/change-requests.ts';
+import type { RequestEdit } from '../../lib/contract/schemas/change-requests.ts';
 import { currentEntries } from '../entries/queries/change.ts';
 import { StepDialog, StepError } from './step-dialog.tsx';
-import { EDIT_VOIDS_REVIEWS } from './strings.ts';
+import { type Change, editOf, operationFor } from './change-edits.ts';
+import { Comment } from './request-timeline.tsx';
+import { editWarning } from './strings.ts';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 import { RevealedChanges } from './revealed-changes.tsx';
 
 const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to propose.';
 
-type Change = ChangeRequest['changes'][number];
 type Operation = NonNullable<RequestEdit['operations']>[number];
 interface Open {
   readonly kind: 'comment' | 'edit' | 'resolve' | 'reveal';
   readonly change: Change;
-}
-
-function editOf(
-  { namespace, outOfDate, allowed }: ChangeRequest,
-  { op, key, base, value, type, description, revision, restricted, purged, basePurged }: Change,
-): Edit {
-  // A base that is no longer available must not look like a new key.
-  const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, purged: basePurged, value: '…', type: type ?? 'text' }) };
-  const warning =
-    allowed.includes('edit') && outOfDate.includes(key)
-      ? 'This entry has changed since it was proposed.'
-      : revision > 0 && base === null && restricted !== true && basePurged !== true
-        ? 'This replaces an existing value, which cannot be shown.'
-        : undefined;
-  return {
-    namespace,
-    key,
-    before,
-    after: op === 'delete' ? null : op === 'describe' ? before : { restricted, purged, value: value ?? '', type: type ?? 'text' },
-    description: description ?? undefined,
-    warning,
-  };
-}
-
-function operationFor({ op, key, revision, value, type, description }: Change): Operation {
-  if (op === 'put') return { op, key, revision, value: value ?? '', type: type ?? undefined, description: description ?? undefined };
-  return op === 'delete' ? { op, key, revision } : { op, key, revision, description: description ?? '' };
 }
 
 /** The diff of a change request, where single changes are commented on, edited, merged or removed. */
@@ -116,6 +90,9 @@ export function RequestChanges(props: RequestProps): ReactElement {
         namespace={request.namespace}
         edits={request.changes.map((change) => editOf(request, change))}
         renderActions={renderActions}
+        renderBelow={({ key }) =>
+          request.steps.map((step) => (step.kind === 'comment' && step.subject === key ? <Comment key={step.step} step={step} /> : null))
+        }
       />
       {open?.kind === 'comment' ? (
         <StepDialog
@@ -128,7 +105,7 @@ export function RequestChanges(props: RequestProps): ReactElement {
           <TextArea required name="text" aria-label="Comment" rows={4} maxLength={COMMENT_CHARS_MAX} />
         </StepDialog>
       ) : null}
-      {open?.kind === 'reveal' ? <RevealedChanges request={request} editOf={editOf} onClose={onClose} /> : null}
+      {open?.kind === 'reveal' ? <RevealedChanges request={request} onClose={onClose} /> : null}
       {open?.kind === 'edit' ? <EditChange {...props} change={open.change} onClose={onClose} /> : null}
       {open?.kind === 'resolve' ? (
         <ResolveChange
@@ -158,7 +135,7 @@ function EditChange({ change, error = null, ...props }: ChangeProps & { readonly
     <StepDialog
       {...props}
       title={change.key}
-      lead={EDIT_VOIDS_REVIEWS}
+      lead={editWarning(request)}
       submit="Save"
       call={async (api) => {
         if (change.restricted === true && value === '') throw new Error(ENTER_AGAIN_HINT);
@@ -207,7 +184,7 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
       <StepDialog
         {...props}
         title={`Resolve ${key}`}
-        lead={EDIT_VOIDS_REVIEWS}
+        lead={editWarning(request)}
         submit={theirs === null ? 'Remove from request' : 'Keep in request'}
         call={async (api) => api.edit(request, { iteration, operations: [operation] })}
       >
@@ -230,6 +207,7 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
   };
   return (
     <ConflictDialog
+      title={`Resolve ${key}`}
       namespace={namespace}
       draft={{ ...after, base: before, newer: null }}
       theirs={theirs}

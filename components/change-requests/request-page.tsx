@@ -1,14 +1,13 @@
 'use client';
 
 import { useQuery } from '@tanstack/react-query';
-import { Check } from 'lucide-react';
 import type { ReactElement, ReactNode } from 'react';
 import { useState } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { ReadNotices } from '../shell/reads/read-notices.tsx';
 import { readState } from '../shell/reads/read-state.ts';
 import { paths } from '../shell/paths.ts';
-import { RequestBadges } from './request-badges.tsx';
+import { RequestBadge } from './request-badge.tsx';
 import { RequestTimeline } from './request-timeline.tsx';
 import { Ago } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
@@ -19,15 +18,18 @@ import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
 import { COMMENT_CHARS_MAX, TITLE_CHARS_MAX } from '../../lib/contract/change-requests.ts';
-import type { ChangeRequest, RequestReview } from '../../lib/contract/schemas/change-requests.ts';
-import { requestQuery } from './queries.ts';
+import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
+import { requestQuery } from '../shell/queries/requests.ts';
 import { VersionLine } from '../entries/version-line.tsx';
 import { RequestActions } from './request-actions.tsx';
 import { RequestChanges } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
 import { RequestRollout } from './request-rollout.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
-import { EDIT_VOIDS_REVIEWS } from './strings.ts';
+import { editWarning } from './strings.ts';
+import { ChangesSinceReview, EarlierRollout } from './earlier-iterations.tsx';
+import { useStoredDraft } from '../shell/use-stored-draft.ts';
+import { LinkedText } from '../ui/linked-text.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 
@@ -75,7 +77,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
           {title} <span className="font-normal text-ink-faint">#{request.number}</span>
         </>
       }
-      beside={<RequestBadges request={request} />}
+      beside={<RequestBadge request={request} />}
       lead={
         <>
           {request.author.name} · <Ago time={request.createdAt} /> ·{' '}
@@ -108,15 +110,19 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
             />
           ) : null}
           <RequestActions {...props} />
-          {request.rollout === undefined ? null : <RequestRollout {...props} />}
+          {request.rollout === undefined || request.rollout.outdated === true ? null : <RequestRollout {...props} />}
+          <ChangesSinceReview request={request} />
           {description === '' ? null : (
             <Panel>
-              <p className="text-sm break-words whitespace-pre-wrap">{description}</p>
+              <p className="text-sm break-words whitespace-pre-wrap">
+                <LinkedText text={description} />
+              </p>
             </Panel>
           )}
           <RequestChanges {...props} />
+          {request.rollout?.outdated === true ? <EarlierRollout {...props} /> : null}
           <Panel title="Activity">
-            <RequestTimeline steps={request.steps} />
+            <RequestTimeline request={request} />
             <CommentBox {...props} />
           </Panel>
         </div>
@@ -126,7 +132,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
         <StepDialog
           {...props}
           title="Edit title and description"
-          lead={EDIT_VOIDS_REVIEWS}
+          lead={editWarning(request)}
           submit="Save"
           onClose={() => setEditing(false)}
           call={async (api, form) =>
@@ -147,14 +153,11 @@ function CommentBox(props: RequestProps): ReactElement {
   const { request, iteration } = props;
   const { actor } = useConsole().session;
   const { error, run } = useRequestStep(props);
-  const [typed, setTyped] = useState('');
-  const wrote = request.steps.some((step) => (step.kind === 'create' || step.kind === 'edit') && step.actor.id === actor.id);
-  const mine = request.reviews.find(({ reviewer }) => reviewer.id === actor.id)?.verdict;
-  const review = (verdict: RequestReview['verdict']): void =>
-    run(
-      async (api) => api.review(request, { iteration, verdict, text: typed.trim() }),
-      () => setTyped(''),
-    );
+  const [draft, changeDraft] = useStoredDraft<string>(paths.request(request));
+  const text = (draft ?? '').trim();
+  // Text that was typed while the comment was being sent stays.
+  const clear = (): void => changeDraft((now) => (now === draft ? null : now));
+  const hasReviewed = request.state === 'open' && request.reviews.some(({ reviewer }) => reviewer.id === actor.id);
   return (
     <div className="mt-4 flex flex-col gap-2">
       <TextArea
@@ -162,41 +165,19 @@ function CommentBox(props: RequestProps): ReactElement {
         placeholder="Comment"
         rows={2}
         maxLength={COMMENT_CHARS_MAX}
-        value={typed}
-        onChange={(event) => setTyped(event.target.value)}
+        value={draft ?? ''}
+        onChange={({ target }) => changeDraft(() => target.value || null)}
       />
       <StepError error={error} />
       <div className="flex flex-wrap items-center justify-end gap-2">
-        {request.state === 'open' && request.requirements.length > 0 && (wrote || actor.kind !== 'person') ? (
-          <p className="mr-auto text-xs text-ink-soft">
-            {wrote
-              ? 'You wrote or edited this request, so another user has to approve it.'
-              : 'API keys cannot approve. Sign in as a user to review.'}
-          </p>
+        {hasReviewed ? (
+          <Button onClick={() => run(async (api) => api.review(request, { iteration, verdict: 'withdraw', text }), clear)}>
+            Withdraw review
+          </Button>
         ) : null}
-        <Button
-          disabled={typed.trim() === ''}
-          onClick={() =>
-            run(
-              async (api) => api.comment(request, { iteration, text: typed.trim() }),
-              () => setTyped(''),
-            )
-          }
-        >
+        <Button disabled={text === ''} onClick={() => run(async (api) => api.comment(request, { iteration, text }), clear)}>
           Comment
         </Button>
-        {mine !== undefined && request.state === 'open' ? <Button onClick={() => review('withdraw')}>Withdraw review</Button> : null}
-        {request.allowed.includes('review') ? (
-          <>
-            {mine === 'request-changes' ? null : <Button onClick={() => review('request-changes')}>Request changes</Button>}
-            {mine === 'approve' ? null : (
-              <Button look="primary" onClick={() => review('approve')}>
-                <Check aria-hidden />
-                Approve
-              </Button>
-            )}
-          </>
-        ) : null}
       </div>
     </div>
   );

@@ -3,17 +3,37 @@ import type { StepKind } from '../../lib/contract/change-requests.ts';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { Ago } from '../ui/time.tsx';
 import { cx } from '../ui/cx.ts';
+import { LinkedText } from '../ui/linked-text.tsx';
 import { STEP_LABELS } from './strings.ts';
+
+type Step = ChangeRequest['steps'][number];
 
 const DOTS: Partial<Record<StepKind, string>> = {
   approve: 'bg-ok-mark',
   publish: 'bg-ok-mark',
   'request-changes': 'bg-bad-mark',
+  'rollout-rollback': 'bg-bad-mark',
   comment: 'bg-accent',
 };
 
-/** Everything that has happened to a change request, oldest first. */
-export function RequestTimeline({ steps }: Pick<ChangeRequest, 'steps'>): ReactElement {
+/** A comment below the change that it is about. */
+export function Comment({ step: { actor, time, text } }: { readonly step: Step }): ReactElement {
+  return (
+    <div className="rounded-md border bg-ground px-3 py-2 text-sm break-words">
+      <p className="text-xs text-ink-soft">
+        <span className="font-medium text-ink">{actor.name}</span> · <Ago time={time} />
+      </p>
+      <p className="whitespace-pre-wrap">
+        <LinkedText text={text} />
+      </p>
+    </div>
+  );
+}
+
+/** Everything that has happened to a change request, oldest first. Comments on its present changes stand beside those. */
+export function RequestTimeline({ request: { steps, changes, plan, iteration } }: { readonly request: ChangeRequest }): ReactElement {
+  const planned = plan === undefined ? undefined : steps.findLast(({ kind }) => kind === 'auto-publish');
+  const isBeside = ({ kind, subject }: Step): boolean => kind === 'comment' && changes.some(({ key }) => key === subject);
   return (
     <ol aria-label="Activity" className="flex flex-col gap-3 text-sm">
       {steps.map((step) => (
@@ -21,7 +41,16 @@ export function RequestTimeline({ steps }: Pick<ChangeRequest, 'steps'>): ReactE
           <span aria-hidden className={cx('mt-1.5 size-2 shrink-0 rounded-full', DOTS[step.kind] ?? 'bg-line-strong')} />
           <div className="min-w-0 flex-1 break-words">
             <p className="text-ink-soft">
-              <span className="font-medium text-ink">{step.actor.name}</span> {STEP_LABELS[step.kind]}
+              {/* The actor of an automatic rollback is the API key of an instance. The text names the cause. */}
+              {step.kind === 'rollout-rollback' ? (
+                <span className="font-medium text-ink">Rolled back</span>
+              ) : (
+                <>
+                  <span className="font-medium text-ink">{step.actor.name}</span>{' '}
+                  {step === planned ? 'set it to roll out after approval' : STEP_LABELS[step.kind]}
+                </>
+              )}
+              {step.kind === 'rollout-start' && iteration > 1 ? ` of iteration ${step.iteration}` : null}
               {step.subject === null ? null : (
                 <>
                   {' '}
@@ -30,7 +59,11 @@ export function RequestTimeline({ steps }: Pick<ChangeRequest, 'steps'>): ReactE
               )}{' '}
               · <Ago time={step.time} />
             </p>
-            {step.text === '' ? null : <p className="mt-1 rounded-md border bg-ground px-3 py-2 whitespace-pre-wrap">{step.text}</p>}
+            {step.text === '' || isBeside(step) ? null : (
+              <p className="mt-1 rounded-md border bg-ground px-3 py-2 whitespace-pre-wrap">
+                <LinkedText text={step.text} />
+              </p>
+            )}
           </div>
         </li>
       ))}

@@ -4,18 +4,17 @@ import type { ReactElement } from 'react';
 import { useRef } from 'react';
 import { useSnapshot } from '../shell/queries/use-snapshot.tsx';
 import { EditList } from '../entries/review/edit-list.tsx';
-import type { Edit } from '../../lib/changes/edit.ts';
+import { editOf } from './change-edits.ts';
 import { Dialog, DialogBody } from '../ui/dialog.tsx';
 import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 
 export interface RevealedChangesProps {
   readonly request: ChangeRequest;
-  readonly editOf: (request: ChangeRequest, change: ChangeRequest['changes'][number]) => Edit;
   readonly onClose: () => void;
 }
 
 /** Fetches the restricted values of a change request, and forgets them when it closes. */
-export function RevealedChanges({ request, editOf, onClose }: RevealedChangesProps): ReactElement {
+export function RevealedChanges({ request, onClose }: RevealedChangesProps): ReactElement {
   const { data, notice } = useSnapshot(async ({ client }) => (await client.changeRequests.get(request)).data);
   const body = useRef<HTMLDivElement>(null);
   const keys = new Set(request.changes.filter(({ restricted }) => restricted === true).map(({ key }) => key));

@@ -1,60 +1,107 @@
 'use client';
 
 import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { planEffect } from '../../lib/changes/rollout-text.ts';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../lib/contract/instances.ts';
-import type { RolloutPlan, RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
+import { planMs } from '../../lib/contract/rollouts.ts';
+import type { RolloutPreview } from '../../lib/contract/schemas/rollouts.ts';
 import { confirmDeletionLabel } from '../entries/review/strings.ts';
+import { ChangesIn } from '../policies/environment.tsx';
+import { parseLimit, parseStages } from '../policies/plan-input.ts';
 import { RolloutCoverage } from '../rollouts/rollout-coverage.tsx';
+import { errorAt } from '../shell/field-errors.ts';
 import { fieldText } from '../ui/field.tsx';
-import type { StepDialogProps } from './step-dialog.tsx';
-import { RequiredField, StepDialog } from './step-dialog.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
+import { RequiredField } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
+import { useRequestStep } from './use-request-step.ts';
+
+const LABELS = {
+  stages: 'Stages, in percent',
+  bake: 'Bake time per stage, or "manual"',
+  timeout: 'Time to accept',
+  maxUnavailable: 'Maximum unavailable per service',
+} as const;
 
 interface StartProps extends RequestProps {
   readonly preview: RolloutPreview;
   /** Whether the name of the namespace has to be typed. */
   readonly guarded: boolean;
+  /** Whether the user also approves the request. */
+  readonly approves: boolean;
   readonly onClose: () => void;
 }
 
-function planOf(form: FormData): RolloutPlan {
-  const limit = fieldText(form, 'maxUnavailable').trim();
-  return {
-    stages: fieldText(form, 'stages').split(',').map(Number),
-    bake: fieldText(form, 'bake'),
-    timeout: fieldText(form, 'timeout'),
-    maxUnavailable: /^\d+$/.test(limit) ? Number(limit) : limit || undefined,
-  };
+function stagesOf(text: string): number[] | Error {
+  try {
+    return parseStages(text);
+  } catch (error) {
+    return error as Error;
+  }
 }
 
 /** Asks for the plan of a rollout, and starts it. */
-export function StartRolloutDialog({ preview, guarded, ...props }: StartProps): ReactElement {
+export function StartRolloutDialog({ preview, guarded, approves, onClose, ...props }: StartProps): ReactElement {
   const { request, iteration } = props;
   const { plan, required, coverage } = preview;
-  const call: StepDialogProps['call'] = async (api, form) => {
-    const confirm = guarded ? fieldText(form, 'name') : undefined;
-    return api.publish(request, { iteration, whenApproved: true, rollout: planOf(form) }, { confirm });
+  const { pending, error, run } = useRequestStep(props);
+  const [typed, setTyped] = useState({
+    stages: `${plan.stages.join('%, ')}%`,
+    bake: plan.bake,
+    timeout: plan.timeout,
+    maxUnavailable: String(plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT),
+  });
+  const [stages, bake] = [stagesOf(typed.stages), typed.bake.trim()];
+  const names = (['stages', 'bake', 'timeout', 'maxUnavailable'] as const).slice(0, coverage === undefined ? -1 : undefined);
+  const faultOf = (name: keyof typeof LABELS): string | null =>
+    name === 'stages' && stages instanceof Error ? stages.message : errorAt(error, `/rollout/${name}`);
+  const submit = (form: FormData): void => {
+    if (stages instanceof Error) return;
+    const maxUnavailable = coverage === undefined ? undefined : parseLimit(typed.maxUnavailable.trim());
+    const rollout = { stages, bake, timeout: typed.timeout.trim(), maxUnavailable };
+    run(async (api) => {
+      // The plan comes first. Otherwise the approval would stand although the plan was refused.
+      const receipt = await api.publish(
+        request,
+        { iteration, whenApproved: true, rollout },
+        { confirm: guarded ? fieldText(form, 'name') : undefined },
+      );
+      return approves ? api.review(request, { iteration, verdict: 'approve' }) : receipt;
+    }, onClose);
   };
-  const lead = request.approved ? undefined : 'It starts once the request is approved.';
+  const title = approves ? 'Approve and roll out' : 'Roll out gradually';
+  const isValid = !(stages instanceof Error) && stages.at(-1) === 100 && (bake === 'manual' || planMs(bake) < Infinity);
   return (
-    <StepDialog {...props} title="Roll out gradually" lead={lead} submit="Roll out gradually" call={call}>
+    <FormDialog
+      size="medium"
+      where={<ChangesIn namespace={request.namespace} />}
+      title={title}
+      description={request.approved ? undefined : 'The rollout starts once the request has all its approvals.'}
+      layout="flex flex-col gap-3"
+      submit={title}
+      pending={pending}
+      error={names.some((name) => errorAt(error, `/rollout/${name}`) !== null) ? null : (error?.message ?? null)}
+      onSubmit={submit}
+      onClose={onClose}
+    >
       <RolloutCoverage preview={preview} />
       <div className="grid gap-3 sm:grid-cols-2">
-        <RequiredField label="Stages, in percent" name="stages" defaultValue={plan.stages.join(', ')} readOnly={required} />
-        <RequiredField label='Bake time per stage, or "manual"' name="bake" defaultValue={plan.bake} readOnly={required} />
-        <RequiredField label="Time to accept" name="timeout" defaultValue={plan.timeout} readOnly={required} />
-        {coverage === undefined ? null : (
+        {names.map((name) => (
           <RequiredField
-            label="Maximum unavailable per service"
-            name="maxUnavailable"
-            defaultValue={plan.maxUnavailable ?? MAX_UNAVAILABLE_DEFAULT}
+            key={name}
+            label={LABELS[name]}
+            error={faultOf(name)}
+            value={typed[name]}
             readOnly={required}
+            onChange={({ target }) => setTyped({ ...typed, [name]: target.value })}
           />
-        )}
+        ))}
       </div>
+      <output className="min-h-5 text-sm font-medium">{isValid ? planEffect({ stages, bake }, preview) : null}</output>
       {guarded ? (
         <RequiredField label={confirmDeletionLabel(request.namespace)} name="name" pattern={request.namespace.replaceAll('.', '\\.')} />
       ) : null}
-    </StepDialog>
+    </FormDialog>
   );
 }

@@ -1,8 +1,9 @@
 'use client';
 
 import type { ComponentProps, ReactElement, ReactNode } from 'react';
+import { isConfmanError } from '../../lib/client/errors.ts';
 import { ChangesIn } from '../policies/environment.tsx';
-import { Field, TextInput } from '../ui/field.tsx';
+import { Field, type FieldProps, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { Notice } from '../ui/notice.tsx';
 import type { RequestProps, StepCall, Stepping } from './use-request-step.ts';
@@ -18,6 +19,11 @@ export interface StepDialogProps extends RequestProps {
   readonly children: ReactNode;
 }
 
+function messageOf(error: Error): string {
+  const isEdited = isConfmanError(error) && error.code === 'iteration-changed';
+  return isEdited ? 'This request was edited. Read its changes, then try again.' : error.message;
+}
+
 /** A form that runs one step of a change request. It stays open if the step fails. */
 export function StepDialog({ title, lead, submit, call, onClose, children, ...props }: StepDialogProps): ReactElement {
   const { pending, error, run } = useRequestStep(props);
@@ -30,7 +36,7 @@ export function StepDialog({ title, lead, submit, call, onClose, children, ...pr
       layout="flex flex-col gap-3"
       submit={submit}
       pending={pending}
-      error={error?.message ?? null}
+      error={error === null ? null : messageOf(error)}
       onSubmit={(form) => run(async (api) => call(api, form), onClose)}
       onClose={onClose}
     >
@@ -40,9 +46,13 @@ export function StepDialog({ title, lead, submit, call, onClose, children, ...pr
 }
 
 export function StepError({ error }: Pick<Stepping, 'error'>): ReactElement | null {
-  return error === null ? null : <Notice look="bad" live="assertive" title={error.message} />;
+  return error === null ? null : <Notice look="bad" live="assertive" title={messageOf(error)} />;
 }
 
-export function RequiredField({ label, ...input }: ComponentProps<'input'> & { readonly label: string }): ReactElement {
-  return <Field label={label}>{(control) => <TextInput {...control} required {...input} />}</Field>;
+export function RequiredField({ label, error, ...input }: ComponentProps<'input'> & Pick<FieldProps, 'label' | 'error'>): ReactElement {
+  return (
+    <Field label={label} error={error}>
+      {(control) => <TextInput {...control} required {...input} />}
+    </Field>
+  );
 }

@@ -1,5 +1,18 @@
-export const EDIT_VOIDS_REVIEWS =
-  'An edit voids all reviews, and whoever edits a request can no longer approve it. To suggest a change, comment instead.';
+import { isActive } from '../../lib/contract/rollouts.ts';
+import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
+import { lacksApprovers } from './next-actions.ts';
+
+/** Everything that an edit of this request would undo, also if it changes only a text. */
+export function editWarning(request: ChangeRequest): string {
+  const effects = [
+    isActive(request.rollout?.state) ? 'Saving rolls back the rollout in progress.' : [],
+    request.whenApproved === null ? [] : 'It turns automatic publication off.',
+    'An edit voids all reviews, and whoever edits a request can no longer approve it.',
+    request.allowed.includes('review') && lacksApprovers(request, 1) ? 'Too few approvers would remain.' : [],
+    'To suggest a change, comment instead.',
+  ];
+  return effects.flat().join(' ');
+}
 
 export const STEP_LABELS = {
   create: 'proposed this',

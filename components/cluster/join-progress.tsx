@@ -6,6 +6,7 @@ import { useId, useRef, useState } from 'react';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { needsKeyFile } from '../../lib/contract/encryption-warnings.ts';
 import { joinCommand } from '../../lib/contract/join-command.ts';
+import { writeClipboard } from '../ui/copy-text.ts';
 import { Button } from '../ui/button.tsx';
 import { pluralize } from '../ui/format.ts';
 import { Step } from '../ui/step.tsx';
@@ -59,14 +60,9 @@ function Command({ command }: { readonly command: string }): ReactElement {
   const title = useId();
   const [copying, setCopying] = useState<'no' | 'copied' | 'failed'>('no');
   const copy = async (): Promise<void> => {
-    try {
-      await navigator.clipboard.writeText(command);
-      setCopying('copied');
-    } catch {
-      // The clipboard is unavailable without HTTPS, or if the reader has refused access to it.
-      if (code.current !== null) getSelection()?.selectAllChildren(code.current);
-      setCopying('failed');
-    }
+    const isCopied = await writeClipboard(command);
+    if (!isCopied && code.current !== null) getSelection()?.selectAllChildren(code.current);
+    setCopying(isCopied ? 'copied' : 'failed');
   };
   return (
     <div>

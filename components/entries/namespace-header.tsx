@@ -2,6 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { GitCompareArrows, Plug } from 'lucide-react';
+import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { useConsole } from '../shell/console-provider.tsx';
 import { useMay } from '../shell/permissions.ts';
@@ -30,6 +31,7 @@ type Tab = keyof typeof TABS;
 /** Title, actions and tabs of every page about a namespace. Its height does not depend on the tab or on what has loaded. */
 export function NamespaceHeader({ namespace, current }: { readonly namespace: string; readonly current: Tab }): ReactElement {
   const { reader } = useConsole();
+  const router = useRouter();
   const about = useQuery(namespaceQuery(reader, namespace)).data?.data;
   const writes = useMay('editor', namespace);
   const administers = useMay('admin', namespace);
@@ -78,7 +80,7 @@ export function NamespaceHeader({ namespace, current }: { readonly namespace: st
             onImport={() => open({ kind: 'import' })}
             onExport={() => open({ kind: 'export', only: null, count: about?.entries ?? 0 })}
             onEdit={() => about && open({ kind: 'edit-namespace', about })}
-            onPolicy={() => open({ kind: 'policy' })}
+            onPolicy={() => router.push(paths.settings(namespace))}
             onDuplicate={() => open({ kind: 'duplicate-namespace' })}
             onRename={() => open({ kind: 'rename-namespace' })}
             onDelete={() => about && open({ kind: 'delete-namespace', about })}

@@ -2,13 +2,13 @@
 
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { ROLES, type Role } from '../../lib/contract/model.ts';
+import type { Role } from '../../lib/contract/model.ts';
 import type { InviteUserRequest } from '../../lib/contract/schemas/users.ts';
 import { scopeFault } from '../../lib/contract/scope.ts';
 import { usernameFault } from '../../lib/contract/users.ts';
 import { RevealField } from '../restricted/reveal-field.tsx';
-import { ROLE_LABELS } from '../shell/strings.ts';
-import { Field, fieldText, NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
+import { RoleChoice } from './role-choice.tsx';
+import { Field, fieldText, TextArea, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { scopeOf } from './key-state.ts';
 import { GROUPS_HINT, SCOPE_HINT } from './strings.ts';
@@ -55,18 +55,7 @@ export function InviteDialog({ pending, error, onSubmit, onClose }: InviteDialog
       <Field label="Display name (optional)">
         {(control) => <TextInput {...control} name="name" autoComplete="off" maxLength={100} />}
       </Field>
-      <Field label="Role">
-        {(control) => (
-          <NativeSelect {...control} value={role} onChange={(event) => setRole(event.target.value as Role | '')}>
-            {ROLES.map((each) => (
-              <option key={each} value={each}>
-                {ROLE_LABELS[each]}
-              </option>
-            ))}
-            <option value="">Only what access rules grant</option>
-          </NativeSelect>
-        )}
-      </Field>
+      <RoleChoice value={role} none="Only what access rules grant" onChange={setRole} />
       <Field label="Only in these namespaces (optional)" hint={SCOPE_HINT} error={faults.scope}>
         {(control) => <TextArea {...control} name="scope" rows={2} disabled={role === ''} className="font-mono" spellCheck={false} />}
       </Field>

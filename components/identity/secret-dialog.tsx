@@ -4,6 +4,8 @@ import { Check, Copy } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { useRef, useState } from 'react';
 import { Button } from '../ui/button.tsx';
+import { writeClipboard } from '../ui/copy-text.ts';
+import { toast } from '../ui/toast.ts';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, TextInput } from '../ui/field.tsx';
 import { Notice } from '../ui/notice.tsx';
@@ -27,14 +29,15 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
   const [copying, setCopying] = useState<'no' | 'copied' | 'failed'>('no');
 
   const copy = async (): Promise<void> => {
-    try {
-      await navigator.clipboard.writeText(secret ?? '');
-      setCopying('copied');
-    } catch {
-      // The clipboard is unavailable without HTTPS, or if the reader has refused access to it.
-      field.current?.select();
-      setCopying('failed');
-    }
+    field.current?.select();
+    const isCopied = await writeClipboard(secret ?? '');
+    setCopying(isCopied ? 'copied' : 'failed');
+    if (!isCopied) return;
+    setKept(true);
+    // A lost link can be replaced, which the secret of a key cannot.
+    if (!isInvitation) return;
+    toast({ title: `The invitation link for ${name} is on the clipboard` });
+    onDone();
   };
 
   return (
@@ -80,7 +83,7 @@ export function SecretDialog({ name, secret, isInvitation = false, title, onDone
               </Field>
               <Button onClick={() => void copy()} look="primary">
                 {copying === 'copied' ? <Check aria-hidden /> : <Copy aria-hidden />}
-                {isInvitation ? 'Copy link' : 'Copy secret'}
+                {isInvitation ? 'Copy link and close' : 'Copy secret'}
               </Button>
             </div>
             <output className={copying === 'no' ? 'sr-only' : 'text-sm text-ink-soft'}>

@@ -29,6 +29,7 @@ const USER_STATE_LABELS = { invited: 'invited', 'invitation-expired': 'invitatio
 const InviteDialog = lazyPart(async () => (await import('./invite-dialog.tsx')).InviteDialog);
 const SecretDialog = lazyPart(async () => (await import('./secret-dialog.tsx')).SecretDialog);
 const UserDialog = lazyPart(async () => (await import('./user-dialog.tsx')).UserDialog);
+const RoleDialog = lazyPart(async () => (await import('./role-dialog.tsx')).RoleDialog);
 const LeftoversDialog = lazyPart(async () => (await import('./leftovers-dialog.tsx')).LeftoversDialog);
 const ConfirmDialog = lazyPart(async () => (await import('../ui/confirm-dialog.tsx')).ConfirmDialog);
 
@@ -119,6 +120,14 @@ export function UsersPage(): ReactElement {
       <Suspense>
         {open === null ? null : open === 'invite' ? (
           <InviteDialog pending={change.isPending} error={change.error?.message ?? null} onSubmit={invite} onClose={() => setOpen(null)} />
+        ) : open.action === 'role' && 'username' in open.user ? (
+          <RoleDialog
+            username={open.user.username}
+            onClose={() => {
+              setOpen(null);
+              void list.refetch();
+            }}
+          />
         ) : open.action === 'edit' && 'username' in open.user ? (
           <UserDialog
             user={open.user}
@@ -157,7 +166,7 @@ export function UsersPage(): ReactElement {
 }
 
 type UserRow = (Person | LocalUser) & { readonly signedInAt: string | null };
-type UserAction = 'end' | 'edit' | 'reset' | 'remove';
+type UserAction = 'end' | 'role' | 'edit' | 'reset' | 'remove';
 
 /** Lists local users and SSO users together, by name. */
 function userRows(people: readonly Person[], local: readonly LocalUser[]): readonly UserRow[] {
@@ -210,6 +219,7 @@ function UsersTable({ users, onAction }: UsersTableProps): ReactElement {
             <Td>
               <div className="flex flex-wrap gap-1.5 md:justify-end">
                 {user.signedInAt === null ? null : button('end', user)}
+                {'username' in user ? button('role', user) : null}
                 {'username' in user ? button('edit', user) : null}
                 {'username' in user ? button('reset', user) : null}
                 {user.id === own ? null : button('remove', user)}

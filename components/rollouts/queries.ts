@@ -16,11 +16,11 @@ export function rolloutPreviewQuery(reader: Reader, namespace: string): UseQuery
 }
 
 /** Reports of instances cause no event, so an active rollout is polled. */
-export function rolloutQuery(reader: Reader, { namespace, number }: RequestName): UseQueryOptions<Answer<Rollout>> {
+export function rolloutQuery(reader: Reader, { namespace, number }: RequestName, limit = 20): UseQueryOptions<Answer<Rollout>> {
   return {
-    queryKey: ['requests', 'rollout', namespace, number],
+    queryKey: ['requests', 'rollout', namespace, number, limit],
     refetchInterval: ({ state }) => (isActive(state.data?.data.state) ? 1000 : false),
     queryFn: async ({ client, queryKey, signal }) =>
-      reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), limit: 20, signal }),
+      reader.client.changeRequests.rollout({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), limit, signal }),
   };
 }

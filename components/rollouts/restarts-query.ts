@@ -11,8 +11,12 @@ export function isNotable(restarts: Restarts | undefined): restarts is Restarts 
   return restarts !== undefined && restarts.holds.length + restarts.instances.length > 0;
 }
 
-/** Permits cause no event, so they are polled. The key makes a write refetch them, like the list of clients. */
-export function restartsQuery({ client }: Reader, namespace: string): UseQueryOptions<Answer<Restarts>> {
+/**
+ * Permits cause no event, so they are polled. The key makes a write refetch them, like the list of clients.
+ *
+ * @param namespace undefined for all that the user may read
+ */
+export function restartsQuery({ client }: Reader, namespace: string | undefined): UseQueryOptions<Answer<Restarts>> {
   return {
     queryKey: ['readers', namespace, { restarts: true }],
     staleTime: 0,

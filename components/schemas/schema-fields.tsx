@@ -2,6 +2,7 @@
 
 import { Plus, X } from 'lucide-react';
 import type { ReactElement } from 'react';
+import { useId, useState } from 'react';
 import { Button } from '../ui/button.tsx';
 import { NativeSelect, TextArea, TextInput } from '../ui/field.tsx';
 import { CheckField } from '../ui/form-fields.tsx';
@@ -21,31 +22,44 @@ const BOUND_LABELS = { minimum: 'Minimum', maximum: 'Maximum' } as const;
 export interface SchemaFieldsProps {
   readonly rules: readonly RuleForm[];
   readonly onChange: (rules: readonly RuleForm[]) => void;
-  /** Replaces a rule by one that is derived from the value of its key. */
-  readonly onDerive: (rule: RuleForm) => void;
+  /** Keys that are offered while a pattern is typed. */
+  readonly suggestions: readonly string[];
+  /** Returns a rule that is derived from the value of a rule's key; null if there is none. */
+  readonly derive: (rule: RuleForm) => Promise<RuleForm | null>;
 }
 
 /** The schemas of a policy, as forms for the common rules or as JSON. */
-export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): ReactElement {
+export function SchemaFields({ rules, suggestions, onChange, derive }: SchemaFieldsProps): ReactElement {
+  const list = useId();
+  const [isDeriving, setIsDeriving] = useState(false);
+  const replace = async (at: number, rule: RuleForm): Promise<void> => {
+    setIsDeriving(true);
+    const derived = await derive(rule);
+    setIsDeriving(false);
+    if (derived !== null) onChange(rules.with(at, derived));
+  };
   return (
-    <div className="flex flex-col gap-2 border-t pt-3 sm:col-span-2">
-      <div className="flex items-center justify-between">
-        <h3 className="text-sm font-semibold">Schemas</h3>
-        <Button size="sm" onClick={() => onChange([...rules, EMPTY_RULE])}>
-          <Plus aria-hidden />
-          Add schema
-        </Button>
-      </div>
+    <fieldset disabled={isDeriving} className="flex min-w-0 flex-col gap-2">
+      <datalist id={list}>
+        {suggestions.map((key) => (
+          <option key={key}>{key}</option>
+        ))}
+      </datalist>
       {rules.map((rule, at) => {
         const set = (part: Partial<RuleForm>): void => onChange(rules.with(at, { ...rule, ...part }));
         return (
-          <fieldset key={at} aria-label={`Schema ${at + 1}`} className="flex min-w-0 flex-wrap items-center gap-2">
+          <fieldset
+            key={at}
+            aria-label={`Schema ${at + 1}`}
+            className="flex min-w-0 flex-wrap items-center gap-2 max-lg:rounded-md max-lg:border max-lg:p-2"
+          >
             <TextInput
               // oxlint-disable-next-line jsx-a11y/no-autofocus -- the user has just added this rule
               autoFocus={rule.keys === ''}
               required
               aria-label="Key or pattern"
               placeholder="Key or pattern"
+              list={list}
               value={rule.keys}
               onChange={(event) => set({ keys: event.target.value })}
               className="w-44 font-mono"
@@ -73,7 +87,7 @@ export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): 
               look="quiet"
               className="ml-auto"
               disabled={rule.keys === '' || rule.keys.includes('*')}
-              onClick={() => onDerive(rule)}
+              onClick={() => void replace(at, rule)}
             >
               Derive from value
             </Button>
@@ -83,7 +97,11 @@ export function SchemaFields({ rules, onChange, onDerive }: SchemaFieldsProps): 
           </fieldset>
         );
       })}
-    </div>
+      <Button size="sm" className="self-start" onClick={() => onChange([...rules, EMPTY_RULE])}>
+        <Plus aria-hidden />
+        Add schema
+      </Button>
+    </fieldset>
   );
 }
 

@@ -1,5 +1,5 @@
 /** First segments of addresses in the configuration. The namespace follows after them. */
-const VIEWS = ['namespace', 'entry', 'history', 'new', 'deleted', 'service', 'text', 'clients', 'requests'] as const;
+const VIEWS = ['namespace', 'entry', 'history', 'new', 'deleted', 'service', 'text', 'clients', 'requests', 'settings'] as const;
 type View = (typeof VIEWS)[number];
 
 /**
@@ -21,8 +21,7 @@ export const paths = {
   namespace: (namespace: string) => about('namespace', namespace),
   /** The environments below a path, side by side. */
   service: (path: string) => about('service', path),
-  /** The page of a path, with its Settings open. */
-  settings: (path: string) => about('service', path, { settings: 1 }),
+  settings: (path: string) => about('settings', path),
   text: (namespace: string) => about('text', namespace),
   clients: (namespace: string, key?: string) => about('clients', namespace, { key }),
   /** One change, with its diff. */

@@ -5,7 +5,7 @@ import { Dialog as Base } from '@base-ui/react/dialog';
 import { X } from 'lucide-react';
 import type { ReactElement, ReactNode, RefObject } from 'react';
 import { useContext, useEffect, useState } from 'react';
-import { buttonStyle } from './button.tsx';
+import { Button, buttonStyle } from './button.tsx';
 import { cx } from './cx.ts';
 import { useNonce } from './nonce.tsx';
 import { NestedDialogContext } from './nested-dialog.ts';
@@ -27,6 +27,8 @@ export interface DialogProps {
   readonly initialFocus: RefObject<HTMLElement | null> | (() => HTMLElement | null);
   /** Width of the dialog. `wide` has room for two texts side by side. */
   readonly size?: 'narrow' | 'medium' | 'wide' | undefined;
+  /** Whether closing loses input. Escape, the close button and a reload then ask first, once something was entered. */
+  readonly losesInput?: boolean | undefined;
   readonly children: ReactNode;
 }
 
@@ -39,17 +41,26 @@ export function Dialog({
   where,
   initialFocus,
   size = 'narrow',
+  losesInput = false,
   children,
 }: DialogProps): ReactElement {
   const over = useContext(NestedDialogContext);
   const onOpen = over?.onOpen;
   useEffect(() => (open ? onOpen?.() : undefined), [open, onOpen]);
   const [typed, setTyped] = useState(false);
+  const [asking, setAsking] = useState(false);
+  const isGuarded = open && losesInput && typed;
+  useEffect(() => {
+    if (!isGuarded) return;
+    const confirm = (event: BeforeUnloadEvent): void => event.preventDefault();
+    addEventListener('beforeunload', confirm);
+    return () => removeEventListener('beforeunload', confirm);
+  }, [isGuarded]);
   return (
     <CSPProvider nonce={useNonce()}>
       <Base.Root
         open={open}
-        onOpenChange={onOpenChange}
+        onOpenChange={(next) => (isGuarded && !next ? setAsking(!asking) : onOpenChange(next))}
         onOpenChangeComplete={(opened) => (opened ? undefined : setTyped(false))}
         disablePointerDismissal={typed}
       >
@@ -57,7 +68,10 @@ export function Dialog({
           <Base.Backdrop className="fixed inset-0 z-40 bg-black/45 transition-opacity duration-150 data-ending-style:opacity-0 data-starting-style:opacity-0" />
           <Base.Popup
             initialFocus={initialFocus}
-            onInput={() => setTyped(true)}
+            onInput={() => {
+              setTyped(true);
+              setAsking(false);
+            }}
             className={cx(
               'fixed inset-x-0 bottom-0 z-50 flex max-h-[94dvh] flex-col overflow-hidden rounded-t-lg border bg-surface shadow-float transition duration-150 outline-none data-ending-style:translate-y-2 data-ending-style:opacity-0 data-starting-style:translate-y-2 data-starting-style:opacity-0 sm:inset-x-auto sm:bottom-auto sm:left-1/2 sm:-translate-x-1/2 sm:rounded-lg',
               SIZES[size],
@@ -75,6 +89,17 @@ export function Dialog({
                 <X aria-hidden />
               </Base.Close>
             </header>
+            {asking && isGuarded ? (
+              <div role="alert" className="flex flex-wrap items-center gap-2 border-b border-warn/30 bg-warn-wash px-4 py-2 text-sm">
+                <span className="mr-auto font-medium">Discard what you have entered?</span>
+                <Button size="sm" onClick={() => setAsking(false)}>
+                  Keep editing
+                </Button>
+                <Button size="sm" look="danger" onClick={() => onOpenChange(false)}>
+                  Discard input
+                </Button>
+              </div>
+            ) : null}
             {children}
             {over === null ? null : <NestedDialogContext value={null}>{over.dialog}</NestedDialogContext>}
           </Base.Popup>

@@ -59,6 +59,7 @@ export function FormDialog(props: FormDialogProps): ReactElement {
       description={props.description}
       where={props.where}
       size={props.size}
+      losesInput={!pending}
     >
       <form
         ref={form}

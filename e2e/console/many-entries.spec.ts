@@ -142,7 +142,7 @@ test('copies, renames and deletes, one and many', async ({ as, api, namespace })
   await config.dialog.getByRole('textbox', { name: 'New key' }).fill('key-01');
   await config.dialog.getByRole('button', { name: 'Duplicate' }).click();
   await expect(config.dialog.getByRole('alert')).toContainText('The key key-01 already exists');
-  await page.keyboard.press('Escape');
+  await config.dialog.getByRole('button', { name: 'Cancel' }).click();
 
   await config.open(namespace);
   await config.filter.fill('key-1');

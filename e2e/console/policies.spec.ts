@@ -2,6 +2,8 @@ import { paths } from '../../components/shell/paths.ts';
 import { namespacePath } from '../../lib/contract/api-paths.ts';
 import { isWithin } from '../../lib/contract/names.ts';
 import { ServicePage } from '../pages/service-page.ts';
+import { SettingsPage } from '../pages/settings-page.ts';
+import { expectUsableEverywhere } from '../support/appearance.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 test.beforeEach(async ({ api, namespace }) => {
@@ -18,48 +20,82 @@ test(
   { tag: '@quick:policies' },
   async ({ as, api, namespace }) => {
     const page = await as('admin', { at: paths.service(namespace) });
-    const { dialog, save } = new ServicePage(page);
+    const settings = new SettingsPage(page);
     const restricted = async (): Promise<unknown> =>
       (await api.client.policies.get(namespace, { consistency: 'linearizable' })).data.own?.policy?.restricted;
-    const enter = async (patterns: string): Promise<void> => {
-      await page.getByRole('button', { name: 'Settings', exact: true }).click();
-      await dialog.getByLabel('Restricted keys').fill(patterns);
-      await save.click();
-    };
-    await enter('db/password, payments/api-key\n*token*');
-    await expect(dialog).toContainText(`restricted payments/api-key matches 1 entry: ${namespace}/prod payments/api-key`);
-    await expect(dialog).toContainText('restricted *token* matches no entry');
-    await dialog.getByRole('button', { name: 'Confirm and save' }).click();
-    await expect(dialog).toBeHidden();
+    await settings.open();
+    await settings.field('Restricted keys').fill('db/password, payments/api-key\n*token*');
+    await expect(page.getByRole('main')).toContainText(`payments/api-key matches 1 entry: ${namespace}/prod payments/api-key`);
+    await settings.confirm('restricted *token* matches no entry');
     expect(await restricted()).toEqual(['db/password', 'payments/api-key', '*token*']);
 
-    await enter('payments/api-key');
-    await expect(dialog).toContainText(`1 entry becomes readable without the reveal permission: ${namespace}/prod db/password`);
+    await settings.field('Restricted keys').fill('payments/api-key');
+    await expect(settings.unsaved).toContainText(`1 entry becomes readable without the reveal permission: ${namespace}/prod db/password`);
     expect(await restricted()).toHaveLength(3);
   },
 );
 
-test('Settings shows inherited rules, and links to their source', async ({ as, api, namespace }) => {
+test('Settings shows inherited rules with their source, and exempts one environment from approval', async ({ as, api, namespace }) => {
   const policy = { review: { approvals: 2 }, restricted: ['db/password'], schemas: [{ keys: 'pool', schema: { maximum: 10 } }] };
   await api.client.policies.put(namespace, policy, { confirm: true });
-  const page = await as('admin', { at: paths.settings(`${namespace}/prod`) });
-  const { dialog, save } = new ServicePage(page);
-  const inherited = dialog.getByRole('region', { name: `Inherited from ${namespace}` });
+  const page = await as('admin', { at: `${paths.service(`${namespace}/prod`)}?settings=1` });
+  const settings = new SettingsPage(page);
+  const inherited = page.getByRole('region', { name: `Inherited from ${namespace}` });
   await expect(inherited).toContainText(/2 approvals[^]*Restricted keysdb\/password/);
-  await expect(inherited).toContainText('pool: {"maximum":10}');
-  await expect(dialog).toContainText(`Already required by ${namespace}`);
-  await expectAccessible(page, 'dialog');
+  await expect(page.getByRole('main')).toContainText(`Already required by ${namespace}`);
+  await expect(settings.field('Approval in prod')).toBeChecked();
+  await expect(settings.field('Approval in prod')).toBeDisabled();
   await inherited.getByRole('link').click();
-  await expect(dialog.getByLabel('Require approval')).toBeChecked();
+  await expect(settings.field('Require approval')).toBeChecked();
 
-  await dialog.getByLabel('Paths without approval').fill('prod');
-  await save.click();
-  await expect(dialog).toContainText(`changes in ${namespace}/prod no longer need review`);
-  await dialog.getByRole('button', { name: 'Confirm and save' }).click();
-  await expect(dialog).toBeHidden();
+  await settings.field('Approval in prod').uncheck();
+  await settings.confirm(`changes in ${namespace}/prod no longer need review`);
   await page.goto(paths.settings(`${namespace}/prod`));
   await expect(inherited).toContainText('pool: {"maximum":10}');
   await expect(inherited).not.toContainText('approvals');
+});
+
+test('four clicks require approval and rollouts for prod only, with the plan of the service', async ({ as, api, namespace }) => {
+  await api.fill(`${namespace}/dev`, { pool: 1 });
+  await api.client.policies.put(namespace, { rollout: { bake: '9m' } });
+  const settings = new SettingsPage(await as('admin', { at: paths.service(namespace) }));
+  await settings.open();
+  await settings.field('Approval in prod').check();
+  await settings.field('Rollout required in prod').check();
+  await expect(settings.page.getByRole('table').getByText('Not saved')).toHaveCount(2);
+  await settings.confirm('could approve');
+  const { items } = (await api.client.policies.list({ consistency: 'linearizable' })).data;
+  expect(items.filter(({ path }) => isWithin(path, namespace)).map(({ path, policy }) => [path, policy])).toEqual([
+    [namespace, { rollout: { bake: '9m' } }],
+    [`${namespace}/prod`, { review: { approvals: 1 }, rollout: { required: true, bake: '9m' } }],
+  ]);
+  await expectUsableEverywhere(settings.page);
+});
+
+test.describe('with mistakes', () => {
+  test.use({ tolerated: /status of 4(?:00|12|22)/ });
+
+  test('unsaved settings survive a reload and a concurrent change, and errors stand at their field', async ({ as, api, namespace }) => {
+    const page = await as('admin', { at: paths.settings(namespace) });
+    const settings = new SettingsPage(page);
+    await settings.field('Stages').fill('50%, 100%');
+    await settings.field('Label').fill('mine');
+    await settings.field('Bake time per stage').fill('soon');
+    await page.reload();
+    await expect(settings.field('Bake time per stage')).toHaveAccessibleDescription(/from 1s to 6h/);
+    await settings.field('Bake time per stage').fill('1m');
+    await api.client.policies.put(namespace, { label: 'theirs', required: ['pool'], rollout: { timeout: '9m' } });
+    await expect(settings.unsaved).toContainText('It is now: theirs');
+    await expectAccessible(page);
+    await page.getByRole('button', { name: 'Keep mine' }).click();
+    await page.getByRole('button', { name: 'Save', exact: true }).click();
+    await expect(settings.unsaved).toBeHidden();
+    expect((await api.client.policies.get(namespace, { consistency: 'linearizable' })).data.own?.policy).toEqual({
+      label: 'mine',
+      required: ['pool'],
+      rollout: { stages: [50, 100], bake: '1m', timeout: '9m' },
+    });
+  });
 });
 
 test('Connect offers the reveal permission where keys are restricted', async ({ as, api, namespace }) => {

@@ -72,6 +72,7 @@ test('hides secrets until somebody asks, wherever values are shown', async ({ as
   await preview.getByRole('button', { name: 'Show the value of db/password' }).click();
   await expect(preview).toContainText(`${needle}-4 → ${needle}-5`);
   await page.keyboard.press('Escape');
+  await pages.dialog.getByRole('button', { name: 'Discard input' }).click();
   await pages.choose('Export');
   await expect(pages.dialog).toContainText('passwords and other secrets included');
 });

@@ -1,6 +1,7 @@
 import { paths } from '../../components/shell/paths.ts';
 import { ConfigPages } from '../pages/config-pages.ts';
 import { ServicePage } from '../pages/service-page.ts';
+import { SettingsPage } from '../pages/settings-page.ts';
 import { expect, expectAccessible, test } from '../support/fixtures.ts';
 
 test('required keys are set in the settings, marked where they are missing, and kept', async ({ as, api, namespace }) => {
@@ -8,11 +9,11 @@ test('required keys are set in the settings, marked where they are missing, and 
   await api.fill(`${namespace}/prod`, { PROT: '80' });
   const page = await as('admin', { at: paths.namespace(namespace) });
   const { dialog } = new ServicePage(page);
-  await page.getByRole('button', { name: 'Settings', exact: true }).click();
-  await dialog.getByLabel('Required keys').fill('PORT\nHOST');
-  await dialog.getByRole('button', { name: 'Save', exact: true }).click();
-  await expect(dialog).toContainText(`the required key PORT is missing in ${namespace}/prod`);
-  await dialog.getByRole('button', { name: 'Confirm and save' }).click();
+  const settings = new SettingsPage(page);
+  await settings.open();
+  await settings.field('Required keys').fill('PORT\nHOST');
+  await settings.confirm(`the required key PORT is missing in ${namespace}/prod`);
+  await page.goBack();
   await expect(page.getByRole('table').getByText('Missing, required')).toHaveCount(3);
   await expectAccessible(page);
 

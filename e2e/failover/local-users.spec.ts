@@ -33,7 +33,15 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await page.getByLabel('Only in these namespaces').fill('*/prod');
   await expectAccessible(page);
   await click(page, 'Create invitation');
-  await ana.goto(await page.getByRole('textbox', { name: 'Invitation link' }).inputValue());
+  const invitation = await page.getByRole('textbox', { name: 'Invitation link' }).inputValue();
+  // Browsers offer no clipboard API on plain HTTP.
+  await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
+  await click(page, 'Copy link and close');
+  await click(page, 'Edit groups of ana');
+  await page.getByLabel('Groups').and(page.getByRole('textbox')).press('Control+V');
+  await expect(page.getByLabel('Groups').and(page.getByRole('textbox'))).toHaveValue(invitation);
+  await click(page, 'Cancel');
+  await ana.goto(invitation);
   await expect(ana.getByLabel('Username')).toHaveValue('ana');
   for (const label of ['Password', 'Repeat password']) await ana.getByLabel(label, { exact: true }).fill('password12345678');
   await click(ana, 'Set password and sign in');
@@ -74,6 +82,10 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await page.setViewportSize({ width: 1280, height: 800 });
   const api = createClient({ endpoints: [url], key: cluster.adminKey });
   await api.accessRules.put('leads', { issuer: 'local', when: [{ claim: 'groups', is: 'leads' }], role: 'admin' });
+  await click(page, 'Change role of ana');
+  await page.getByRole('radio', { name: 'Viewer' }).check();
+  await click(page, 'Save role');
+  await expect(page.getByRole('cell', { name: 'Viewer in */prod' })).toBeVisible();
   await click(page, 'Edit groups of ana');
   await page.getByLabel('Groups').and(page.getByRole('textbox')).fill('leads');
   await click(page, 'Save user');
@@ -94,4 +106,22 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await expect(page.getByRole('button', { name: /^Sessions ended user ana/ })).toBeVisible();
   await page.getByRole('button', { name: /^Access rule deleted access rule user-ana/ }).click();
   await expect(page.getByRole('main')).toContainText('"*/prod"');
+});
+
+test('the first administrator creates an account, and is signed in with it', async ({ page }) => {
+  const empty = await RealCluster.start({ nodes: 1, env: { CONFMAN_WEB: 'true' } });
+  try {
+    const { url } = empty.nodes[0]!;
+    await page.request.post(`${url}/api/v1/session`, { data: { key: empty.adminKey }, headers: { origin: url } });
+    await page.goto(url);
+    await click(page, 'Create your account');
+    await page.getByLabel('Username').fill('root');
+    await click(page, 'Continue');
+    for (const label of ['Password', 'Repeat password']) await page.getByLabel(label, { exact: true }).fill(PASSWORD);
+    await click(page, 'Set password and sign in');
+    await expect(page.getByRole('button', { name: 'Account: root' })).toBeVisible();
+    await expect(page.getByRole('button', { name: 'New service' })).toBeVisible();
+  } finally {
+    await empty.stop();
+  }
 });

@@ -22,6 +22,7 @@ export function consolePages(
     '/service/[...namespace]': [paths.service(namespace), `<title>${namespace}`],
     '/text/[...namespace]': [paths.text(namespace), `Edit as text · ${namespace}`],
     '/clients/[...namespace]': [paths.clients(namespace), `Clients · ${namespace}`],
+    '/settings/[...namespace]': [paths.settings(namespace), `Settings · ${namespace}`],
     '/requests': [paths.requests, '<title>Change requests'],
     '/requests/[...namespace]': [paths.request({ namespace, number: 1 }), '<title>Change requests'],
     '/sign-in/invitation': ['/sign-in/invitation', 'Set your password'],

@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 import type { Browser } from '@playwright/test';
 import { chromium } from '@playwright/test';
 import { systemChromium } from '../../scripts/browser.mjs';
-import { loadDemo } from '../../server/cli/commands/cluster/up/demo.ts';
+import { loadDemo, loadDemoReview } from '../../server/cli/commands/cluster/up/demo.ts';
 import { Api } from '../support/api.ts';
 import { Cluster } from '../support/cluster.ts';
 import type { Screenshot } from './pages.ts';
@@ -63,7 +63,9 @@ const browser = await chromium.launch({
 const cluster = await Cluster.start();
 const stops: (() => Promise<void>)[] = [];
 try {
-  await loadDemo(new Api(cluster).client);
+  const { client } = new Api(cluster);
+  await loadDemo(client);
+  await loadDemoReview(client);
   stops.push(...['checkout-1', 'checkout-2'].map((name) => startClient(cluster, name)));
   for (const screenshot of wanted) await take(browser, cluster, screenshot);
 } finally {

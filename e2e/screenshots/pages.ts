@@ -1,6 +1,5 @@
 import type { Page } from '@playwright/test';
 import { paths } from '../../components/shell/paths.ts';
-import { ConfigPages } from '../pages/config-pages.ts';
 import { ServicePage } from '../pages/service-page.ts';
 import type { Api } from '../support/api.ts';
 import { acceptInvitation } from '../support/invitation.ts';
@@ -19,7 +18,7 @@ const SERVICE = 'shop/checkout';
 export const PROD = `${SERVICE}/prod`;
 
 export const SCREENSHOTS: readonly Screenshot[] = [
-  { name: 'home-light', path: paths.home, loaded: 'Add capacity' },
+  { name: 'home-light', path: paths.home, loaded: '1 open request' },
   { name: 'new-service-light', path: paths.home, loaded: 'Add capacity', prepare: newService },
   { name: 'connect-light', path: `${paths.service(SERVICE)}?connect=1`, loaded: 'export CONFMAN_ENDPOINT' },
   { name: 'service-light', path: paths.service(SERVICE), loaded: 'up to date', prepare: editCells },
@@ -77,8 +76,9 @@ async function guardProduction({ client }: Api): Promise<void> {
 
 async function settings(page: Page, api: Api): Promise<void> {
   await guardProduction(api);
-  await new ConfigPages(page).choose('Settings');
-  await page.getByRole('group', { name: 'Schema 2' }).scrollIntoViewIfNeeded();
+  await page.goto(new URL(paths.settings(SERVICE), page.url()).href);
+  await page.getByLabel('Rollout required in prod').check();
+  await page.getByText('Not saved').waitFor();
 }
 
 async function request(page: Page, api: Api): Promise<void> {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { RolloutCoverage, RolloutPreview } from '../contract/schemas/rollouts.ts';
-import { finalCoverage, gapLines, serviceLines } from './rollout-text.ts';
+import { finalCoverage, gapLines, planEffect, serviceLines } from './rollout-text.ts';
 
 const plan = { stages: [100], bake: '1s', timeout: '5m', maxSilent: 5 };
 const released: RolloutPreview = { plan, required: false, instances: 1, otherReaders: 0, latest: null };
@@ -34,4 +34,15 @@ test.each([
   ['are joined by another', 0, 3, 3],
 ])('counts two disconnected instances that %s', (_, instances, disconnected, expected) => {
   expect(finalCoverage(preview({ disconnected: 2 }), preview({ disconnected }, { instances })).coverage?.disconnected).toBe(expected);
+});
+
+test('gives a plan in instances and minutes, with a canary for each service', () => {
+  const service = (instances: number) => ({ name: 'web', instances, withoutHealthCheck: 0, disconnected: 0 });
+  const usual = { stages: [1, 10, 50, 100], bake: '2m' };
+  expect(planEffect(usual, preview({ services: [service(3)] }, { instances: 3 }))).toBe(
+    'Reaches 1, then 2, then all 3 instances. It takes at least 6 min.',
+  );
+  expect(planEffect({ ...usual, bake: 'manual' }, preview({ services: [service(20), service(1)] }, { instances: 21 }))).toBe(
+    'Reaches 2, then 3, then 11, then all 21 instances. You advance each stage by hand.',
+  );
 });

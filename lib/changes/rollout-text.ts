@@ -1,6 +1,6 @@
 /** Describes in words what a rollout protects and what it does not, for the console and the command line alike. */
 import type { Rollout, RolloutPreview, RolloutService, ServicePreview } from '../contract/schemas/rollouts.ts';
-import { isActive } from '../contract/rollouts.ts';
+import { type Plan, isActive, planMs } from '../contract/rollouts.ts';
 import { truncateList } from '../kernel/truncate.ts';
 
 const SERVICES_SHOWN_MAX = 10;
@@ -51,6 +51,21 @@ export function finalCoverage(start: RolloutPreview, end: RolloutPreview): Rollo
   if (start.coverage === undefined || end.coverage === undefined) return end;
   const stillMissing = start.coverage.disconnected - Math.max(0, end.instances - start.instances);
   return { ...end, coverage: { ...end.coverage, disconnected: Math.max(end.coverage.disconnected, stillMissing) } };
+}
+
+/** A plan in instances and minutes. Each service rounds its share up, and a stage that adds no instance is skipped. */
+export function planEffect({ stages, bake }: Pick<Plan, 'stages' | 'bake'>, { coverage, instances }: RolloutPreview): string {
+  if (instances === 0) return 'No instance is connected.';
+  const listed = coverage?.services.map((service) => service.instances) ?? [];
+  const sizes = [...listed, instances - listed.reduce((sum, size) => sum + size, 0)];
+  const reached = [...new Set(stages.map((percent) => sizes.reduce((sum, size) => sum + Math.ceil((percent * size) / 100), 0)))];
+  const steps = reached.map((count) => (count === instances && count > 1 ? `all ${count}` : String(count))).join(', then ');
+  const seconds = (reached.length * planMs(bake)) / 1000;
+  const time =
+    seconds === Infinity
+      ? 'You advance each stage by hand'
+      : `It takes at least ${seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`}`;
+  return `Reaches ${steps} ${instances === 1 ? 'instance' : 'instances'}. ${time}.`;
 }
 
 /** How far a rollout has got in one service. */

@@ -16,6 +16,7 @@ export const FEATURE_NAMES: readonly string[] = [
   'restricted',
   'rollouts',
   'schemas',
+  'settings',
   'shards',
   'watch',
   'webhooks',

@@ -5,6 +5,8 @@ import { Hydrate } from '@/components/shell/queries/hydrate.tsx';
 import { failureOf, renderQueries } from '@/app/_server/prefetch.ts';
 import { serverReader } from '@/app/_server/reader.ts';
 import { latestQuery } from '@/components/entries/queries/latest-changes.ts';
+import { Attention, ServiceActivity } from '@/components/change-requests/attention.tsx';
+import { FirstAccount } from '@/components/identity/first-account.tsx';
 import { ConfigHome } from '@/components/entries/home/home-page.tsx';
 
 export const metadata: Metadata = { title: 'Configuration' };
@@ -16,7 +18,8 @@ export default async function HomePage(): Promise<ReactElement> {
   await failureOf(queries.query(latestQuery(reader)));
   return (
     <Hydrate state={dehydrate(queries)} dropped={reader.dropped}>
-      <ConfigHome />
+      <ConfigHome attention={<Attention />} Activity={ServiceActivity} />
+      <FirstAccount />
     </Hydrate>
   );
 }

@@ -9,7 +9,6 @@ import { useSnapshot } from '../../shell/queries/use-snapshot.tsx';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from './strings.ts';
 import { useDeleteNamespace, useEditNamespace, useExport } from './use-namespace-actions.ts';
 import { useImport } from '../import-export/use-import.ts';
-import { usePolicy } from '../../policies/use-policy.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
 import { DeleteNamespaceDialog } from './delete-namespace-dialog.tsx';
@@ -18,8 +17,6 @@ import { ExportDialog } from '../import-export/export-dialog.tsx';
 import { ImportPreview } from '../import-export/import-preview.tsx';
 import { usePolicies } from '../../policies/environment.tsx';
 import { ImportSourceFields } from '../import-export/import-source.tsx';
-import { inheritedRules } from '../../policies/inherited-rules.tsx';
-import { PolicyDialog } from '../../policies/policy-dialog.tsx';
 import { paths } from '../../shell/paths.ts';
 import { CheckField } from '../../ui/form-fields.tsx';
 import { toast } from '../../ui/toast.ts';
@@ -32,11 +29,13 @@ import { CopyEntry } from './copy-entry-dialog.tsx';
 import { CopyNamespace } from './copy-namespace-dialog.tsx';
 import { NewKey } from './new-key-dialog.tsx';
 import { NewService } from './new-service-dialog.tsx';
-import { LATEST } from '../../shell/queries/reader.ts';
+import { CreateNamespace } from './create-namespace.tsx';
 
 /** An action that opens a dialog, with the entries that it concerns. */
 export type EntryAction =
-  | { readonly kind: 'import' | 'policy' | 'duplicate-namespace' | 'rename-namespace' | 'new-service' }
+  | { readonly kind: 'duplicate-namespace' | 'rename-namespace' | 'new-service' | 'new-environment' }
+  /** `into` is by default the namespace of the page. */
+  | { readonly kind: 'import'; readonly into?: string }
   | { readonly kind: 'new-key' | 'connect'; readonly environments: readonly string[] }
   /** `only` contains the keys to export; null for all entries. */
   | { readonly kind: 'export'; readonly only: ReadonlySet<string> | null; readonly count: number }
@@ -56,15 +55,15 @@ export interface ActionDialogProps {
 export function ActionDialog({ work, ...props }: ActionDialogProps): ReactElement {
   switch (work.kind) {
     case 'import':
-      return <Import {...props} />;
+      return <Import {...props} namespace={work.into ?? props.namespace} />;
     case 'new-service':
       return <NewService parent={props.namespace} onClose={props.onClose} />;
     case 'new-key':
       return <NewKey environments={work.environments} onClose={props.onClose} />;
     case 'connect':
       return <ConnectDialog environments={work.environments} onClose={props.onClose} />;
-    case 'policy':
-      return <Policy {...props} />;
+    case 'new-environment':
+      return <CreateNamespace parent={props.namespace} onClose={props.onClose} onCreated={props.onClose} />;
     case 'export':
       return <Export {...props} only={work.only} count={work.count} />;
     case 'delete':
@@ -159,22 +158,6 @@ function EditNamespace({ namespace, onClose, about }: Props & { readonly about: 
     toast({ title: 'Namespace saved' });
   });
   return <EditNamespaceDialog about={about} pending={pending} error={error} onSubmit={run} onClose={onClose} />;
-}
-
-function Policy({ namespace, onClose }: Props): ReactElement | null {
-  const { data, notice } = useSnapshot(async ({ client }) => {
-    // The list omits what a policy says about namespaces that the user may not read, so it must not be the source of an edit.
-    const [one, all] = await Promise.all([client.policies.get(namespace, LATEST), client.policies.list(LATEST)]);
-    return { own: one.data.own, all: all.data.items };
-  }, null);
-  const own = data?.own ?? null;
-  const work = usePolicy(namespace, own, currentEntries, () => {
-    onClose();
-    toast({ title: 'Settings saved' });
-  });
-  if (data === undefined) return notice;
-  const inherited = inheritedRules(namespace, (from) => data.all.find(({ path }) => path === from)?.policy ?? undefined);
-  return <PolicyDialog {...work} path={namespace} policy={own?.policy ?? {}} inherited={inherited} onClose={onClose} />;
 }
 
 function DeleteNamespace({ namespace, onClose, about }: Props & { readonly about: Namespace }): ReactElement {

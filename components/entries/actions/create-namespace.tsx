@@ -11,12 +11,14 @@ import { useConsole } from '../../shell/console-provider.tsx';
 import { NAMESPACE_EXISTS } from './strings.ts';
 
 export interface CreateNamespaceProps {
+  /** Path below which it is created, unless the user changes that. */
+  readonly parent?: string | undefined;
   readonly onClose: () => void;
   readonly onCreated: (namespace: string) => void;
 }
 
 /** Dialog that creates a namespace. It does not change an existing one. Afterwards the tree and the namespace are read again. */
-export function CreateNamespace({ onClose, onCreated }: CreateNamespaceProps): ReactElement {
+export function CreateNamespace({ parent, onClose, onCreated }: CreateNamespaceProps): ReactElement {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
@@ -48,6 +50,7 @@ export function CreateNamespace({ onClose, onCreated }: CreateNamespaceProps): R
   const { error } = mutation;
   return (
     <NewNamespaceDialog
+      parent={parent}
       pending={mutation.isPending}
       error={error === null ? null : error instanceof NamespaceExistsError ? NAMESPACE_EXISTS : error.message}
       onSubmit={(namespace) => mutation.mutate(namespace)}

@@ -13,13 +13,14 @@ export interface NewNamespace {
 }
 
 export interface NewNamespaceDialogProps {
+  readonly parent: string | undefined;
   readonly pending: boolean;
   readonly error: string | null;
   readonly onSubmit: (namespace: NewNamespace) => void;
   readonly onClose: () => void;
 }
 
-export function NewNamespaceDialog({ pending, error, onSubmit, onClose }: NewNamespaceDialogProps): ReactElement {
+export function NewNamespaceDialog({ parent, pending, error, onSubmit, onClose }: NewNamespaceDialogProps): ReactElement {
   const [fault, setFault] = useState<string | null>(null);
   const submit = (form: FormData): void => {
     const namespace = fieldText(form, 'namespace');
@@ -34,6 +35,7 @@ export function NewNamespaceDialog({ pending, error, onSubmit, onClose }: NewNam
           <TextInput
             {...control}
             name="namespace"
+            defaultValue={parent === undefined ? '' : `${parent}/`}
             className="font-mono"
             spellCheck={false}
             autoCapitalize="none"

@@ -1,5 +1,6 @@
 'use client';
 
+import { useQuery } from '@tanstack/react-query';
 import { useSearchParams } from 'next/navigation';
 import type { ReactElement, ReactNode } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -20,6 +21,9 @@ import { CONDITION_LABELS } from '../../../lib/changes/restart-text.ts';
 import { failureText } from '../../../lib/contract/instances.ts';
 import type { ReaderRow } from '../../../lib/contract/schemas/readers.ts';
 import { formatBareToken, parseToken } from '../../../lib/contract/token.ts';
+import { isActive } from '../../../lib/contract/rollouts.ts';
+import { rolloutQuery } from '../../rollouts/queries.ts';
+import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
 import { readersQuery } from './queries.ts';
 import { useClients } from './clients-link.tsx';
 import { NamespaceHeader } from '../namespace-header.tsx';
@@ -27,12 +31,25 @@ import { CLIENT_STATE_LABELS } from './strings.ts';
 
 const TONES = { has: 'ok', told: 'neutral', behind: 'warn', stalled: 'bad', waiting: 'accent', held: 'warn', fallback: 'bad' } as const;
 
+const CANDIDATES_MAX = 1000;
+
+/** Returns, by the name of each client that runs the candidate of a rollout, the number of its change request. */
+function useCandidates(namespace: string, key: string | undefined): ReadonlyMap<string, number> {
+  const request = useOpenRequests().find((one) => one.namespace === namespace && isActive(one.rollout?.state));
+  const number = request?.number ?? 0;
+  const enabled = request !== undefined && (key === undefined || request.keys?.includes(key) === true);
+  const { data } = useQuery({ ...rolloutQuery(useConsole().reader, { namespace, number }, CANDIDATES_MAX), enabled });
+  const running = data?.data.instances.filter(({ status }) => enabled && (status === 'accepted' || status === 'applying'));
+  return new Map(running?.map(({ name }) => [name, number]));
+}
+
 /** Page with the clients of a namespace, or of one of its keys: what each runs, and since when. */
 export function ClientsPage({ namespace, requestsBar }: { readonly namespace: string; readonly requestsBar: ReactNode }): ReactElement {
   const { reader } = useConsole();
   const key = useSearchParams().get('key') ?? undefined;
   const query = useClients(namespace, key, undefined);
   const list = query.data?.data;
+  const candidates = useCandidates(namespace, key);
   return (
     <>
       <NamespaceHeader namespace={namespace} current="clients" />
@@ -78,7 +95,7 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
             </thead>
             <tbody>
               {list.readers.map((row) => (
-                <ClientRow key={row.name} row={row} />
+                <ClientRow key={row.name} row={row} candidate={candidates.get(row.name)} />
               ))}
             </tbody>
           </Table>
@@ -89,14 +106,20 @@ export function ClientsPage({ namespace, requestsBar }: { readonly namespace: st
   );
 }
 
-function ClientRow({ row }: { readonly row: ReaderRow }): ReactElement {
+function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candidate: number | undefined }): ReactElement {
   const { name, revision, has, since, reportedAt, connected, condition, failure } = row;
   const state = row.stalled ? 'stalled' : (row.state ?? 'told');
   return (
     <tr className="tnum text-ink-soft">
       <Td className="font-mono text-[0.8125rem] text-ink">{name}</Td>
       <Td>
-        <Badge tone={TONES[condition ?? state]}>{condition === undefined ? CLIENT_STATE_LABELS[state] : CONDITION_LABELS[condition]}</Badge>{' '}
+        {candidate !== undefined && condition === undefined && !row.stalled ? (
+          <Badge tone="accent">Running the candidate of #{candidate}</Badge>
+        ) : (
+          <Badge tone={TONES[condition ?? state]}>
+            {condition === undefined ? CLIENT_STATE_LABELS[state] : CONDITION_LABELS[condition]}
+          </Badge>
+        )}{' '}
         {failure === undefined ? null : failureText(failure)} {connected ? null : <Badge>disconnected</Badge>}
       </Td>
       <Td>
@@ -105,6 +128,7 @@ function ClientRow({ row }: { readonly row: ReaderRow }): ReactElement {
           : has === null
             ? 'Unknown'
             : `Version ${formatBareToken(parseToken(has))}`}
+        {candidate === undefined ? null : ` with the changes of #${candidate}`}
       </Td>
       <Td>{since === null ? null : <Ago time={since} />}</Td>
       <Td>{reportedAt === null ? 'Does not report' : <Ago time={reportedAt} />}</Td>

@@ -18,6 +18,8 @@ import { MessageField } from '../../ui/message-field.tsx';
 import { useMerge } from './use-merge.ts';
 
 export interface ConflictDialogProps {
+  /** Replaces the title of the merge, where the page behind it does not name the key. */
+  readonly title?: string | undefined;
   readonly namespace: string;
   readonly draft: Draft;
   /** Current entry; null if it was deleted. */
@@ -65,7 +67,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       where={<ChangesIn namespace={props.namespace} />}
       initialFocus={start}
       size="wide"
-      title={draft.base === null ? 'An entry with this key already exists' : 'Somebody else has saved this entry'}
+      title={props.title ?? (draft.base === null ? 'An entry with this key already exists' : 'Somebody else has saved this entry')}
       description={
         <>
           {theirs.updatedBy} saved this entry <Ago time={theirs.updatedAt} />

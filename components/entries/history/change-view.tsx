@@ -10,6 +10,7 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { actionText } from '../../audit/describe.ts';
+import { ChangeOrigin } from './change-origin.tsx';
 import { EditList } from '../review/edit-list.tsx';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { changesNothing, storedOf } from '../../../lib/changes/edit.ts';
@@ -69,6 +70,7 @@ export function ChangeView({ namespace, version, time, isLatest, onRestore }: Ch
               Version {version}
             </Link>
           </p>
+          {writes ? <ChangeOrigin namespace={namespace} event={event} /> : null}
         </div>
         {event.action === 'namespace.deleted' ? (
           <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>

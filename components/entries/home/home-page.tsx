@@ -2,7 +2,7 @@
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { Plus } from 'lucide-react';
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
@@ -11,7 +11,7 @@ import { EmptyState } from '../../ui/empty-state.tsx';
 import { EnvironmentBadge } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { pluralize } from '../../ui/format.ts';
-import { ServiceCards } from '../service/service-cards.tsx';
+import { ServiceCards, type ServiceCardsProps } from '../service/service-cards.tsx';
 import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Link } from '../../ui/link.tsx';
@@ -25,7 +25,7 @@ import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { NOTHING_READABLE } from '../strings.ts';
 
 /** First page of the configuration: the services and their latest changes, or the way to the first service. */
-export function ConfigHome(): ReactElement {
+export function ConfigHome({ attention, Activity }: Pick<ServiceCardsProps, 'Activity'> & { readonly attention: ReactNode }): ReactElement {
   const { reader, session, command } = useConsole();
   const namespaces = useInfiniteQuery(namespacesQuery(reader)).data?.pages.flatMap(({ data }) => data.items);
   const options = latestQuery(reader);
@@ -49,7 +49,8 @@ export function ConfigHome(): ReactElement {
               {create}
             </div>
             <ReadNotices state={readState(latest, null)} queryKey={options.queryKey} data={latest.data} className="mb-3" />
-            <ServiceCards namespaces={namespaces ?? []} />
+            {attention}
+            <ServiceCards namespaces={namespaces ?? []} Activity={Activity} />
             <Panel title="Latest changes" flush className="mt-6">
               {latest.data === undefined ? (
                 <SkeletonLines className="p-4" />

@@ -71,7 +71,8 @@ export function pastChangeQuery(
         if (event.version === version) events.unshift(event);
         else if (events.length > 0) break;
       }
-      const event = events.at(-1);
+      // The events of a request's publication have only its number as their message.
+      const event = events.findLast(({ action }) => !/^(?:request|rollout)\./.test(action)) ?? events.at(-1);
       if (event === undefined) return null;
       const kept = async (key: string, revision: number | null): Promise<Kept | null | 'expired'> => {
         if (revision === null) return null;

@@ -32,12 +32,13 @@ const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad' } as const;
 
 export interface EditListProps extends EditBatch {
   readonly renderActions?: ((edit: Edit) => ReactNode) | undefined;
+  readonly renderBelow?: ((edit: Edit) => ReactNode) | undefined;
   /** Removes an edit that has a warning from the change. */
   readonly onSkip?: ((edit: Edit) => void) | undefined;
 }
 
 /** Diff of the edits in one namespace, warnings first. Green is always the value that gets written. */
-export function EditList({ namespace, edits, onSkip, renderActions }: EditListProps): ReactElement {
+export function EditList({ namespace, edits, ...parts }: EditListProps): ReactElement {
   const [shown, setShown] = useState(PAGE);
   const listed = useMemo(
     () =>
@@ -51,7 +52,7 @@ export function EditList({ namespace, edits, onSkip, renderActions }: EditListPr
       <ul aria-label={`Changes in ${namespace}`} className="divide-y">
         <SecretsAmong entries={listed}>
           {sorted.slice(0, shown).map((edit) => (
-            <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} onSkip={onSkip} renderActions={renderActions} />
+            <EditRow key={edit.key} edit={edit} few={edits.length <= FEW} {...parts} />
           ))}
         </SecretsAmong>
       </ul>
@@ -69,7 +70,8 @@ function EditRow({
   few,
   onSkip,
   renderActions,
-}: Pick<EditListProps, 'onSkip' | 'renderActions'> & { readonly edit: Edit; readonly few: boolean }): ReactElement {
+  renderBelow,
+}: Pick<EditListProps, 'onSkip' | 'renderActions' | 'renderBelow'> & { readonly edit: Edit; readonly few: boolean }): ReactElement {
   const { namespace, key, before, after, warning } = edit;
   const { masked, reveal } = useMasking(namespace, key, [before?.value, after?.value], edit.secret);
   const [open, setOpen] = useState(few);
@@ -123,6 +125,7 @@ function EditRow({
         <MaskedDiff namespace={namespace} entryKey={key} before={before} after={after} />
       ) : null}
       {long && open ? <FullDiff before={before} after={after} /> : null}
+      {renderBelow?.(edit)}
     </li>
   );
 }

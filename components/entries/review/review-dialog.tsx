@@ -3,7 +3,8 @@
 import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
 import { useMemo, useRef, useState } from 'react';
 import { useIsProtected, useNeedsApproval } from '../../policies/environment.tsx';
-import { planText } from '../../policies/strings.ts';
+import { PlanSummary } from '../../rollouts/plan-summary.tsx';
+import { OverlapNotice } from './overlap-notice.tsx';
 import { RolloutCoverage } from '../../rollouts/rollout-coverage.tsx';
 import { formatNumber } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
@@ -86,6 +87,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
       initialFocus={() => form.current?.querySelector<HTMLElement>('[data-autofocus]') ?? message.current}
       size={split ? 'wide' : 'medium'}
       title={props.title}
+      losesInput={!saving && !locked}
       description={props.lead}
     >
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the fields inside */}
@@ -98,6 +100,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         <div className="flex flex-col gap-2 px-4 pt-4 empty:hidden">
           {props.notices}
           <RolloutNotices previews={props.rollouts} entries={edits} />
+          {locked ? null : <OverlapNotice edits={edits} />}
         </div>
         <ReviewBody groups={groups} split={split} locked={locked} onSkip={props.onSkip}>
           {children}
@@ -181,9 +184,8 @@ function rolloutOffer(
     audience: (
       <div className="flex flex-col gap-0.5">
         <RolloutCoverage preview={preview} />
-        <p className="text-xs text-ink-soft">
-          {required ? 'A policy requires a rollout for this namespace.' : ''} {planText(plan)}
-        </p>
+        {required ? <p className="text-xs text-ink-soft">A policy requires a rollout for this namespace.</p> : null}
+        <PlanSummary plan={plan} preview={preview} />
       </div>
     ),
     isOptional: !required && !locked,

@@ -12,6 +12,8 @@ import { TYPE_LABELS } from '../strings.ts';
 import type { CellEditing, CellValue } from '../table/value-cell.tsx';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { ValueCell } from '../table/value-cell.tsx';
+import { editId } from '../../../lib/changes/edit.ts';
+import { PendingChange, type Proposals, useProposals } from '../table/proposals.tsx';
 import { paths } from '../../shell/paths.ts';
 import { buttonStyle } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -23,7 +25,7 @@ import { useWindowedRows } from '../../ui/windowed.ts';
 const ROW_PX = 44;
 const HEAD_PX = 40;
 /** Minimum width of the table by its number of environments. Narrower screens scroll it sideways. */
-const WIDTHS = ['', '', 'min-w-lg', 'min-w-2xl', 'min-w-4xl', 'min-w-5xl', 'min-w-6xl'] as const;
+const WIDTHS = ['', '', 'sm:min-w-lg', 'sm:min-w-2xl', 'sm:min-w-4xl', 'sm:min-w-5xl', 'sm:min-w-6xl'] as const;
 /** Rows and columns by which each key moves. */
 const MOVES: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [1, 0],
@@ -40,6 +42,8 @@ const HEAD = 'sticky top-0 h-10 border-b bg-sunken px-3 text-left text-xs font-m
 export interface MatrixTableProps {
   readonly service: string;
   readonly matrix: Matrix;
+  /** The only environment that a phone shows. */
+  readonly onPhone: string | undefined;
   readonly editing: CellEditing;
   readonly writes: (namespace: string) => boolean;
   readonly renderActions: (key: string, cells: readonly CellValue[], tabIndex: number) => ReactNode;
@@ -58,6 +62,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
     writes,
     onOffset,
   } = props;
+  const proposals = useProposals();
   const scroller = useRef<HTMLDivElement>(null);
   const windowed = useWindowedRows(total, ROW_PX, scroller, HEAD_PX);
   const { first, end, scrollTo } = windowed;
@@ -114,7 +119,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
               Key
             </th>
             {namespaces.map((namespace, at) => (
-              <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} writes={writes} />
+              <ColumnHead key={namespace} namespace={namespace} next={namespaces[at + 1]} writes={writes} onPhone={props.onPhone} />
             ))}
           </>
         }
@@ -132,6 +137,7 @@ export function MatrixTable(props: MatrixTableProps): ReactElement {
             <MatrixRow
               key={row.key}
               {...props}
+              proposals={proposals}
               row={row}
               index={index}
               tabIndex={index === tabbable ? 0 : -1}
@@ -148,11 +154,12 @@ function ColumnHead({
   namespace,
   next,
   writes,
-}: Pick<MatrixTableProps, 'writes'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
+  onPhone,
+}: Pick<MatrixTableProps, 'writes' | 'onPhone'> & { readonly namespace: string; readonly next: string | undefined }): ReactElement {
   const needsApproval = useNeedsApproval()(namespace);
   const promote = `Promote ${leafOf(namespace)} to ${leafOf(next ?? '')}`;
   return (
-    <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1')}>
+    <th scope="col" className={cx(HEAD, 'z-10 border-l pr-1', namespace !== onPhone && 'max-sm:hidden')}>
       <span className="flex @container items-center gap-2">
         <Link href={paths.namespace(namespace)} className="truncate text-sm font-semibold text-ink hover:text-accent hover:underline">
           {leafOf(namespace)}
@@ -194,13 +201,25 @@ function Sign({
 }
 
 interface MatrixRowProps extends MatrixTableProps {
+  readonly proposals: Proposals;
   readonly row: ComparedRow;
   readonly index: number;
   readonly tabIndex: number;
   readonly onFocus: (column: number) => void;
 }
 
-function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabIndex, onFocus }: MatrixRowProps): ReactElement {
+function MatrixRow({
+  matrix,
+  editing,
+  writes,
+  onPhone,
+  proposals,
+  renderActions,
+  row,
+  index,
+  tabIndex,
+  onFocus,
+}: MatrixRowProps): ReactElement {
   const { key, state, own } = row;
   const usualType = row.cells.find(({ type }) => type !== null)?.type ?? 'text';
   const description = row.cells.findLast((cell) => cell.description !== undefined)?.description;
@@ -255,9 +274,15 @@ function MatrixRow({ matrix, editing, writes, renderActions, row, index, tabInde
                 ? undefined
                 : `Deleted by ${changedBy}`;
         return (
-          <td key={cell.namespace} onFocus={() => onFocus(at + 1)} title={why} className="group border-b border-l border-line/60 pr-1 pl-3">
+          <td
+            key={cell.namespace}
+            onFocus={() => onFocus(at + 1)}
+            title={why}
+            className={cx('group border-b border-l border-line/60 pr-1 pl-3', cell.namespace !== onPhone && 'max-sm:hidden')}
+          >
             <span className="flex items-center gap-2">
               <ValueCell cell={cell} name={name} tabIndex={tabIndex} editing={writes(cell.namespace) ? editing : undefined} />
+              <PendingChange requests={proposals.get(editId(cell))} entryKey={key} tabIndex={tabIndex} />
               {state === 'type' ? <span className="text-2xs text-warn">{TYPE_LABELS[cell.type]}</span> : null}
               <Link
                 href={paths.entry(cell.namespace, key)}

@@ -1,4 +1,4 @@
-import type { ReactElement } from 'react';
+import type { ComponentType, ReactElement } from 'react';
 import type { Namespace } from '../../../lib/contract/model.ts';
 import { EnvironmentDot } from '../../policies/environment.tsx';
 import { environmentsOf, leafOf, serviceOf } from '../../../lib/changes/stages.ts';
@@ -11,8 +11,14 @@ import { Link } from '../../ui/link.tsx';
 const SERVICES_MAX = 12;
 const ENVIRONMENTS_MAX = 6;
 
+export interface ServiceCardsProps {
+  readonly namespaces: readonly Namespace[];
+  /** Shows what is going on in a service. */
+  readonly Activity?: ComponentType<{ readonly service: string }> | undefined;
+}
+
 /** Cards for the services of these namespaces, with links to their environments. A top-level namespace gets a card of its own. */
-export function ServiceCards({ namespaces }: { readonly namespaces: readonly Namespace[] }): ReactElement {
+export function ServiceCards({ namespaces, Activity }: ServiceCardsProps): ReactElement {
   const names = namespaces.map(({ namespace }) => namespace);
   const services = [...new Set(names.map((name) => serviceOf(name) || name))];
   return (
@@ -34,6 +40,7 @@ export function ServiceCards({ namespaces }: { readonly namespaces: readonly Nam
               <p className="truncate text-sm text-ink-soft">
                 {namespaces.find(({ namespace }) => namespace === (environments.at(-1) ?? service))?.description}
               </p>
+              {Activity === undefined ? null : <Activity service={service} />}
               <div className="mt-auto flex flex-wrap gap-1.5 pt-2">
                 {environments.slice(0, ENVIRONMENTS_MAX).map((namespace) => (
                   <Link

@@ -16,7 +16,7 @@ import { paths } from '../../shell/paths.ts';
 import { formatNumber, pluralize } from '../../ui/format.ts';
 import { MatrixTable } from './matrix-table.tsx';
 import { Button } from '../../ui/button.tsx';
-import { TextInput } from '../../ui/field.tsx';
+import { NativeSelect, TextInput } from '../../ui/field.tsx';
 import { CheckField } from '../../ui/form-fields.tsx';
 import type { MenuPart } from '../../ui/menu.tsx';
 import { Menu } from '../../ui/menu.tsx';
@@ -60,6 +60,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
   useDebouncedAddress(filter.trim(), search, (typed) => set('filter', typed));
   const named = environments.filter((namespace) => address.get('columns')?.split(',').includes(leafOf(namespace)));
   const columns = (named.length === 0 ? environments : named).slice(-COLUMNS_MAX);
+  const onPhone = columns.find((namespace) => leafOf(namespace) === address.get('environment')) ?? columns.at(-1);
   const writable = columns.filter((namespace) => may('editor', namespace));
 
   const [wanted, setWanted] = useState(0);
@@ -94,8 +95,9 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           placeholder="Filter keys"
           aria-label="Filter keys"
           aria-keyshortcuts="/"
-          className="w-56 max-sm:basis-full"
+          className="w-56 max-sm:flex-[1_1_10rem]"
         />
+        <PhoneColumn columns={columns} shown={onPhone} onChange={(name) => set('environment', name)} />
         <CheckField checked={differences} onChange={(on) => set('show', on ? 'differences' : '')}>
           Only differences
         </CheckField>
@@ -118,6 +120,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           key={`${differences} ${search}`}
           service={service}
           matrix={matrix}
+          onPhone={onPhone}
           editing={editing}
           writes={(namespace) => may('editor', namespace)}
           onOffset={setWanted}
@@ -138,6 +141,30 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
         </span>
       </VersionLine>
     </>
+  );
+}
+
+/** Chooses the one environment that fits on a phone. */
+function PhoneColumn({
+  columns,
+  shown = '',
+  onChange,
+}: {
+  readonly columns: readonly string[];
+  readonly shown: string | undefined;
+  readonly onChange: (name: string) => void;
+}): ReactElement {
+  return (
+    <NativeSelect
+      aria-label="Shown column"
+      value={leafOf(shown)}
+      onChange={({ target }) => onChange(target.value)}
+      className="w-36 sm:hidden"
+    >
+      {columns.map((namespace) => (
+        <option key={namespace}>{leafOf(namespace)}</option>
+      ))}
+    </NativeSelect>
   );
 }
 

@@ -16,7 +16,9 @@ import { environmentsOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
 import { NOTHING_READABLE } from '../strings.ts';
 import { ServiceCards } from './service-cards.tsx';
-import { Button } from '../../ui/button.tsx';
+import { Button, buttonStyle } from '../../ui/button.tsx';
+import { Link } from '../../ui/link.tsx';
+import { ServiceMenu } from './service-menu.tsx';
 import { lazyPart } from '../../ui/lazy-part.ts';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
@@ -25,7 +27,6 @@ import { ServiceMatrix } from './service-matrix.tsx';
 import type { ServiceMatrixProps } from './service-matrix.tsx';
 
 const ConnectDialog = lazyPart(async () => (await import('../clients/connect-dialog.tsx')).ConnectDialog);
-const ActionDialog = lazyPart(async () => (await import('../actions/action-dialog.tsx')).ActionDialog);
 
 /** Page of a path: its environments side by side or, if it has none, the services below it. */
 export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, 'service' | 'RequestsBar'>): ReactElement {
@@ -57,11 +58,12 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
           </Button>
         ) : null}
         {administers ? (
-          <Button onClick={() => open({ kind: 'policy' })}>
+          <Link href={paths.settings(service)} className={buttonStyle()}>
             <Settings aria-hidden />
             <span className="max-sm:sr-only">Settings</span>
-          </Button>
+          </Link>
         ) : null}
+        <ServiceMenu service={service} environments={environments} onAction={open} />
       </div>
       {names === undefined ? (
         <div className="flex flex-col gap-3 p-4">
@@ -81,14 +83,6 @@ export function ServicePage({ service, RequestsBar }: Pick<ServiceMatrixProps, '
       <Suspense>
         {query.get('connect') === null || environments.length === 0 ? null : (
           <ConnectDialog environments={environments} onClose={() => write(paths.service(service))} />
-        )}
-        {query.get('settings') === null || !administers ? null : (
-          <ActionDialog
-            namespace={service}
-            work={{ kind: 'policy' }}
-            onClose={() => write(paths.service(service))}
-            onChanged={() => undefined}
-          />
         )}
       </Suspense>
     </>

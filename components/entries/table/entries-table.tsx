@@ -7,7 +7,7 @@ import { memo, useCallback, useEffect, useMemo, useRef } from 'react';
 import type { Entry } from '../../../lib/contract/model.ts';
 import { formatNumber } from '../../ui/format.ts';
 import type { ListedEntry } from '../queries/entries.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { editId, storedOf } from '../../../lib/changes/edit.ts';
 import { paths } from '../../shell/paths.ts';
 import { Ago } from '../../ui/time.tsx';
 import { cx } from '../../ui/cx.ts';
@@ -20,6 +20,8 @@ import { TypeTag } from '../type-tag.tsx';
 import { SecretsAmong } from '../../policies/secret-masking.tsx';
 import { COLUMN_LABELS } from './table-view.ts';
 import type { CellEditing, CellValue } from './value-cell.tsx';
+import { PendingChange, useProposals } from './proposals.tsx';
+import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
 import { ValueCell } from './value-cell.tsx';
 
 const ROW_PX = 36;
@@ -77,6 +79,7 @@ export function EntriesTable({
   const columns = useMemo((): readonly SortColumn[] => ['key', ...shown], [shown]);
 
   const rows = useMemo(() => sortEntries(entries, sorting), [entries, sorting]);
+  const proposals = useProposals();
   const scroller = useRef<HTMLDivElement>(null);
   // With Shift, all rows from the one selected last to the current one are selected.
   const anchor = useRef<number | null>(null);
@@ -137,6 +140,7 @@ export function EntriesTable({
           return (
             entry && (
               <EntryLine
+                requests={proposals.get(editId(entry))}
                 key={entry.key}
                 entry={entry}
                 index={index}
@@ -226,6 +230,7 @@ interface EntryLineProps extends Pick<EntriesTableProps, 'editing' | 'renderActi
   readonly onFocus: (index: number) => void;
   readonly onChoose: (index: number, on: boolean, range: boolean) => void;
   readonly columns: readonly SortColumn[];
+  readonly requests: readonly RequestSummary[] | undefined;
 }
 
 /** Row of one entry. It is rendered again only if its own properties change, because scrolling moves dozens of rows. */
@@ -237,6 +242,7 @@ const EntryLine = memo(function EntryLine({
   onFocus,
   onChoose,
   columns,
+  requests,
   editing,
   renderActions,
 }: EntryLineProps): ReactElement {
@@ -282,7 +288,10 @@ const EntryLine = memo(function EntryLine({
       </td>
       {has('value') ? (
         <td className={cx(cell, cellStyles.value)}>
-          <ValueCell cell={value} name={entry.key} tabIndex={tabbable ? 0 : -1} editing={editing} />
+          <span className="flex items-center gap-2">
+            <ValueCell cell={value} name={entry.key} tabIndex={tabbable ? 0 : -1} editing={editing} />
+            <PendingChange requests={requests} entryKey={entry.key} tabIndex={tabbable ? 0 : -1} />
+          </span>
         </td>
       ) : null}
       {has('type') ? (

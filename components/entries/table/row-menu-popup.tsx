@@ -23,6 +23,7 @@ import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { currentEntries } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
+import type { CellValue } from './value-cell.tsx';
 import type { RowMenuProps } from './row-menu.tsx';
 
 function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void): MenuPart {
@@ -55,16 +56,13 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
     action('Copy link', Link2, async () => copyText(location.origin + link)),
     ...marks,
   ];
-  if (single !== undefined)
-    parts.unshift(
-      action('Copy value', Clipboard, async () =>
-        copyText(
-          single.truncated || single.stored?.restricted === true
-            ? (await reader.client.config.get(path, key)).data.value
-            : (single.stored?.value ?? ''),
-        ),
+  const copyValue = ({ namespace, stored, truncated }: CellValue): MenuPart =>
+    action(single === undefined ? `Copy value of ${leafOf(namespace)}` : 'Copy value', Clipboard, async () =>
+      copyText(
+        truncated || stored?.restricted === true ? (await reader.client.config.get(namespace, key)).data.value : (stored?.value ?? ''),
       ),
     );
+  parts.unshift(...cells.filter(({ stored }) => stored !== null).map(copyValue));
   if (writable.length > 0) {
     parts.push({ kind: 'line' });
     if (onAction !== undefined)

@@ -9,6 +9,7 @@ import { previewOf } from '../../../lib/contract/preview.ts';
 import type { Edit, StoredContent } from '../../../lib/changes/edit.ts';
 import { editId } from '../../../lib/changes/edit.ts';
 import { AllowedSelect, useAllowedValues } from '../editor/allowed-values.tsx';
+import { useSchemaFault } from '../editor/schema-hint.tsx';
 import { Badge } from '../../ui/badge.tsx';
 import { cx } from '../../ui/cx.ts';
 import { Switch } from '../../ui/switch.tsx';
@@ -77,7 +78,7 @@ export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): Re
       ref={place}
       className={cx(
         '-mx-1.5 flex h-7 min-w-0 flex-1 items-center rounded-sm px-1.5',
-        unsaved !== undefined && 'bg-accent-wash ring-1 ring-accent/50 ring-inset',
+        unsaved !== undefined && 'bg-accent-wash ring-1 ring-accent/50 ring-inset has-data-fault:bg-bad-wash has-data-fault:ring-bad',
       )}
     >
       {typing && editing !== undefined ? (
@@ -89,6 +90,17 @@ export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): Re
       ) : (
         shown
       )}
+      {unsaved === undefined ? null : <SchemaMark cell={cell} value={unsaved} />}
+    </span>
+  );
+}
+
+/** Marks an unsaved value that violates a schema. */
+function SchemaMark({ cell: { namespace, key, type }, value }: { readonly cell: CellValue; readonly value: string }): ReactElement | null {
+  const fault = useSchemaFault(namespace, key, { value, type });
+  return fault === null ? null : (
+    <span data-fault title={fault.detail} className="ml-3 max-w-[60%] truncate text-2xs text-bad">
+      {fault.detail}
     </span>
   );
 }

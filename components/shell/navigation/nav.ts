@@ -19,7 +19,7 @@ const pages: readonly NavPage[] = [
   {
     href: paths.home,
     label: 'Configuration',
-    below: ['/namespace', '/service', '/text', '/clients', '/entry', '/history', '/new', '/deleted', '/compare', '/search'],
+    below: ['/namespace', '/service', '/text', '/clients', '/settings', '/entry', '/history', '/new', '/deleted', '/compare', '/search'],
   },
   { href: paths.requests, label: 'Requests' },
   { href: paths.audit, label: 'Audit' },

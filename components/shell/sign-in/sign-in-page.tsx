@@ -92,12 +92,17 @@ export function AcceptInvitation(): ReactElement {
   const field = useRef<HTMLInputElement>(null);
   useFocusAtStart(field);
   return (
-    <PasswordForm
-      field={field}
-      invited={link.get('user') ?? ''}
-      pending={pending}
-      error={error}
-      onSubmit={(user) => void signIn({ ...user, invitation: link.get('token') ?? '' })}
-    />
+    <div className="flex flex-col gap-4">
+      <PasswordForm
+        field={field}
+        invited={link.get('user') ?? ''}
+        pending={pending}
+        error={error}
+        onSubmit={(user) => void signIn({ ...user, invitation: link.get('token') ?? '' })}
+      />
+      <a href={paths.signIn()} className="text-center text-sm text-ink-soft underline underline-offset-2">
+        Already have a password? Sign in
+      </a>
+    </div>
   );
 }

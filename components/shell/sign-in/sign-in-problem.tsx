@@ -2,6 +2,7 @@
 
 import type { ReactElement } from 'react';
 import { useState } from 'react';
+import { writeClipboard } from '../../ui/copy-text.ts';
 import { Button } from '../../ui/button.tsx';
 import { Field, TextArea } from '../../ui/field.tsx';
 import { Notice } from '../../ui/notice.tsx';
@@ -56,15 +57,7 @@ export function SignInProblem({ code }: { readonly code: string }): ReactElement
           >
             {(control) => <TextArea {...control} readOnly rows={6} value={shown} className="font-mono text-xs" />}
           </Field>
-          <Button
-            size="sm"
-            onClick={() => {
-              navigator.clipboard.writeText(shown).then(
-                () => setCopied(true),
-                () => setCopied(false),
-              );
-            }}
-          >
+          <Button size="sm" onClick={() => void writeClipboard(shown).then(setCopied)}>
             {copied ? 'Copied' : 'Copy'}
           </Button>
         </div>

@@ -6,7 +6,7 @@ import { completePlan } from '../../lib/contract/rollouts.ts';
 import { paths } from '../shell/paths.ts';
 import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
-import { planText } from './strings.ts';
+import { planText } from '../policies/strings.ts';
 
 const SCHEMA_CHARS_MAX = 200;
 
@@ -52,9 +52,9 @@ export function InheritedRules({ rules }: { readonly rules: readonly InForce<Pol
     const rows = rowsOf(value);
     if (rows.length === 0) return [];
     return (
-      <section key={from} aria-label={inheritedFromText(from)} className="rounded-md border bg-sunken px-3 py-2 text-sm sm:col-span-2">
+      <section key={from} aria-label={inheritedFromText(from)} className="rounded-md border bg-sunken px-3 py-2 text-sm">
         <div className="flex flex-wrap justify-between gap-x-4">
-          <h3 className="min-w-0 font-medium break-words">{inheritedFromText(from)}</h3>
+          <h2 className="min-w-0 font-medium break-words">{inheritedFromText(from)}</h2>
           {from === '' ? (
             <span className="text-ink-soft">Change with confman policy set /</span>
           ) : (

@@ -1,0 +1,54 @@
+/** Converts the changes of a request to diffs and to operations. */
+import type { Content, Edit } from '../../lib/changes/edit.ts';
+import type { ChangeRequest, ProposedOperation } from '../../lib/contract/schemas/change-requests.ts';
+
+export type Change = ChangeRequest['changes'][number];
+
+export function editOf(
+  { namespace, outOfDate, allowed }: ChangeRequest,
+  { op, key, base, value, type, description, revision, restricted, purged, basePurged }: Change,
+): Edit {
+  // A base that is no longer available must not look like a new key.
+  const before = revision === 0 ? null : { version: '', ...(base ?? { restricted, purged: basePurged, value: '…', type: type ?? 'text' }) };
+  const warning =
+    allowed.includes('edit') && outOfDate.includes(key)
+      ? 'This entry has changed since it was proposed.'
+      : revision > 0 && base === null && restricted !== true && basePurged !== true
+        ? 'This replaces an existing value, which cannot be shown.'
+        : undefined;
+  return {
+    namespace,
+    key,
+    before,
+    after: op === 'delete' ? null : op === 'describe' ? before : { restricted, purged, value: value ?? '', type: type ?? 'text' },
+    description: description ?? undefined,
+    warning,
+  };
+}
+
+export function operationFor({ op, key, revision, value, type, description }: Change): ProposedOperation {
+  if (op === 'put') return { op, key, revision, value: value ?? '', type: type ?? undefined, description: description ?? undefined };
+  return op === 'delete' ? { op, key, revision } : { op, key, revision, description: description ?? '' };
+}
+
+/** Returns what differs between the proposals of two iterations. Restricted values cannot be compared, so they are always listed. */
+export function editsBetween(earlier: ChangeRequest, now: ChangeRequest): readonly Edit[] {
+  const byKey = (request: ChangeRequest): ReadonlyMap<string, Edit> =>
+    new Map(request.changes.map((one) => [one.key, editOf(request, one)]));
+  const [old, young] = [byKey(earlier), byKey(now)];
+  const print = (side: Content | null): string => JSON.stringify([side?.value, side?.type]);
+  return [...new Map([...old, ...young]).values()].flatMap(({ namespace, key, before: stored, description }) => {
+    const [was, is] = [old.get(key), young.get(key)];
+    const [before, after] = [was === undefined ? stored : was.after, is === undefined ? stored : is.after];
+    const isWithheld = before?.restricted === true || after?.restricted === true;
+    const isRebased = was !== undefined && is !== undefined && print(was.before) !== print(is.before);
+    if (print(before) === print(after) && was?.description === is?.description && !isWithheld && !isRebased) return [];
+    const notes = [
+      was === undefined ? 'Added to the request.' : is === undefined ? 'Removed from the request.' : [],
+      isRebased ? 'It now replaces another value.' : [],
+      isWithheld ? 'Restricted values are not compared.' : [],
+      description ?? [],
+    ];
+    return [{ namespace, key, before: before && { version: '', ...before }, after, description: notes.flat().join(' ') }];
+  });
+}

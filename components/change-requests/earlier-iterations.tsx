@@ -1,0 +1,66 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { EditList } from '../entries/review/edit-list.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { requestQuery } from '../shell/queries/requests.ts';
+import { Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { editOf, editsBetween } from './change-edits.ts';
+import { RequestRollout } from './request-rollout.tsx';
+import { StepError } from './step-dialog.tsx';
+import type { RequestProps } from './use-request-step.ts';
+
+type Props = Pick<RequestProps, 'request'>;
+
+/** What was edited since the user last reviewed the request; nothing if that was the present iteration. */
+export function ChangesSinceReview({ request }: Props): ReactElement | null {
+  const { reader, session } = useConsole();
+  const review = request.steps.findLast(
+    ({ kind, actor }) => actor.id === session.actor.id && (kind === 'approve' || kind === 'request-changes'),
+  );
+  const enabled = request.state === 'open' && review !== undefined && review.iteration < request.iteration;
+  const { data, error } = useQuery({ ...requestQuery(reader, request, review?.iteration), enabled });
+  if (!enabled) return null;
+  const edits = data && editsBetween(data.data, request);
+  return (
+    <Panel title={`Edited since your review of iteration ${review.iteration}`}>
+      {edits === undefined ? (
+        error === null ? (
+          <SkeletonLines lines={1} />
+        ) : (
+          <StepError error={error} />
+        )
+      ) : edits.length === 0 ? (
+        <p className="text-sm text-ink-soft">The proposed values are the same. The title or description may differ.</p>
+      ) : (
+        <EditList namespace={request.namespace} edits={edits} />
+      )}
+    </Panel>
+  );
+}
+
+/** The rollout of an earlier iteration, collapsed, with the values that it tried. */
+export function EarlierRollout(props: RequestProps): ReactElement {
+  const { request } = props;
+  const [isOpen, setIsOpen] = useState(false);
+  const iteration = request.steps.findLast(({ kind }) => kind === 'rollout-start')?.iteration;
+  const { data, error } = useQuery({ ...requestQuery(useConsole().reader, request, iteration), enabled: isOpen });
+  const tried = data?.data;
+  return (
+    <details className="rounded-lg border bg-surface shadow-card" onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
+      <summary className="cursor-pointer px-4 py-3 text-sm font-semibold">The rollout of iteration {iteration} was rolled back</summary>
+      {isOpen ? (
+        <div className="flex flex-col gap-3 px-4 pb-4">
+          <StepError error={error} />
+          {tried === undefined ? null : (
+            <EditList namespace={request.namespace} edits={tried.changes.map((change) => editOf({ ...tried, outOfDate: [] }, change))} />
+          )}
+          <RequestRollout {...props} />
+        </div>
+      ) : null}
+    </details>
+  );
+}

@@ -1,0 +1,27 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import type { AuditEvent } from '../../../lib/contract/model.ts';
+import { useConsole } from '../../shell/console-provider.tsx';
+import { paths } from '../../shell/paths.ts';
+import { requestQuery } from '../../shell/queries/requests.ts';
+import { Link } from '../../ui/link.tsx';
+
+/** Names the change request that has published a change, with its author and approvers; nothing for a direct write. */
+export function ChangeOrigin({ namespace, event }: { readonly namespace: string; readonly event: AuditEvent }): ReactElement | null {
+  const number = Number(/ \(#(\d{1,9})\)$/.exec(event.message)?.[1] ?? 0);
+  const request = useQuery({ ...requestQuery(useConsole().reader, { namespace, number }), enabled: number > 0 }).data?.data;
+  // Anybody can end a message with a number.
+  if (request?.publishedVersion !== event.version) return null;
+  const approvers = request.reviews.flatMap(({ reviewer, verdict }) => (verdict === 'approve' ? [reviewer.name] : []));
+  return (
+    <p className="text-sm text-ink-soft">
+      <Link href={paths.request(request)} className="underline decoration-line-strong underline-offset-2">
+        Request #{number}
+      </Link>{' '}
+      · proposed by {request.author.name} · {approvers.length === 0 ? 'no approval' : `approved by ${approvers.join(', ')}`}
+      {request.emergency === null ? null : ' · emergency'}
+    </p>
+  );
+}

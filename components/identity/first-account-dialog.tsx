@@ -1,0 +1,45 @@
+'use client';
+
+import { useMutation } from '@tanstack/react-query';
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import { usernameFault } from '../../lib/contract/users.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { Field, fieldText, TextInput } from '../ui/field.tsx';
+import { FormDialog } from '../ui/form-dialog.tsx';
+
+/** Invites an administrator, and opens the invitation in this tab. */
+export function FirstAccountDialog({ onClose }: { readonly onClose: () => void }): ReactElement {
+  const { client } = useConsole().reader;
+  const [fault, setFault] = useState<string | null>(null);
+  const { isPending, isSuccess, error, mutate } = useMutation({
+    mutationFn: async (username: string) => {
+      const { url } = (await client.users.invite({ username, role: 'admin' })).data;
+      if (url === null) throw new Error(`${username} was created, but the response was lost. Choose Reset password under Access, Users.`);
+      // The node may advertise another address than the one in this browser.
+      const { pathname, hash } = new URL(url);
+      location.assign(pathname + hash);
+    },
+  });
+  const submit = (form: FormData): void => {
+    const username = fieldText(form, 'username');
+    const found = usernameFault(username);
+    setFault(found);
+    if (found === null) mutate(username);
+  };
+  return (
+    <FormDialog
+      title="Create your account"
+      description="It administers the cluster. You choose its password next, and are then signed in with it."
+      submit="Continue"
+      pending={isPending || isSuccess}
+      error={error?.message ?? null}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <Field label="Username" error={fault}>
+        {(control) => <TextInput {...control} name="username" autoCapitalize="none" spellCheck={false} />}
+      </Field>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,14 @@
+/** Reads the fields of a rollout plan as people type them. The API validates the result. */
+
+/** Accepts `50%, 100%` as well as `50 100`. @throws Error if a stage is not a whole number */
+export function parseStages(text: string): number[] {
+  const stages = text.split(/[\s,%]+/).filter(Boolean);
+  if (stages.length === 0 || !stages.every((stage) => /^\d{1,3}$/.test(stage)))
+    throw new Error('Enter whole percentages, such as 10%, 50%, 100%');
+  return stages.map(Number);
+}
+
+/** A number of instances, or a percentage. */
+export function parseLimit(text: string): number | string {
+  return /^\d+$/.test(text) ? Number(text) : text.replaceAll(' ', '');
+}

@@ -1,0 +1,204 @@
+/** The fields of a policy as texts of a form. Only edited fields are written, so all others stay exactly as they are stored. */
+import { isWithin } from '../../lib/contract/names.ts';
+import { POLICY_COLOURS } from '../../lib/contract/policy.ts';
+import type { Policy } from '../../lib/contract/schemas/policies.ts';
+import { parseLimit, parseStages } from '../policies/plan-input.ts';
+import { type RuleForm, formOf, schemaOf } from '../schemas/rule-form.ts';
+
+interface PolicyField {
+  readonly label: string;
+  /** JSON Pointer of the field in a policy. */
+  readonly pointer: string;
+  readonly read: (policy: Policy) => string;
+  /** @throws Error that says what the text should be */
+  readonly write: (policy: Policy, text: string, path: string) => Policy;
+}
+
+type Review = NonNullable<Policy['review']>;
+type Rollout = NonNullable<Policy['rollout']>;
+export type LabelRule = NonNullable<Policy['labels']>[number];
+
+/** The text of a checked box. An unchecked one is empty. */
+export const ON = 'on';
+
+/** Splits at line breaks and commas. A key may contain a comma, so a line that is a stored item stays whole. */
+function listOf(typed: string, stored: readonly string[] = []): string[] | undefined {
+  const all = typed
+    .split('\n')
+    .flatMap((line) => (stored.includes(line.trim()) ? [line] : line.split(',')))
+    .map((item) => item.trim())
+    .filter(Boolean);
+  return all.length === 0 ? undefined : [...new Set(all)];
+}
+
+function pathsOf(typed: string, path: string): string[] | undefined {
+  return listOf(typed)?.map((name) => (isWithin(name, path) ? name : `${path}/${name}`));
+}
+
+function wholeNumber(text: string): number {
+  if (!/^\d{1,9}$/.test(text.trim())) throw new Error('Enter a whole number');
+  return Number(text);
+}
+
+function keyList(name: 'own' | 'secret' | 'restricted' | 'required', label: string): PolicyField {
+  return {
+    label,
+    pointer: `/${name}`,
+    read: (policy) => policy[name]?.join('\n') ?? '',
+    write: (policy, text) => ({ ...policy, [name]: listOf(text, policy[name]) }),
+  };
+}
+
+function ofReview<K extends keyof Review>(name: K, label: string, parse: (text: string, path: string) => Review[K]): PolicyField {
+  return {
+    label,
+    pointer: `/review/${name}`,
+    read: ({ review = { approvals: 1 } }) => [review[name] ?? []].flat().join(', '),
+    write: (policy, text, path) =>
+      policy.review === undefined ? policy : { ...policy, review: { ...policy.review, [name]: parse(text, path) } },
+  };
+}
+
+function ofRollout<K extends keyof Rollout>(name: K, label: string, parse: (text: string) => Rollout[K]): PolicyField {
+  return {
+    label,
+    pointer: `/rollout/${name}`,
+    read: ({ rollout }) => {
+      const value: Rollout[keyof Rollout] = rollout?.[name];
+      if (Array.isArray(value)) return `${value.join('%, ')}%`;
+      return value === true ? ON : value === false ? '' : String(value ?? '');
+    },
+    write: (policy, text) => {
+      const rollout: Rollout = { ...policy.rollout, [name]: text.trim() === '' ? undefined : parse(text.trim()) };
+      return { ...policy, rollout: Object.values(rollout).some((value) => value !== undefined) ? rollout : undefined };
+    },
+  };
+}
+
+function schemasOf(rules: readonly RuleForm[], { schemas: stored }: Policy): Policy['schemas'] {
+  const schemas = rules.flatMap((rule, at) => {
+    const fault = (text: string): Error => new Error(`Schema ${at + 1}: ${text}`);
+    const patterns = listOf(
+      rule.keys,
+      stored?.map(({ keys }) => keys),
+    );
+    if (patterns === undefined) throw fault('enter a key or pattern');
+    if (rule.kind === 'values' && listOf(rule.values) === undefined) throw fault('enter the allowed values');
+    const round = (text: string, toInteger: (bound: number) => number): number =>
+      text === '' ? Number.NaN : rule.integer ? toInteger(Number(text)) : Number(text);
+    if (rule.kind === 'range' && round(rule.minimum, Math.ceil) > round(rule.maximum, Math.floor))
+      throw fault('no value is between this minimum and maximum');
+    try {
+      return patterns.map((keys) => ({ keys, schema: schemaOf(rule) }));
+    } catch (cause) {
+      throw fault(`it is not valid JSON: ${(cause as Error).message}`);
+    }
+  });
+  return schemas.length === 0 ? undefined : schemas;
+}
+
+/** In the order in which they are written: `review` comes before its parts. */
+export const FIELDS = {
+  review: {
+    label: 'Require approval',
+    pointer: '/review/',
+    read: ({ review }) => (review === undefined ? '' : ON),
+    write: (policy, text) => ({ ...policy, review: text === '' ? undefined : (policy.review ?? { approvals: 1 }) }),
+  },
+  approvals: ofReview('approvals', 'Approvals', wholeNumber),
+  approvers: ofReview('approvers', 'Approvers', (text) => listOf(text)),
+  trusted: ofReview('trustedProposers', 'Trusted proposers', (text) => listOf(text)),
+  unreviewed: ofReview('except', 'Paths without approval', pathsOf),
+  emergency: {
+    label: 'Administrators may publish in an emergency',
+    pointer: '/emergency',
+    read: ({ emergency }) => (emergency === false ? '' : ON),
+    write: (policy, text) => ({ ...policy, emergency: text === '' ? false : undefined }),
+  },
+  rollout: ofRollout('required', 'Require a rollout', () => true),
+  paceWrites: ofRollout('paceWrites', 'Restart instances in batches after direct writes', () => true),
+  requireHealthCheck: ofRollout('requireHealthCheck', 'Every instance needs a health check', () => true),
+  stages: ofRollout('stages', 'Stages', parseStages),
+  bake: ofRollout('bake', 'Bake time per stage', String),
+  timeout: ofRollout('timeout', 'Time to accept', String),
+  maxUnavailable: ofRollout('maxUnavailable', 'Maximum unavailable per service', parseLimit),
+  maxSilent: ofRollout('maxSilent', 'Maximum silent, in percent', (text) => wholeNumber(text.replace(/%$/, ''))),
+  minInstances: ofRollout('minInstances', 'Minimum of instances', wholeNumber),
+  healthUrl: ofRollout('healthUrl', 'Health URL', String),
+  schemas: {
+    label: 'Schemas',
+    pointer: '/schemas',
+    read: ({ schemas = [] }) => JSON.stringify(schemas.map(formOf)),
+    write: (policy, text) => ({ ...policy, schemas: schemasOf(JSON.parse(text) as RuleForm[], policy) }),
+  },
+  required: keyList('required', 'Required keys'),
+  restricted: keyList('restricted', 'Restricted keys'),
+  secret: keyList('secret', 'Secret keys'),
+  own: keyList('own', 'Environment-specific keys'),
+  protected: {
+    label: 'Protect against deletions',
+    pointer: '/protected',
+    read: (policy) => (policy.protected === true ? ON : ''),
+    write: (policy, text) => ({ ...policy, protected: text === ON || undefined }),
+  },
+  except: {
+    label: 'Exempt paths',
+    pointer: '/except',
+    read: ({ except = [] }) => except.join(', '),
+    write: (policy, text, path) => ({ ...policy, except: pathsOf(text, path) }),
+  },
+  label: {
+    label: 'Label',
+    pointer: '/label',
+    read: ({ label = '' }) => label,
+    write: (policy, text) => ({ ...policy, label: text.trim() || undefined }),
+  },
+  colour: {
+    label: 'Colour',
+    pointer: '/colour',
+    read: ({ colour }) => colour ?? '',
+    write: (policy, text) => ({ ...policy, colour: POLICY_COLOURS.find((each) => each === text) }),
+  },
+  labels: {
+    label: 'Labels by pattern',
+    pointer: '/labels',
+    read: ({ labels = [] }) => JSON.stringify(labels),
+    write: (policy, text) => {
+      const labels = JSON.parse(text) as LabelRule[];
+      if (labels.some(({ namespaces, label }) => namespaces === '' || label === ''))
+        throw new Error('Each row needs a pattern and a label');
+      return { ...policy, labels: labels.length === 0 ? undefined : labels };
+    },
+  },
+} as const satisfies Readonly<Record<string, PolicyField>>;
+
+export type FieldName = keyof typeof FIELDS;
+export const FIELD_NAMES = Object.keys(FIELDS) as readonly FieldName[];
+
+/** Edited fields, each with the text that was stored when the user began to edit it. */
+export type PolicyDraft = Readonly<Partial<Record<FieldName, { readonly base: string; readonly text: string }>>>;
+
+export interface Merged {
+  readonly policy: Policy;
+  /** Fields whose text differs from the stored one. */
+  readonly changed: readonly FieldName[];
+  /** Those of them that somebody else has changed too. */
+  readonly conflicts: readonly FieldName[];
+  readonly faults: Readonly<Partial<Record<FieldName, string>>>;
+}
+
+/** Applies a draft to the policy as it is stored now. */
+export function merge(stored: Policy, draft: PolicyDraft, path: string): Merged {
+  let policy = stored;
+  const changed = FIELD_NAMES.filter((name) => draft[name] !== undefined && draft[name].text !== FIELDS[name].read(stored));
+  const faults: Partial<Record<FieldName, string>> = {};
+  for (const name of changed) {
+    const field: PolicyField = FIELDS[name];
+    try {
+      policy = field.write(policy, draft[name]?.text ?? '', path);
+    } catch (error) {
+      faults[name] = (error as Error).message;
+    }
+  }
+  return { policy, changed, conflicts: changed.filter((name) => draft[name]?.base !== FIELDS[name].read(stored)), faults };
+}

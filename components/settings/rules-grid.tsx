@@ -1,0 +1,145 @@
+'use client';
+
+import type { ReactElement, ReactNode } from 'react';
+import { leafOf } from '../../lib/changes/stages.ts';
+import { type InForce, type PolicyOf, bindingPolicies, policyInForce, reviewInForce, schemasInForce } from '../../lib/contract/policy.ts';
+import { requiredInForce } from '../../lib/contract/required.ts';
+import { rolloutInForce } from '../../lib/contract/rollouts.ts';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
+import { EnvironmentBadge } from '../policies/environment.tsx';
+import { paths } from '../shell/paths.ts';
+import { Badge } from '../ui/badge.tsx';
+import { pluralize } from '../ui/format.ts';
+import { Link } from '../ui/link.tsx';
+import { Table, Td, Th } from '../ui/table.tsx';
+import { FIELD_NAMES, FIELDS, ON } from './policy-fields.ts';
+import type { PolicyDrafts } from './use-policy-drafts.ts';
+
+const KEYS_SHOWN_MAX = 3;
+const PLAN_FIELDS = FIELD_NAMES.filter((name) => name !== 'paceWrites' && FIELDS[name].pointer.startsWith('/rollout/'));
+
+/** For each column, the rules that are in force in a namespace. */
+const RULES = {
+  Approval: (namespace, policyOf) =>
+    reviewInForce(namespace, policyOf).review.map(({ from, value }) => ({
+      from,
+      value: pluralize(value.approvals, 'approval', 'approvals'),
+    })),
+  Rollout: (namespace, policyOf) => {
+    const { plan, requiredBy } = rolloutInForce(namespace, policyOf);
+    const from = requiredBy ?? bindingPolicies(namespace, policyOf).find(({ value }) => value.rollout !== undefined)?.from;
+    return from === undefined
+      ? []
+      : [{ from, value: `${requiredBy === null ? 'Default' : 'Required'}: ${plan.stages.join(', ')}%, bake ${plan.bake}` }];
+  },
+  Schemas: (namespace, policyOf) => schemasInForce(namespace, policyOf).map(({ from, value }) => ({ from, value: value.keys })),
+  'Required keys': requiredInForce,
+  'Restricted keys': (namespace, policyOf) => policyInForce(namespace, policyOf).restricted ?? [],
+} as const satisfies Readonly<Record<string, (namespace: string, policyOf: PolicyOf) => readonly InForce<string>[]>>;
+
+type Column = keyof typeof RULES;
+const COLUMNS = Object.keys(RULES) as readonly Column[];
+
+interface GridProps {
+  /** Path of the page. */
+  readonly path: string;
+  readonly namespaces: readonly string[];
+  readonly drafts: PolicyDrafts;
+}
+
+/** The rules in force in each environment, with their sources. Approval and rollouts can be switched per environment. */
+export function RulesGrid({ namespaces, ...props }: GridProps): ReactElement {
+  return (
+    <Table label="Rules by environment" className="min-w-3xl table-fixed">
+      <thead>
+        <tr>
+          <Th>Environment</Th>
+          {COLUMNS.map((column) => (
+            <Th key={column}>{column}</Th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {namespaces.map((namespace) => (
+          <tr key={namespace} className="align-top">
+            <th scope="row" className="border-b border-line/60 py-2 pl-4 text-left leading-6 font-medium break-words">
+              <Link href={paths.settings(namespace)} className="mr-2 inline-block min-h-6 hover:text-accent hover:underline">
+                {leafOf(namespace)}
+              </Link>
+              <EnvironmentBadge namespace={namespace} />
+            </th>
+            {COLUMNS.map((column) => (
+              <RuleCell key={column} {...props} namespace={namespace} column={column} />
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </Table>
+  );
+}
+
+type CellProps = Omit<GridProps, 'namespaces'> & { readonly namespace: string; readonly column: Column };
+
+function RuleCell(props: CellProps): ReactElement {
+  const { namespace, column, drafts } = props;
+  const rules: readonly InForce<string>[] = RULES[column](namespace, drafts.policyOf);
+  const isUnsaved = JSON.stringify(rules) !== JSON.stringify(RULES[column](namespace, drafts.storedOf));
+  return (
+    <Td className="py-2">
+      <div className="flex items-start gap-2 text-xs leading-6">
+        {toggleOf(props)}
+        <div className="min-w-0 break-words">
+          {rules.length === 0 ? <span className="text-ink-faint">None </span> : null}
+          {[...new Set(rules.map(({ from }) => from))].map((source) => (
+            <p key={source}>
+              {joinTruncated(
+                rules.flatMap(({ from, value }) => (from === source ? [value] : [])),
+                KEYS_SHOWN_MAX,
+              )}{' '}
+              {source === namespace ? null : source === '' ? (
+                <span className="text-ink-soft">from the cluster</span>
+              ) : (
+                <Link href={paths.settings(source)} className="text-ink-soft underline underline-offset-2">
+                  from {source}
+                </Link>
+              )}
+            </p>
+          ))}
+          {isUnsaved ? <Badge tone="accent">Not saved</Badge> : null}
+        </div>
+      </div>
+    </Td>
+  );
+}
+
+/** A rule that is inherited is switched at its source, except that the page's own approval rule can exempt an environment. */
+function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded } }: CellProps): ReactNode {
+  const box = (label: string, sources: readonly string[], editable: readonly string[], onChange: (on: boolean) => void): ReactElement => (
+    <input
+      type="checkbox"
+      aria-label={`${label} in ${leafOf(namespace)}`}
+      checked={sources.length > 0}
+      disabled={!isLoaded || sources.some((from) => !editable.includes(from))}
+      onChange={({ target }) => onChange(target.checked)}
+      className="mt-1 size-4 shrink-0 accent-accent"
+    />
+  );
+  if (column === 'Rollout') {
+    const { requiredBy } = rolloutInForce(namespace, policyOf);
+    return box('Rollout required', requiredBy === null ? [] : [requiredBy], [namespace], (on) => {
+      // Plans are not merged, so a rule with nothing but `required` would replace the inherited plan by the built-in one.
+      const nearest = bindingPolicies(namespace, policyOf).find(({ value }) => value.rollout !== undefined);
+      if (on && nearest !== undefined && nearest.from !== namespace)
+        for (const name of PLAN_FIELDS) set(namespace, name, FIELDS[name].read({ rollout: nearest.value.rollout }));
+      set(namespace, 'rollout', on ? ON : '');
+    });
+  }
+  if (column !== 'Approval') return null;
+  const sources = reviewInForce(namespace, policyOf).review.map(({ from }) => from);
+  const exempt = policyOf(path)?.review?.except ?? [];
+  return box('Approval', sources, [namespace, path], (on) => {
+    if (on && exempt.includes(namespace)) return set(path, 'unreviewed', exempt.filter((one) => one !== namespace).join(', '));
+    set(namespace, 'review', on ? ON : '');
+    if (!on && path !== namespace && sources.includes(path)) set(path, 'unreviewed', [...exempt, namespace].join(', '));
+  });
+}

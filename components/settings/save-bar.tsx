@@ -1,0 +1,82 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { Button } from '../ui/button.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { FIELD_NAMES, type FieldName, FIELDS } from './policy-fields.ts';
+import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
+import type { PolicySave } from './use-policy-save.ts';
+
+const TEXT_CHARS_MAX = 200;
+
+function Conflict({
+  edited: { path, stored },
+  name,
+  drafts,
+}: {
+  readonly edited: EditedPolicy;
+  readonly name: FieldName;
+  readonly drafts: PolicyDrafts;
+}): ReactElement {
+  const theirs = FIELDS[name].read(stored);
+  const shown = name === 'schemas' ? JSON.stringify(stored.schemas ?? []) : theirs;
+  const actions = (
+    <>
+      <Button size="sm" onClick={() => drafts.set(path, name, theirs)}>
+        Take theirs
+      </Button>
+      <Button size="sm" onClick={() => drafts.set(path, name, drafts.textOf(path, name), true)}>
+        Keep mine
+      </Button>
+    </>
+  );
+  return (
+    <Notice look="warn" live="assertive" title={`Somebody else has also changed “${FIELDS[name].label}” in ${path}`} actions={actions}>
+      <span className="break-words">It is now: {shown.slice(0, TEXT_CHARS_MAX) || 'not set'}</span>
+    </Notice>
+  );
+}
+
+/** Lists the unsaved settings with their conflicts, errors and effects, and saves them. */
+export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; readonly saving: PolicySave }): ReactElement {
+  const { edited } = drafts;
+  const { previews, findings, error, isPending, isBlocked, save } = saving;
+  const errors = [
+    ...edited.flatMap(({ faults }) =>
+      FIELD_NAMES.flatMap((name) => (faults[name] === undefined ? [] : [`Correct “${FIELDS[name].label}” first.`])),
+    ),
+    ...previews.flatMap((one) => (one.error === undefined ? [] : [`${one.edited.path}: ${one.error.message}`])),
+    ...(error === null ? [] : [error.message]),
+  ];
+  return (
+    <section aria-label="Unsaved settings" className="flex shrink-0 flex-col gap-2 border-t border-accent/30 bg-surface px-4 py-2">
+      {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too */}
+      <div tabIndex={0} className="scroll-thin flex max-h-[30dvh] flex-col gap-2 overflow-auto empty:hidden">
+        {edited.flatMap((one) =>
+          one.conflicts.map((name) => <Conflict key={`${one.path} ${name}`} edited={one} name={name} drafts={drafts} />),
+        )}
+        {errors.length === 0 ? null : <Notice look="bad" live="polite" title={errors.join(' ')} />}
+        {findings.length === 0 ? null : (
+          <Notice look="warn" live="polite" title="Check this before saving">
+            <ul className="list-inside list-disc break-words">
+              {findings.map((finding, at) => (
+                <li key={at}>{finding}</li>
+              ))}
+            </ul>
+          </Notice>
+        )}
+      </div>
+      <div className="flex flex-wrap items-center gap-2">
+        <Button look="primary" aria-disabled={isBlocked} onClick={save}>
+          {isPending ? 'Saving' : findings.length === 0 ? 'Save' : 'Confirm and save'}
+        </Button>
+        <Button look="quiet" disabled={isPending} onClick={() => edited.map(({ path }) => drafts.discard(path))}>
+          Discard
+        </Button>
+        <p className="min-w-0 text-xs break-words text-ink-soft">
+          {edited.map(({ path, changed }) => `${path}: ${changed.map((name) => FIELDS[name].label).join(', ')}`).join('. ')}
+        </p>
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,74 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { environmentsOf } from '../../lib/changes/stages.ts';
+import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
+import { paths } from '../shell/paths.ts';
+import { useMay } from '../shell/permissions.ts';
+import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+import { formatNumber } from '../ui/format.ts';
+import { Link } from '../ui/link.tsx';
+import { Notice } from '../ui/notice.tsx';
+import { Panel } from '../ui/page.tsx';
+import { SkeletonLines } from '../ui/skeleton.tsx';
+import { InheritedRules, inheritedRules } from './inherited-rules.tsx';
+import { PolicyForm } from './policy-form.tsx';
+import { RulesGrid } from './rules-grid.tsx';
+import { SaveBar } from './save-bar.tsx';
+import { usePolicyDrafts } from './use-policy-drafts.ts';
+import { usePolicySave } from './use-policy-save.ts';
+
+const ROWS_MAX = 50;
+
+/** The rules in force in the environments of a path, and the path's own policy. */
+export function SettingsPage({ path }: { readonly path: string }): ReactElement {
+  const administers = useMay('admin', path);
+  const names = useNamespaceNames() ?? [];
+  const environments = environmentsOf(path, names);
+  const rows = environments.length === 0 || names.includes(path) ? [path, ...environments] : environments;
+  const drafts = usePolicyDrafts(path, administers);
+  const saving = usePolicySave(drafts);
+  const inherited = inheritedRules(path, drafts.storedOf);
+  return (
+    <>
+      <EnvironmentLine namespace={path} />
+      <div className="flex shrink-0 flex-wrap items-center gap-2 border-b px-4 py-3">
+        <h1 className="min-w-0 text-lg leading-8 font-semibold break-words">
+          <span className="font-normal text-ink-soft">Settings of</span>{' '}
+          <Link href={names.includes(path) ? paths.namespace(path) : paths.service(path)} className="hover:text-accent hover:underline">
+            {path}
+          </Link>
+        </h1>
+        <EnvironmentBadge namespace={path} />
+      </div>
+      <div className="scroll-thin relative min-h-0 flex-1 overflow-auto bg-ground p-4">
+        <fieldset disabled={saving.isPending} className="mx-auto flex max-w-6xl min-w-0 flex-col gap-4">
+          <Panel title="Rules by environment" flush>
+            <RulesGrid path={path} namespaces={rows.slice(0, ROWS_MAX)} drafts={drafts} />
+            {rows.length > ROWS_MAX ? (
+              <p className="px-4 py-2 text-xs text-ink-soft">and {formatNumber(rows.length - ROWS_MAX)} more, each with its own Settings</p>
+            ) : null}
+          </Panel>
+          <InheritedRules rules={inherited} />
+          {drafts.error === null ? null : <Notice look="bad" live="assertive" title={drafts.error.message} />}
+          <p className="text-sm text-ink-soft">
+            {administers
+              ? `The following applies to ${path} and everything below it.`
+              : `Administrators of ${path} can change these rules.`}
+          </p>
+          {drafts.isLoaded ? (
+            <PolicyForm
+              path={path}
+              drafts={drafts}
+              preview={saving.previews.find(({ edited }) => edited.path === path)}
+              requiredBy={inherited.filter(({ value }) => value.review !== undefined).map(({ from }) => from)}
+            />
+          ) : administers && drafts.error === null ? (
+            <SkeletonLines lines={6} />
+          ) : null}
+        </fieldset>
+      </div>
+      {drafts.edited.length === 0 ? null : <SaveBar drafts={drafts} saving={saving} />}
+    </>
+  );
+}

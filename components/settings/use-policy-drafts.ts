@@ -1,0 +1,84 @@
+'use client';
+
+import { useQueries } from '@tanstack/react-query';
+import type { PolicyOf } from '../../lib/contract/policy.ts';
+import type { Policy } from '../../lib/contract/schemas/policies.ts';
+import { usePolicies } from '../policies/environment.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { keys } from '../shell/queries/keys.ts';
+import { LATEST } from '../shell/queries/reader.ts';
+import { useStoredDraft } from '../shell/use-stored-draft.ts';
+import { type FieldName, FIELDS, type Merged, merge, type PolicyDraft } from './policy-fields.ts';
+
+/** A policy with unsaved changes. */
+export interface EditedPolicy extends Merged {
+  readonly path: string;
+  readonly stored: Policy;
+  /** Revision of `stored`; null if the path has no policy. */
+  readonly revision: number | null;
+}
+
+export interface PolicyDrafts {
+  readonly isLoaded: boolean;
+  /** Whether all policies with a draft are loaded. */
+  readonly isComplete: boolean;
+  readonly error: Error | null;
+  readonly edited: readonly EditedPolicy[];
+  /** The policies as they would be after saving. */
+  readonly policyOf: PolicyOf;
+  readonly storedOf: PolicyOf;
+  readonly textOf: (path: string, name: FieldName) => string;
+  /** With `overwrites`, the text also replaces what somebody else has saved meanwhile. */
+  readonly set: (path: string, name: FieldName, text: string, overwrites?: boolean) => void;
+  readonly discard: (path: string) => void;
+}
+
+/** Unsaved changes to the policies of a path and of its environments. They follow concurrent changes, and survive a reload. */
+export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
+  const { client } = useConsole().reader;
+  const listed = usePolicies();
+  const [saved, change] = useStoredDraft<Readonly<Record<string, PolicyDraft>>>(`settings/${page}`);
+  const drafts = new Map(Object.entries(saved ?? {}));
+  const paths = enabled ? [...new Set([page, ...drafts.keys()])] : [];
+  // The list omits what a policy says about namespaces that the user may not read, so it must not be the source of an edit.
+  const reads = useQueries({
+    queries: paths.map((path) => ({
+      queryKey: [...keys.policies(), path],
+      queryFn: async () => (await client.policies.get(path, LATEST)).data.own,
+      staleTime: 0,
+    })),
+  });
+  const owns = new Map(paths.map((path, at) => [path, reads[at]?.data]));
+  const storedOf = (path: string): Policy => {
+    const own = owns.get(path);
+    return own === undefined ? ((listed.get(path) as Policy | undefined) ?? {}) : (own?.policy ?? {});
+  };
+  const merged = paths.map((path): EditedPolicy => {
+    const [own, stored] = [owns.get(path), storedOf(path)];
+    return { ...merge(stored, drafts.get(path) ?? {}, path), path, stored, revision: own?.policy ? own.revision : null };
+  });
+  const update = (path: string, next: (draft: PolicyDraft) => PolicyDraft): void =>
+    change((all) => {
+      const byPath = new Map(Object.entries(all ?? {}));
+      byPath.set(path, next(byPath.get(path) ?? {}));
+      const left = [...byPath].filter(([, draft]) => Object.values(draft).some((field) => field !== undefined));
+      return left.length === 0 ? null : Object.fromEntries(left);
+    });
+  return {
+    isLoaded: owns.get(page) !== undefined,
+    isComplete: reads.every(({ data }) => data !== undefined),
+    error: reads.find(({ error }) => error !== null)?.error ?? null,
+    edited: merged.filter(({ changed }) => changed.length > 0),
+    policyOf: (path) => merged.find((one) => one.path === path)?.policy ?? listed.get(path),
+    storedOf,
+    textOf: (path, name) => drafts.get(path)?.[name]?.text ?? FIELDS[name].read(storedOf(path)),
+    set: (path, name, text, overwrites = false) => {
+      const stored = FIELDS[name].read(storedOf(path));
+      update(path, (draft) => ({
+        ...draft,
+        [name]: text === stored ? undefined : { base: overwrites ? stored : (draft[name]?.base ?? stored), text },
+      }));
+    },
+    discard: (path) => update(path, () => ({})),
+  };
+}

@@ -1,0 +1,107 @@
+'use client';
+
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useEffect, useState } from 'react';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import type { PolicyChange } from '../../lib/contract/schemas/policies.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { keys } from '../shell/queries/keys.ts';
+import { pluralize } from '../ui/format.ts';
+import { toast } from '../ui/toast.ts';
+import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
+
+/** Pause in typing before a dry run. */
+const REST_MS = 400;
+
+/** The result of a policy's dry run. */
+export type Preview = { readonly edited: EditedPolicy } & (
+  | { readonly change: PolicyChange; readonly error?: undefined }
+  | { readonly change?: undefined; readonly error: Error }
+);
+
+export interface PolicySave {
+  /** The dry runs of the present drafts; empty until they have ended. */
+  readonly previews: readonly Preview[];
+  /** What saving confirms. */
+  readonly findings: readonly string[];
+  readonly isPending: boolean;
+  readonly isBlocked: boolean;
+  readonly error: Error | null;
+  readonly save: () => void;
+}
+
+function findingsOf({ edited, change }: Preview): readonly string[] {
+  if (change === undefined) return [];
+  const { weaker, warnings = [], approvers, mismatches } = change;
+  const findings = [...weaker.map((what) => `Weaker: ${what}`), ...warnings];
+  if (approvers !== undefined && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))
+    findings.push(`${pluralize(approvers, 'user', 'users')} could approve in ${edited.path}. The author of a request does not count`);
+  if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
+  const count = pluralize(mismatches.count, 'stored entry does', 'stored entries do');
+  return [
+    ...findings,
+    `${mismatches.complete ? '' : 'At least '}${count} not match. Such entries stay readable, but their next write must match`,
+    ...mismatches.items.map(
+      ({ namespace, key, errors }) =>
+        `${namespace} ${key}: ${errors.map(({ valuePointer, detail }) => `${valuePointer} ${detail}`.trim()).join('; ')}`,
+    ),
+  ];
+}
+
+function conditionOf({ revision }: EditedPolicy): { readonly ifNoneMatch: '*' } | { readonly ifMatch: string } {
+  return revision === null ? { ifNoneMatch: '*' } : { ifMatch: String(revision) };
+}
+
+/** Previews drafts while they are edited, and saves them. Only findings that the page has shown are confirmed. */
+export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): PolicySave {
+  const { policies } = useConsole().reader.client;
+  const queries = useQueryClient();
+  const isValid =
+    isComplete && edited.length > 0 && edited.every(({ faults, conflicts }) => Object.keys(faults).length + conflicts.length === 0);
+  const content = JSON.stringify(edited.map(({ path, policy, revision }) => [path, policy, revision]));
+  const [rested, setRested] = useState('');
+  useEffect(() => {
+    const timer = setTimeout(() => setRested(content), REST_MS);
+    return () => clearTimeout(timer);
+  }, [content]);
+  const reload = async (): Promise<void> => queries.invalidateQueries({ queryKey: keys.policies() });
+  const dryRun = async (one: EditedPolicy): Promise<Preview> => {
+    try {
+      return { edited: one, change: (await policies.put(one.path, one.policy, { ...conditionOf(one), dryRun: true })).data };
+    } catch (error) {
+      if (isConfmanError(error, 'version-conflict')) void reload();
+      return { edited: one, error: error as Error };
+    }
+  };
+  const dryRuns = { queryKey: ['policy-preview', content], queryFn: async () => Promise.all(edited.map(dryRun)), gcTime: 0 };
+  const { data } = useQuery({ ...dryRuns, enabled: isValid && rested === content, staleTime: Infinity });
+  const previews = isValid ? (data ?? []) : [];
+  const mutation = useMutation({
+    mutationFn: async () => {
+      const isShown = previews.length > 0 && previews.every(({ error }) => error === undefined);
+      const all = isShown ? previews : await queries.query({ ...dryRuns, staleTime: 0 });
+      if (all.some((one) => one.error !== undefined || (!isShown && findingsOf(one).length > 0))) return;
+      const lagging = new Set<string>();
+      // A rule that moves between paths is added before it is removed.
+      for (const { edited: one } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
+        for (const group of (await policies.put(one.path, one.policy, { ...conditionOf(one), confirm: isShown })).data.pending)
+          lagging.add(group);
+        await reload();
+        discard(one.path);
+      }
+      toast({ title: lagging.size === 0 ? 'Settings saved' : `Settings saved, but not in force yet in ${[...lagging].join(', ')}` });
+    },
+    onError: reload,
+  });
+  const isConflict = isConfmanError(mutation.error, 'version-conflict');
+  return {
+    previews,
+    findings: previews.flatMap(findingsOf),
+    isPending: mutation.isPending,
+    isBlocked: !isValid || mutation.isPending,
+    error: isConflict
+      ? new Error('Somebody else has just saved. Their changes are now shown with yours: check them, then save again.')
+      : mutation.error,
+    save: () => (isValid && !mutation.isPending ? mutation.mutate() : undefined),
+  };
+}

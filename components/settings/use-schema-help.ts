@@ -1,0 +1,45 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { byStage } from '../../lib/changes/stages.ts';
+import { isWithin } from '../../lib/contract/names.ts';
+import { currentEntries } from '../entries/queries/change.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
+
+const NAMESPACES_MAX = 12;
+const SUGGESTIONS_MAX = 500;
+
+export interface SchemaHelp {
+  /** Keys of the last environment. */
+  readonly suggestions: readonly string[];
+  /** Returns the parsed value of a key, from the last environment that has it. */
+  readonly dataOf: (key: string) => Promise<unknown>;
+}
+
+/** What the entries below a path offer for writing their schemas. */
+export function useSchemaHelp(path: string): SchemaHelp {
+  const { reader } = useConsole();
+  const names = (useNamespaceNames() ?? [])
+    .filter((name) => isWithin(name, path))
+    .toSorted(byStage)
+    .slice(-NAMESPACES_MAX);
+  const last = names.at(-1);
+  const { data } = useQuery({
+    queryKey: ['key-suggestions', last],
+    enabled: last !== undefined,
+    queryFn: async ({ signal }) => reader.client.config.list(last ?? '', { values: false, limit: SUGGESTIONS_MAX, signal }).page(),
+  });
+  const dataOf = async (key: string): Promise<unknown> => {
+    const entries = await currentEntries(
+      reader,
+      names.map((namespace) => ({ namespace, key })),
+    );
+    const entry = entries.filter((each) => each !== null).findLast((each) => each.restricted !== true);
+    if (entry === undefined) throw new Error(`There is no entry ${key} here to derive a schema from`);
+    const { type, value = '' } = entry;
+    if (type === 'text') return value;
+    return (type === 'yaml' ? (await import('yaml')).parse(value, { merge: true }) : JSON.parse(value)) as unknown;
+  };
+  return { suggestions: data?.data.items.map(({ key }) => key) ?? [], dataOf };
+}

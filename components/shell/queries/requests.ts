@@ -1,0 +1,61 @@
+import type { InfiniteData, QueryKey, UseInfiniteQueryOptions, UseQueryOptions } from '@tanstack/react-query';
+import type { RequestName } from '../../../lib/client/resources/change-requests.ts';
+import type { Answer } from '../../../lib/client/types.ts';
+import type { RequestState } from '../../../lib/contract/change-requests.ts';
+import type { ChangeRequest, RequestList, RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import type { Reader } from './reader.ts';
+import { failuresOf } from './retry.ts';
+
+export type RequestFilter = 'waiting' | RequestState;
+
+type ListPage = Answer<RequestList>;
+
+/** Query for the change requests of all namespaces, newest first. */
+export function requestsQuery(
+  reader: Reader,
+  filter: RequestFilter,
+): UseInfiniteQueryOptions<ListPage, Error, InfiniteData<ListPage>, QueryKey, string | undefined> {
+  return {
+    queryKey: ['requests', 'list', filter],
+    initialPageParam: undefined,
+    queryFn: async ({ client, queryKey, pageParam, signal }) =>
+      reader.client.changeRequests
+        .list({
+          ...reader.options(failuresOf(client, queryKey)),
+          ...(filter === 'waiting' ? { waitingFor: 'me' } : { state: filter }),
+          limit: 50,
+          cursor: pageParam,
+          signal,
+        })
+        .page(),
+    getNextPageParam: (last) => last.data.nextCursor ?? undefined,
+  };
+}
+
+/** @param iteration an earlier iteration, whose changes are wanted */
+export function requestQuery(
+  reader: Reader,
+  { namespace, number }: RequestName,
+  iteration?: number,
+): UseQueryOptions<Answer<ChangeRequest>> {
+  return {
+    queryKey: ['requests', 'one', namespace, number, iteration],
+    queryFn: async ({ client, queryKey, signal }) =>
+      reader.client.changeRequests.get({ namespace, number }, { ...reader.options(failuresOf(client, queryKey)), iteration, signal }),
+  };
+}
+
+/** Query for the latest request that reverts a published one and is not closed; null if there is none. */
+export function revertQuery(reader: Reader, { namespace, number }: RequestName): UseQueryOptions<RequestSummary | null> {
+  return {
+    queryKey: ['requests', 'revert', namespace, number],
+    queryFn: async ({ client, queryKey, signal }) => {
+      const listing = reader.client.changeRequests.list({ ...reader.options(failuresOf(client, queryKey)), namespace, limit: 200, signal });
+      for await (const { data } of listing.pages()) {
+        const found = data.items.find(({ reverts, state }) => reverts === number && state !== 'closed');
+        if (found !== undefined || data.items.some((one) => one.number <= number)) return found ?? null;
+      }
+      return null;
+    },
+  };
+}
