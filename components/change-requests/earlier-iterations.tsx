@@ -36,7 +36,11 @@ export function ChangesSinceReview({ request }: Props): ReactElement | null {
       ) : edits.length === 0 ? (
         <p className="text-sm text-ink-soft">The proposed values are the same. The title or description may differ.</p>
       ) : (
-        <EditList namespace={request.namespace} edits={edits} />
+        <EditList
+          namespace={request.namespace}
+          edits={edits}
+          related={[...request.changes, ...(data?.data.changes ?? [])].map((change) => editOf(request, change))}
+        />
       )}
     </Panel>
   );

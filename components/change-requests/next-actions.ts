@@ -56,7 +56,8 @@ function waysToPublish({ request, preview }: Situation): Partial<Record<RequestA
 function helpsToProposeAgain(request: ChangeRequest): boolean {
   const writers = new Set(request.steps.flatMap(({ kind, actor }) => (kind === 'create' || kind === 'edit' ? [actor.id] : [])));
   const isWhole = request.part === undefined && request.changes.every(({ restricted, purged }) => restricted !== true && purged !== true);
-  return request.allowed.includes('edit') && lacksApprovers(request) && writers.size > 1 && isWhole && !isBlocked(request);
+  const helps = lacksApprovers(request) && !lacksApprovers(request, 1 - writers.size);
+  return request.allowed.includes('edit') && helps && isWhole && !isBlocked(request);
 }
 
 /** Returns the possible actions in the order of their buttons. `next` is null if the user waits for somebody else, or has to edit. */
@@ -84,7 +85,9 @@ export function actionsOf(situation: Situation): { readonly actions: readonly Re
   const candidates: readonly RequestAction[] = approved
     ? isRolledBack(request)
       ? []
-      : ['rollOut', 'publish']
+      : request.rollout === undefined
+        ? ['rollOut', 'publish']
+        : ['rollOut']
     : ['ready', 'acknowledge', 'proposeAgain', 'approveAndRollOut', 'approve'];
   const next = candidates.find((action) => offered[action] === true) ?? null;
   const others = (Object.keys(ACTION_LABELS) as RequestAction[]).filter((action) => offered[action] === true && action !== next);

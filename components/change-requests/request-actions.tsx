@@ -26,6 +26,7 @@ import { StartRolloutDialog } from './start-rollout-dialog.tsx';
 import type { StepDialogProps } from './step-dialog.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import type { RequestProps, StepCall } from './use-request-step.ts';
+import { useCommentDraft } from './use-comment-draft.ts';
 import { useRequestStep } from './use-request-step.ts';
 
 const PUBLICATIONS = ['publish', 'publishAnyway', 'whenApproved', 'publishEmergency'] as const;
@@ -34,7 +35,7 @@ type Publication = (typeof PUBLICATIONS)[number];
 const LOOKS: Partial<Record<RequestAction, ButtonProps['look']>> = { publishAnyway: 'danger', publishEmergency: 'danger', close: 'quiet' };
 
 /** Returns the step of an action; null if a dialog comes first. */
-function stepOf(action: RequestAction, { request, iteration }: RequestProps, guarded: boolean): StepCall | null {
+function stepOf(action: RequestAction, { request, iteration }: RequestProps, guarded: boolean, comment: string): StepCall | null {
   switch (action) {
     case 'close':
     case 'reopen':
@@ -45,7 +46,7 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, gua
     case 'ready':
       return async (api) => api.edit(request, { iteration, draft: false });
     case 'approve':
-      return async (api) => api.review(request, { iteration, verdict: 'approve' });
+      return async (api) => api.review(request, { iteration, verdict: 'approve', text: comment });
     case 'proposeAgain':
       return async (api) => {
         const { namespace, title, description, changes } = request;
@@ -55,7 +56,8 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, gua
       };
     case 'publish':
     case 'whenApproved':
-      return guarded || isRolledBack(request)
+      // An edit since the rollback may have left the failing value as it was.
+      return guarded || request.rollout?.state === 'rolled-back'
         ? null
         : async (api) => api.publish(request, { iteration, whenApproved: action === 'whenApproved' });
     default:
@@ -70,15 +72,16 @@ export function RequestActions(props: RequestProps): ReactElement {
   const { reader, session } = useConsole();
   const { pending, error, run } = useRequestStep(props);
   const [asking, setAsking] = useState<RequestAction | null>(null);
+  const comment = useCommentDraft(request);
   const deletions = request.changes.filter(({ op }) => op === 'delete');
   const guarded = useIsProtected()(namespace, deletions) && deletions.length > 0;
   const preview = useRolloutPreviews([namespace]).get(namespace);
   const revert = useQuery({ ...revertQuery(reader, request), enabled: state === 'published' }).data ?? null;
   const { actions, next } = actionsOf({ request, preview, userId: session.actor.id, isReverted: revert !== null });
   const choose = (action: RequestAction): void => {
-    const step = stepOf(action, props, guarded);
+    const step = stepOf(action, props, guarded, comment.text);
     if (step === null) setAsking(action);
-    else run(step);
+    else run(step, action === 'approve' ? comment.clear : undefined);
   };
   const dialog = { ...props, guarded, onClose: () => setAsking(null) };
   const publication = PUBLICATIONS.find((one) => one === asking);
@@ -122,9 +125,20 @@ export function RequestActions(props: RequestProps): ReactElement {
           lead={isActive(request.rollout?.state) ? 'This rolls back the rollout in progress.' : undefined}
           submit={ACTION_LABELS.requestChanges}
           onClose={dialog.onClose}
-          call={async (api, form) => api.review(request, { iteration, verdict: 'request-changes', text: fieldText(form, 'text') })}
+          call={async (api, form) => {
+            const receipt = await api.review(request, { iteration, verdict: 'request-changes', text: fieldText(form, 'text') });
+            comment.clear();
+            return receipt;
+          }}
         >
-          <TextArea name="text" aria-label="What should change?" placeholder="What should change?" rows={4} maxLength={COMMENT_CHARS_MAX} />
+          <TextArea
+            defaultValue={comment.text}
+            name="text"
+            aria-label="What should change?"
+            placeholder="What should change?"
+            rows={4}
+            maxLength={COMMENT_CHARS_MAX}
+          />
         </StepDialog>
       ) : null}
     </>
@@ -175,7 +189,7 @@ function PublishDialog({
       submit={ACTION_LABELS[how]}
       call={call}
     >
-      {isRolledBack(request) ? (
+      {request.rollout?.state === 'rolled-back' ? (
         <Notice
           look="warn"
           title="The last rollout was rolled back. Publishing sends this change to every client at once, with no automatic rollback."

@@ -24,11 +24,11 @@ import { VersionLine } from '../entries/version-line.tsx';
 import { RequestActions } from './request-actions.tsx';
 import { RequestChanges } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
-import { RequestRollout } from './request-rollout.tsx';
+import { EarlierRollback, RequestRollout } from './request-rollout.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import { editWarning } from './strings.ts';
 import { ChangesSinceReview, EarlierRollout } from './earlier-iterations.tsx';
-import { useStoredDraft } from '../shell/use-stored-draft.ts';
+import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
@@ -110,7 +110,11 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
             />
           ) : null}
           <RequestActions {...props} />
-          {request.rollout === undefined || request.rollout.outdated === true ? null : <RequestRollout {...props} />}
+          {request.rollout === undefined ? null : request.rollout.outdated === true ? (
+            <EarlierRollback {...props} />
+          ) : (
+            <RequestRollout {...props} />
+          )}
           <ChangesSinceReview request={request} />
           {description === '' ? null : (
             <Panel>
@@ -153,10 +157,7 @@ function CommentBox(props: RequestProps): ReactElement {
   const { request, iteration } = props;
   const { actor } = useConsole().session;
   const { error, run } = useRequestStep(props);
-  const [draft, changeDraft] = useStoredDraft<string>(paths.request(request));
-  const text = (draft ?? '').trim();
-  // Text that was typed while the comment was being sent stays.
-  const clear = (): void => changeDraft((now) => (now === draft ? null : now));
+  const { typed, text, set, clear } = useCommentDraft(request);
   const hasReviewed = request.state === 'open' && request.reviews.some(({ reviewer }) => reviewer.id === actor.id);
   return (
     <div className="mt-4 flex flex-col gap-2">
@@ -165,8 +166,8 @@ function CommentBox(props: RequestProps): ReactElement {
         placeholder="Comment"
         rows={2}
         maxLength={COMMENT_CHARS_MAX}
-        value={draft ?? ''}
-        onChange={({ target }) => changeDraft(() => target.value || null)}
+        value={typed}
+        onChange={({ target }) => set(target.value)}
       />
       <StepError error={error} />
       <div className="flex flex-wrap items-center justify-end gap-2">

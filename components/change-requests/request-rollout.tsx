@@ -44,7 +44,9 @@ export function RequestRollout(props: RequestProps): ReactElement {
               </p>
               {props.request.allowed.includes('close') ? <RolloutControls {...props} rollout={rollout} /> : null}
             </div>
-            {rollout.state === 'rolled-back' && rollout.immediate !== true ? <PacedRollback {...props} rollout={rollout} /> : null}
+            {rollout.state === 'rolled-back' && rollout.immediate !== true && props.request.rollout?.outdated !== true ? (
+              <PacedRollback {...props} rollout={rollout} />
+            ) : null}
             <RestartsBar namespaces={[rollout.namespace]} />
             <RolloutStages rollout={rollout} />
             <RolloutServices rollout={rollout} />
@@ -54,6 +56,12 @@ export function RequestRollout(props: RequestProps): ReactElement {
       </div>
     </Panel>
   );
+}
+
+/** The instances that still run the candidate of an earlier iteration, whose rollout is collapsed. */
+export function EarlierRollback(props: RequestProps): ReactElement | null {
+  const rollout = useQuery(rolloutQuery(useConsole().reader, props.request)).data?.data;
+  return rollout?.state === 'rolled-back' && rollout.immediate !== true ? <PacedRollback {...props} rollout={rollout} /> : null;
 }
 
 /** Shown while instances wait for their turn to leave the candidate. */

@@ -13,7 +13,8 @@ import { RolloutCoverage } from '../rollouts/rollout-coverage.tsx';
 import { errorAt } from '../shell/field-errors.ts';
 import { fieldText } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
-import { RequiredField } from './step-dialog.tsx';
+import { useCommentDraft } from './use-comment-draft.ts';
+import { messageOf, RequiredField } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 
@@ -46,6 +47,7 @@ export function StartRolloutDialog({ preview, guarded, approves, onClose, ...pro
   const { request, iteration } = props;
   const { plan, required, coverage } = preview;
   const { pending, error, run } = useRequestStep(props);
+  const comment = useCommentDraft(request);
   const [typed, setTyped] = useState({
     stages: `${plan.stages.join('%, ')}%`,
     bake: plan.bake,
@@ -67,7 +69,10 @@ export function StartRolloutDialog({ preview, guarded, approves, onClose, ...pro
         { iteration, whenApproved: true, rollout },
         { confirm: guarded ? fieldText(form, 'name') : undefined },
       );
-      return approves ? api.review(request, { iteration, verdict: 'approve' }) : receipt;
+      if (!approves) return receipt;
+      const reviewed = await api.review(request, { iteration, verdict: 'approve', text: comment.text });
+      comment.clear();
+      return reviewed;
     }, onClose);
   };
   const title = approves ? 'Approve and roll out' : 'Roll out gradually';
@@ -81,7 +86,7 @@ export function StartRolloutDialog({ preview, guarded, approves, onClose, ...pro
       layout="flex flex-col gap-3"
       submit={title}
       pending={pending}
-      error={names.some((name) => errorAt(error, `/rollout/${name}`) !== null) ? null : (error?.message ?? null)}
+      error={error === null || names.some((name) => errorAt(error, `/rollout/${name}`) !== null) ? null : messageOf(error)}
       onSubmit={submit}
       onClose={onClose}
     >

@@ -19,7 +19,7 @@ export interface StepDialogProps extends RequestProps {
   readonly children: ReactNode;
 }
 
-function messageOf(error: Error): string {
+export function messageOf(error: Error): string {
   const isEdited = isConfmanError(error) && error.code === 'iteration-changed';
   return isEdited ? 'This request was edited. Read its changes, then try again.' : error.message;
 }

@@ -53,3 +53,11 @@ test.each([
 test.each(['50%, 100%', '50,100', ' 50 % 100 % '])('stages are read from "%s"', (text) => {
   expect(merge({}, { stages: { base: '', text } }, 'shop').policy).toEqual({ rollout: { stages: [50, 100] } });
 });
+
+test('the first rollout rule of a path keeps the inherited plan, and other edits copy nothing', () => {
+  const inherited = { bake: '30m', healthUrl: 'https://a.example', paceWrites: true };
+  expect(merge({}, { rollout: { base: '', text: 'on' } }, 'shop/prod', inherited).policy).toEqual({
+    rollout: { bake: '30m', healthUrl: 'https://a.example', required: true },
+  });
+  expect(merge({}, { label: { base: '', text: 'live' } }, 'shop/prod', inherited).policy).toEqual({ label: 'live' });
+});

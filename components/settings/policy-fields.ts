@@ -187,8 +187,16 @@ export interface Merged {
   readonly faults: Readonly<Partial<Record<FieldName, string>>>;
 }
 
-/** Applies a draft to the policy as it is stored now. */
-export function merge(stored: Policy, draft: PolicyDraft, path: string): Merged {
+/** Plans are not merged, so a path's first rollout rule has to start from the plan that it inherits, or it would replace it by the built-in one. */
+export function withPlan(own: Policy, inherited: Rollout | undefined): Policy {
+  return own.rollout !== undefined || inherited === undefined
+    ? own
+    : { ...own, rollout: { ...inherited, required: undefined, paceWrites: undefined } };
+}
+
+/** Applies a draft to the policy as it is stored now. @param inherited the rollout rule of the nearest path above */
+export function merge(own: Policy, draft: PolicyDraft, path: string, inherited?: Rollout): Merged {
+  const stored = withPlan(own, inherited);
   let policy = stored;
   const changed = FIELD_NAMES.filter((name) => draft[name] !== undefined && draft[name].text !== FIELDS[name].read(stored));
   const faults: Partial<Record<FieldName, string>> = {};
@@ -200,5 +208,6 @@ export function merge(stored: Policy, draft: PolicyDraft, path: string): Merged 
       faults[name] = (error as Error).message;
     }
   }
+  if (!changed.some((name) => FIELDS[name].pointer.startsWith('/rollout/'))) policy = { ...policy, rollout: own.rollout };
   return { policy, changed, conflicts: changed.filter((name) => draft[name]?.base !== FIELDS[name].read(stored)), faults };
 }

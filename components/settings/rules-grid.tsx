@@ -12,11 +12,10 @@ import { Badge } from '../ui/badge.tsx';
 import { pluralize } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
-import { FIELD_NAMES, FIELDS, ON } from './policy-fields.ts';
+import { ON } from './policy-fields.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
 
 const KEYS_SHOWN_MAX = 3;
-const PLAN_FIELDS = FIELD_NAMES.filter((name) => name !== 'paceWrites' && FIELDS[name].pointer.startsWith('/rollout/'));
 
 /** For each column, the rules that are in force in a namespace. */
 const RULES = {
@@ -126,13 +125,7 @@ function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded }
   );
   if (column === 'Rollout') {
     const { requiredBy } = rolloutInForce(namespace, policyOf);
-    return box('Rollout required', requiredBy === null ? [] : [requiredBy], [namespace], (on) => {
-      // Plans are not merged, so a rule with nothing but `required` would replace the inherited plan by the built-in one.
-      const nearest = bindingPolicies(namespace, policyOf).find(({ value }) => value.rollout !== undefined);
-      if (on && nearest !== undefined && nearest.from !== namespace)
-        for (const name of PLAN_FIELDS) set(namespace, name, FIELDS[name].read({ rollout: nearest.value.rollout }));
-      set(namespace, 'rollout', on ? ON : '');
-    });
+    return box('Rollout required', requiredBy === null ? [] : [requiredBy], [namespace], (on) => set(namespace, 'rollout', on ? ON : ''));
   }
   if (column !== 'Approval') return null;
   const sources = reviewInForce(namespace, policyOf).review.map(({ from }) => from);

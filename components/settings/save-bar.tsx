@@ -18,7 +18,7 @@ function Conflict({
   readonly name: FieldName;
   readonly drafts: PolicyDrafts;
 }): ReactElement {
-  const theirs = FIELDS[name].read(stored);
+  const theirs = drafts.storedText(path, name);
   const shown = name === 'schemas' ? JSON.stringify(stored.schemas ?? []) : theirs;
   const actions = (
     <>

@@ -1,14 +1,14 @@
 'use client';
 
 import { useQueries } from '@tanstack/react-query';
-import type { PolicyOf } from '../../lib/contract/policy.ts';
+import { type PolicyOf, bindingPolicies } from '../../lib/contract/policy.ts';
 import type { Policy } from '../../lib/contract/schemas/policies.ts';
 import { usePolicies } from '../policies/environment.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { keys } from '../shell/queries/keys.ts';
 import { LATEST } from '../shell/queries/reader.ts';
 import { useStoredDraft } from '../shell/use-stored-draft.ts';
-import { type FieldName, FIELDS, type Merged, merge, type PolicyDraft } from './policy-fields.ts';
+import { type FieldName, FIELDS, type Merged, merge, ON, type PolicyDraft, withPlan } from './policy-fields.ts';
 
 /** A policy with unsaved changes. */
 export interface EditedPolicy extends Merged {
@@ -27,6 +27,8 @@ export interface PolicyDrafts {
   /** The policies as they would be after saving. */
   readonly policyOf: PolicyOf;
   readonly storedOf: PolicyOf;
+  /** The text of a field without the draft. */
+  readonly storedText: (path: string, name: FieldName) => string;
   readonly textOf: (path: string, name: FieldName) => string;
   /** With `overwrites`, the text also replaces what somebody else has saved meanwhile. */
   readonly set: (path: string, name: FieldName, text: string, overwrites?: boolean) => void;
@@ -53,9 +55,12 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
     const own = owns.get(path);
     return own === undefined ? ((listed.get(path) as Policy | undefined) ?? {}) : (own?.policy ?? {});
   };
+  const planAbove = (path: string): Policy['rollout'] =>
+    bindingPolicies(path, storedOf).find(({ from, value }) => from !== path && value.rollout !== undefined)?.value.rollout;
+  const storedText = (path: string, name: FieldName): string => FIELDS[name].read(withPlan(storedOf(path), planAbove(path)));
   const merged = paths.map((path): EditedPolicy => {
     const [own, stored] = [owns.get(path), storedOf(path)];
-    return { ...merge(stored, drafts.get(path) ?? {}, path), path, stored, revision: own?.policy ? own.revision : null };
+    return { ...merge(stored, drafts.get(path) ?? {}, path, planAbove(path)), path, stored, revision: own?.policy ? own.revision : null };
   });
   const update = (path: string, next: (draft: PolicyDraft) => PolicyDraft): void =>
     change((all) => {
@@ -71,10 +76,14 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
     edited: merged.filter(({ changed }) => changed.length > 0),
     policyOf: (path) => merged.find((one) => one.path === path)?.policy ?? listed.get(path),
     storedOf,
-    textOf: (path, name) => drafts.get(path)?.[name]?.text ?? FIELDS[name].read(storedOf(path)),
+    storedText,
+    textOf: (path, name) => drafts.get(path)?.[name]?.text ?? storedText(path, name),
     set: (path, name, text, overwrites = false) => {
-      const stored = FIELDS[name].read(storedOf(path));
+      const stored = storedText(path, name);
+      // An edit of the approval rule relies on that rule, so its removal by somebody else is a conflict.
+      const reliesOnReview = name !== 'review' && FIELDS[name].pointer.startsWith('/review/') && storedText(path, 'review') === ON;
       update(path, (draft) => ({
+        ...(reliesOnReview ? { review: { base: ON, text: ON } } : {}),
         ...draft,
         [name]: text === stored ? undefined : { base: overwrites ? stored : (draft[name]?.base ?? stored), text },
       }));

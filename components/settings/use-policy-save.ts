@@ -78,13 +78,16 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const previews = isValid ? (data ?? []) : [];
   const mutation = useMutation({
     mutationFn: async () => {
-      const isShown = previews.length > 0 && previews.every(({ error }) => error === undefined);
-      const all = isShown ? previews : await queries.query({ ...dryRuns, staleTime: 0 });
-      if (all.some((one) => one.error !== undefined || (!isShown && findingsOf(one).length > 0))) return;
+      // Entries and other policies may have changed since the preview. Counts alone do not matter: scans have a time limit.
+      const kindsOf = (some: readonly Preview[]): readonly string[] => some.flatMap(findingsOf).map((text) => text.replaceAll(/\d+/g, ''));
+      const shown = new Set(kindsOf(previews));
+      const all = await queries.query({ ...dryRuns, staleTime: 0 });
+      if (all.some(({ error }) => error !== undefined)) return;
+      if (!kindsOf(all).every((kind) => shown.has(kind))) return toast({ title: 'Not saved yet: check the new findings first' });
       const lagging = new Set<string>();
       // A rule that moves between paths is added before it is removed.
       for (const { edited: one } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        for (const group of (await policies.put(one.path, one.policy, { ...conditionOf(one), confirm: isShown })).data.pending)
+        for (const group of (await policies.put(one.path, one.policy, { ...conditionOf(one), confirm: shown.size > 0 })).data.pending)
           lagging.add(group);
         await reload();
         discard(one.path);

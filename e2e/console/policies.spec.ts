@@ -17,7 +17,7 @@ test.afterEach(async ({ api, namespace }) => {
 
 test(
   'Settings takes commas, lists what each pattern matches, and names what a removal exposes',
-  { tag: '@quick:policies' },
+  { tag: ['@quick:policies', '@quick:settings'] },
   async ({ as, api, namespace }) => {
     const page = await as('admin', { at: paths.service(namespace) });
     const settings = new SettingsPage(page);
@@ -48,7 +48,7 @@ test('Settings shows inherited rules with their source, and exempts one environm
   await inherited.getByRole('link').click();
   await expect(settings.field('Require approval')).toBeChecked();
 
-  await settings.field('Approval in prod').uncheck();
+  await settings.field('Approval in prod').press('Space');
   await settings.confirm(`changes in ${namespace}/prod no longer need review`);
   await page.goto(paths.settings(`${namespace}/prod`));
   await expect(inherited).toContainText('pool: {"maximum":10}');

@@ -191,8 +191,16 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await ben.button('Comment').click();
     await expect(ana.main.getByRole('link', { name: 'https://example.com/pool', exact: true })).toBeVisible();
 
+    await ana.button('Edit title and description').click();
+    await service.save.click();
+    await expect(ben.main).toContainText('The proposed values are the same');
+    await expect(ben.page.getByRole('list', { name: 'Instances' })).toContainText('apply failed');
+
     await ana.button('Actions for pool').click();
     await ana.page.getByRole('menuitem', { name: 'Edit value' }).click();
+    await service.dialog.locator('.cm-content').press('Delete');
+    await service.dialog.getByRole('button', { name: 'Close' }).click();
+    await ana.button('Keep editing').click();
     await service.dialog.locator('.cm-content').fill('10');
     await service.save.click();
     await expect(ben.main).toContainText(/Edited since your review of iteration 1[^]*0 → 10[^]*20 → 10/);
@@ -206,7 +214,9 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await ana.page.keyboard.press('Enter');
     await expect(ben.main).toContainText(/Rolls out after approval[^]*Stages: 50%, 100%/);
     await ben.button('I have read them').click();
+    await ben.page.getByRole('textbox', { name: 'Comment' }).fill('Better');
     await ben.button('Approve').click();
+    await expect(ana.page.getByRole('list', { name: 'Activity' })).toContainText('Better');
     await ana.page.goto(paths.service(namespace));
     await expect(ana.page.getByRole('table').getByRole('link', { name: '→ 10 #1, 1 of 2 instances' })).toBeVisible();
     await ana.page.goto(paths.clients(prod));

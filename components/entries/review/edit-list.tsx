@@ -32,18 +32,22 @@ const TONES = { added: 'ok', changed: 'neutral', deleted: 'bad' } as const;
 
 export interface EditListProps extends EditBatch {
   readonly renderActions?: ((edit: Edit) => ReactNode) | undefined;
+  /** Further edits of the same change. Values that contain their secrets are masked too. */
+  readonly related?: readonly Edit[] | undefined;
   readonly renderBelow?: ((edit: Edit) => ReactNode) | undefined;
   /** Removes an edit that has a warning from the change. */
   readonly onSkip?: ((edit: Edit) => void) | undefined;
 }
 
 /** Diff of the edits in one namespace, warnings first. Green is always the value that gets written. */
-export function EditList({ namespace, edits, ...parts }: EditListProps): ReactElement {
+export function EditList({ namespace, edits, related, ...parts }: EditListProps): ReactElement {
   const [shown, setShown] = useState(PAGE);
   const listed = useMemo(
     () =>
-      edits.flatMap((edit) => [edit.before, edit.after].map((side) => ({ namespace: edit.namespace, key: edit.key, value: side?.value }))),
-    [edits],
+      [...edits, ...(related ?? [])].flatMap((edit) =>
+        [edit.before, edit.after].map((side) => ({ namespace: edit.namespace, key: edit.key, value: side?.value })),
+      ),
+    [edits, related],
   );
   const sorted = edits.toSorted((a, b) => Number(a.warning === undefined) - Number(b.warning === undefined));
   return (

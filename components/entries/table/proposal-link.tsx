@@ -5,6 +5,8 @@ import type { ReactElement } from 'react';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import { isActive } from '../../../lib/contract/rollouts.ts';
 import type { RequestSummary } from '../../../lib/contract/schemas/change-requests.ts';
+import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
+import { useEnvironment } from '../../policies/environment.tsx';
 import { useMasking } from '../../policies/secret-masking.tsx';
 import { rolloutQuery } from '../../rollouts/queries.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
@@ -24,10 +26,16 @@ export interface ProposalLinkProps {
 export function ProposalLink({ request, entryKey, others, tabIndex }: ProposalLinkProps): ReactElement {
   const { reader } = useConsole();
   const isRolling = isActive(request.rollout?.state);
-  const change = useQuery(requestQuery(reader, request)).data?.data.changes.find(({ key }) => key === entryKey);
+  const changes = useQuery(requestQuery(reader, request)).data?.data.changes ?? [];
+  const change = changes.find(({ key }) => key === entryKey);
   const rollout = useQuery({ ...rolloutQuery(reader, request), enabled: isRolling }).data?.data;
-  const { masked } = useMasking(request.namespace, entryKey, [change?.value, change?.base?.value]);
-  const value = masked ? null : (change?.value ?? null);
+  const values = [change?.value, change?.base?.value];
+  const ofRequest = masksAmong(
+    useEnvironment(request.namespace),
+    changes.map(({ key, value }) => ({ key, value: value ?? undefined })),
+  );
+  const isMasked = useMasking(request.namespace, entryKey, values).masked || isSecretKey(ofRequest, entryKey, ...values);
+  const value = isMasked ? null : (change?.value ?? null);
   const target = change?.op === 'delete' ? 'deleted' : value === null ? 'pending' : previewOf(value);
   const progress = isRolling && rollout !== undefined ? `, ${rollout.counts.accepted} of ${rollout.total} instances` : '';
   const where = `#${request.number}${progress}${others > 0 ? ` +${others}` : ''}`;

@@ -194,6 +194,9 @@ export function createEditor(options: EditorOptions): Editor {
         readOnlyPart.of(EditorState.readOnly.of(options.readOnly)),
         EditorView.updateListener.of((update) => {
           if (update.docChanged) options.onChange(update.state.sliceDoc());
+          // Pasting and deleting cause no `input` event here, by which a dialog knows that it has something to lose.
+          if (update.transactions.some((one) => one.isUserEvent('input') || one.isUserEvent('delete')))
+            update.view.dom.dispatchEvent(new Event('input', { bubbles: true }));
         }),
       ],
     }),

@@ -191,7 +191,7 @@ export const RequestSummary = z
     rollout: z
       .object({ id: RolloutId, state: z.enum(ROLLOUT_STATES), outdated: z.literal(true).optional() })
       .optional()
-      .meta({ description: 'The latest rollout, if any. It is `outdated` if the open request was edited after its start' }),
+      .meta({ description: 'The latest rollout, if any. It is `outdated` if the changes of the open request were edited since' }),
     publishedVersion: Version.nullable(),
     emergency: z.object({ reason: z.string(), acknowledgedBy: Actor.nullable() }).nullable(),
     reverts: z.int().nullable().meta({ description: 'Number of the request that this one reverts' }),

@@ -10,6 +10,7 @@ import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../services/guards.ts';
 import { decodeCursor, encodeVectorCursor, isRevision, isText, reachingCursor } from '../../services/lists/cursor.ts';
 import { factsOf, fanOut } from '../../services/lists/fan-out.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
 import { timeOf } from '../../services/rows.ts';
 import { Approvals, isApprover } from './approvals.ts';
 import { type RequestName, notFound } from './errors.ts';
@@ -107,6 +108,8 @@ async function withEligible(
 
 /** @param asOf the iteration whose changes are wanted; by default the current one */
 export async function getRequest(services: Services, call: Call, name: RequestName, asOf?: number): Promise<ReadResult<ChangeRequest>> {
+  // The first read reveals nothing, so a refusal leaves no event about restricted values.
+  if (asOf !== undefined) requireReadable((await findRequest(services, withRestricted(call, 'omit'), name, 'all', asOf)).data, asOf);
   const { data: row, approvals, ...read } = await findRequest(services, call, name, 'all', asOf);
   if (asOf !== undefined) requireReadable(row, asOf);
   const summary = summaryOf(services, approvals, call.principal, row);

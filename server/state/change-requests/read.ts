@@ -39,6 +39,18 @@ function preparePages(db: BetterSQLite3Database) {
   };
 }
 
+function isRolloutOutdated(store: ReturnType<typeof prepareRequestStore>, head: RequestHead): boolean {
+  const { namespace, number, state, iteration, rollout } = head;
+  if (state !== 'open' || iteration === 1 || rollout?.state !== 'rolled-back') return false;
+  const tried = store.steps.all({ namespace, number }).findLast(({ kind }) => kind === 'rollout-start')?.iteration;
+  const rowsOf = (asOf: number | undefined): string =>
+    store
+      .changes(head, asOf)
+      .map(({ id }) => id)
+      .join();
+  return rowsOf(tried) !== rowsOf(iteration);
+}
+
 export function prepareRequestReads(
   db: BetterSQLite3Database,
   group: string,
@@ -61,13 +73,8 @@ export function prepareRequestReads(
     const waitsFor = changes.length === 0 ? undefined : awaitedPart(head, store);
     const isEmergency = head.published !== null && head.published.emergency !== null;
     const keys = (isEmergency ? store.changes(head) : changes).map(({ key }) => key);
-    const outdated = isRolloutOutdated(head) ? ({ isRolloutOutdated: true } as const) : {};
+    const outdated = isRolloutOutdated(store, head) ? ({ isRolloutOutdated: true } as const) : {};
     return { ...head, keys, outOfDate: changed.map(({ key }) => key), ...(waitsFor === undefined ? {} : { waitsFor }), ...outdated };
-  }
-
-  function isRolloutOutdated({ namespace, number, state, iteration, rollout }: RequestHead): boolean {
-    if (state !== 'open' || iteration === 1 || rollout?.state !== 'rolled-back') return false;
-    return !store.steps.all({ namespace, number }).some((step) => step.kind === 'rollout-start' && step.iteration === iteration);
   }
 
   function changesOf(head: RequestHead, withBases: boolean, moment: ReadPoint, asOf?: number): readonly RequestChangeRow[] {

@@ -194,7 +194,7 @@ export interface RequestRow extends RequestHead {
   readonly keys?: readonly string[] | undefined;
   /** Number of the request with the part before, while that is not published. */
   readonly waitsFor?: number | undefined;
-  /** Set if the open request was edited after the start of its latest rollout. */
+  /** Set if the changes of the open request were edited after the start of its latest rollout. */
   readonly isRolloutOutdated?: true | undefined;
 }
 
