@@ -10,7 +10,6 @@ import { formatNumber } from '../ui/format.ts';
 import { Link } from '../ui/link.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { Panel } from '../ui/page.tsx';
-import { SkeletonLines } from '../ui/skeleton.tsx';
 import { InheritedRules, inheritedRules } from './inherited-rules.tsx';
 import { PolicyForm } from './policy-form.tsx';
 import { RulesGrid } from './rules-grid.tsx';
@@ -64,7 +63,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
               requiredBy={inherited.filter(({ value }) => value.review !== undefined).map(({ from }) => from)}
             />
           ) : administers && drafts.error === null ? (
-            <SkeletonLines lines={6} />
+            <output className="text-sm text-ink-soft">Reading the current policy from the leader. Unsaved changes are kept.</output>
           ) : null}
         </fieldset>
       </div>

@@ -29,7 +29,7 @@ export function ServiceMenu({ service, environments, onAction }: Omit<ServiceMat
     <Menu
       parts={parts}
       trigger={
-        <Button size="icon" aria-label="Add an environment, or import" title="Add an environment, or import">
+        <Button size="icon" aria-label="More actions" title="More actions">
           <Ellipsis aria-hidden />
         </Button>
       }
