@@ -84,11 +84,13 @@ const CHANGES: readonly (readonly [namespace: string, message: string, values: R
 const REVIEWED = 'shop/search/prod';
 const DEMO_USERS = ['demo-reviewer', 'demo-editor'] as const;
 
-/** Invites the demo's users and opens a change request for them. Returns the invitations; none where local users are off. */
+/** Invites the demo's users and opens a change request for them. Returns the invitations; none for existing users, or where local users are off. */
 export async function loadDemoReview({ users, policies, changeRequests, signIn }: ConfmanClient): Promise<readonly Invitation[]> {
-  if (!(await users.list()).data.enabled) return [];
+  const { enabled, items } = (await users.list()).data;
+  if (!enabled) return [];
   const invitations: Invitation[] = [];
-  for (const username of DEMO_USERS) invitations.push((await users.invite({ username, role: 'editor', namespaces: ['shop'] })).data);
+  for (const username of DEMO_USERS.filter((name) => items.every((user) => user.username !== name)))
+    invitations.push((await users.invite({ username, role: 'editor', namespaces: ['shop'] })).data);
   const review = { approvals: 1, trustedProposers: [(await signIn.whoAmI()).data.key.name] };
   const { own } = (await policies.get(REVIEWED)).data;
   // Invited users do not count as approvers yet.
