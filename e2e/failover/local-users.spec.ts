@@ -50,6 +50,11 @@ test('an administrator signs in by link, invites a user, ends their session and 
   await expectAccessible(ana);
   await click(ana, 'Set password and sign in');
   await click(ana, 'Account: ana');
+  const late = await (await browser.newContext()).newPage();
+  await late.goto(invitation);
+  await expect(late.getByText('was already used or has expired')).toBeVisible();
+  await expect(late.getByLabel('Repeat password')).toHaveCount(0);
+  await late.close();
   await expect(ana.getByText('Editor in */prod')).toBeVisible();
   await ana.getByRole('menuitem', { name: 'Change password' }).click();
   await ana.getByLabel('Current password').fill('wrong');

@@ -1,10 +1,12 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useEffect, useEffectEvent, useRef } from 'react';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { SignInForm } from './sign-in-form.tsx';
 import { SignInProblem } from './sign-in-problem.tsx';
 import { buttonStyle } from '../../ui/button.tsx';
+import { createClient } from '../../../lib/client/create-client.ts';
+import { Notice } from '../../ui/notice.tsx';
 import { useFocusAtStart } from '../../ui/focus.ts';
 import { WRONG_PASSWORD } from './strings.ts';
 import { useSignIn } from './use-sign-in.ts';
@@ -82,24 +84,37 @@ export function SignIn({ next, provider, passwords, keys, problem }: SignInProps
   );
 }
 
+const INVALID_INVITATION = 'This invitation is incomplete, was already used or has expired. Ask an administrator for a new one.';
+
 /** Form at which an invited user sets a password. */
 export function AcceptInvitation(): ReactElement {
-  const { pending, error, signIn } = useSignIn(
-    () => location.replace(paths.home),
-    'This invitation is incomplete, was already used or has expired. Ask an administrator for a new one.',
-  );
+  const { pending, error, signIn } = useSignIn(() => location.replace(paths.home), INVALID_INVITATION);
   const link = new URLSearchParams(useFragment());
+  const [username, invitation] = [link.get('user') ?? '', link.get('token') ?? ''];
+  const [invalid, setInvalid] = useState<string | null>(null);
+  useEffect(() => {
+    if (username === '') return;
+    // If the check fails, submitting the form tells why.
+    createClient({ endpoints: [''] })
+      .users.checkInvitation({ username, invitation })
+      .then(({ data }) => setInvalid(data.valid ? null : invitation))
+      .catch(() => undefined);
+  }, [username, invitation]);
   const field = useRef<HTMLInputElement>(null);
   useFocusAtStart(field);
   return (
     <div className="flex flex-col gap-4">
-      <PasswordForm
-        field={field}
-        invited={link.get('user') ?? ''}
-        pending={pending}
-        error={error}
-        onSubmit={(user) => void signIn({ ...user, invitation: link.get('token') ?? '' })}
-      />
+      {invalid === invitation ? (
+        <Notice look="warn" live="assertive" title={INVALID_INVITATION} />
+      ) : (
+        <PasswordForm
+          field={field}
+          invited={username}
+          pending={pending}
+          error={error}
+          onSubmit={(user) => void signIn({ ...user, invitation })}
+        />
+      )}
       <a href={paths.signIn()} className="text-center text-sm text-ink-soft underline underline-offset-2">
         Already have a password? Sign in
       </a>

@@ -3,6 +3,8 @@ import type {
   ChangePasswordRequest,
   ChangedUser,
   Invitation,
+  InvitationCheck,
+  InvitationValidity,
   InviteUserRequest,
   Leftovers,
   LocalUserList,
@@ -15,7 +17,7 @@ import type { Answer, ReadOptions, WriteOptions } from '../types.ts';
 
 const USERS = '/api/v1/users';
 
-/** Methods of `/users`: local users. All but `signIn` and `changePassword` are for cluster administrators. */
+/** Methods of `/users`: local users. All but `signIn`, `checkInvitation` and `changePassword` are for cluster administrators. */
 export class Users {
   readonly #exchange: Exchange;
 
@@ -72,6 +74,10 @@ export class Users {
       options,
       repeatable: 'key',
     });
+  }
+
+  async checkInvitation(body: InvitationCheck, options: WriteOptions = {}): Promise<Answer<InvitationValidity>> {
+    return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/session/invitation', body, options, repeatable: 'never' });
   }
 
   /** Begins a browser session with a password, or accepts an invitation. */

@@ -109,6 +109,17 @@ export const PasswordSignInRequest = z
   .meta({ id: 'PasswordSignInRequest' });
 export type PasswordSignInRequest = z.infer<typeof PasswordSignInRequest>;
 
+export const InvitationCheck = z
+  .strictObject({
+    username: z.string().min(1).max(200),
+    invitation: z.string().max(200).meta({ description: 'Token of an invitation link' }),
+  })
+  .meta({ id: 'InvitationCheck' });
+export type InvitationCheck = z.infer<typeof InvitationCheck>;
+
+export const InvitationValidity = z.object({ valid: z.boolean() }).meta({ id: 'InvitationValidity' });
+export type InvitationValidity = z.infer<typeof InvitationValidity>;
+
 export const ChangePasswordRequest = z
   .strictObject({
     password: z.string().min(1).max(PASSWORD_CHARS_MAX).meta({ description: 'The current password' }),

@@ -56,7 +56,7 @@ const WITHOUT_ENTRIES = `
   putNamespace putPolicy deletePolicy putClusterPolicy deleteClusterPolicy reportReader controlRollout supersedeChangeRequest
   reviewChangeRequest dismissReview commentOnChangeRequest cancelAutoPublish acknowledgeEmergency closeChangeRequest reopenChangeRequest
   putAccessRule deleteAccessRule tryAccess createKey recoverKey revokeKey signIn signOut endSessions createOwnKey revokeOwnKey
-  inviteUser resetUser removeUser removeAccess updateUser revokeInvitation changePassword signInWithPassword createSignInLink
+  inviteUser resetUser removeUser removeAccess updateUser revokeInvitation checkInvitation changePassword signInWithPassword createSignInLink
   putWebhook deleteWebhook rotateWebhookSecret testWebhook
   backup transferLeader setLab addMember removeMember join activateEncryptionKey purgeRevisions redactText
   createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove

@@ -33,6 +33,19 @@ test('an invitation is used once, even on two nodes at the same time, and no has
   await bed.ok('DELETE /users/a.b');
 });
 
+test('checking an invitation does not use it up, and guesses are limited', async () => {
+  const bed = await IdentityFixture.start();
+  const { url } = await bed.ok('POST /users', { username: 'ana', role: 'viewer' });
+  const token = new URLSearchParams(String(url).split('#')[1]).get('token');
+  const check = async (username: string, invitation = token): Promise<Reply> =>
+    bed.send({ 'x-forwarded-for': '192.0.2.1' }, 'POST /session/invitation', { username, invitation });
+  expect([(await check('ana')).json, (await check('ben')).json]).toEqual([{ valid: true }, { valid: false }]);
+  expect((await bed.accept(url, PASSWORD)).status).toBe(200);
+  expect((await check('ana')).json).toEqual({ valid: false });
+  for (let guess = 0; guess < 8; guess++) await check('ana', `guess-${guess}`);
+  expect((await check('ana', 'another')).json).toMatchObject({ code: 'rate-limited' });
+});
+
 test('a reset voids the password and earlier links, and an invitation expires after 24 hours', async () => {
   const bed = await IdentityFixture.start();
   await bed.localUser('ana');

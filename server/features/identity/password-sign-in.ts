@@ -2,7 +2,7 @@
 import { IDENTITY_LEVEL } from '../../../lib/contract/command-levels.ts';
 import { passwordFault } from '../../../lib/contract/password-strength.ts';
 import type { Session } from '../../../lib/contract/schemas/access.ts';
-import type { ChangePasswordRequest, PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
+import type { ChangePasswordRequest, InvitationCheck, PasswordSignInRequest } from '../../../lib/contract/schemas/users.ts';
 import { LOCAL_ISSUER } from '../../../lib/contract/users.ts';
 import { PasswordBackoff } from '../../auth/password-backoff.ts';
 import { Passwords } from '../../auth/passwords.ts';
@@ -14,7 +14,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import { whoAmI } from './session.ts';
 import { refusalOf } from '../../services/write/refusals.ts';
 import { writeCommand } from '../../services/write/write-command.ts';
-import type { WriteCall } from '../../services/call.ts';
+import type { Call, WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireDocuments, propagateEpoch } from '../../services/rules/documents.ts';
@@ -73,6 +73,12 @@ export class PasswordSignIn {
     return this.#begin(tools, call, body, user, body.invitation === undefined ? null : body.password);
   }
 
+  /** Whether an invitation can still be accepted. An invalid one counts as a failed sign-in. */
+  async isInvited(call: Call, body: InvitationCheck, address: string): Promise<boolean> {
+    requireLocalUsers(this.#services);
+    return (await this.#authenticate(call, { ...body, password: '' }, address)) !== null;
+  }
+
   /** Replaces the caller's password, ends all their sessions, and begins a new one. */
   async change(tools: PeopleTools, call: WriteCall, { password, newPassword }: ChangePasswordRequest, address: string): Promise<SignedIn> {
     const services = this.#services;
@@ -120,7 +126,7 @@ export class PasswordSignIn {
   }
 
   /** Each attempt counts as failed until it turns out otherwise, so that parallel guesses cannot pass the limits. */
-  async #authenticate(call: WriteCall, body: PasswordSignInRequest, address: string): Promise<LocalUserRow | null> {
+  async #authenticate(call: Call, body: PasswordSignInRequest, address: string): Promise<LocalUserRow | null> {
     const person = localUserId(body.username.trim().toLowerCase());
     const nowMs = this.#services.sources.tickMs();
     const limits = [
@@ -139,7 +145,7 @@ export class PasswordSignIn {
     return user;
   }
 
-  async #verify(call: WriteCall, person: string, { password, invitation }: PasswordSignInRequest): Promise<LocalUserRow | null> {
+  async #verify(call: Call, person: string, { password, invitation }: PasswordSignInRequest): Promise<LocalUserRow | null> {
     const { reads, sources } = this.#services;
     const { data: user } = await reads.ofCluster({ type: 'localUser', person }, linearizable(call));
     const stored =

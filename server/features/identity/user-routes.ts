@@ -147,6 +147,22 @@ export const userRoutes = [
       }
     },
   }),
+  identityRoute<Record<string, never>, users.InvitationCheck>({
+    id: 'checkInvitation',
+    method: 'POST',
+    path: '/api/v1/session/invitation',
+    right: 'open',
+    kind: 'node',
+    summary: 'Check an invitation',
+    description: 'Does not use it up. Invalid invitations count towards the rate limits of signing in.',
+    body: users.InvitationCheck,
+    answers: { 200: { description: 'Whether it can be accepted', schema: users.InvitationValidity } },
+    handle: async (context) => {
+      const { api, call, body, request } = context;
+      checkOrigin(context as never);
+      return plainAnswer({ valid: await api.passwords.isInvited(call, body, request.ip) });
+    },
+  }),
   identityRoute<Record<string, never>, users.ChangePasswordRequest>({
     id: 'changePassword',
     method: 'PUT',

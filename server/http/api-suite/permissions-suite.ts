@@ -21,6 +21,7 @@ export function openRoutesSuite(api: SuiteApi): void {
   describe('rights over all routes', () => {
     test('open nothing that is not said to be open, whatever the method', async () => {
       expect(OPEN.toSorted()).toEqual([
+        'checkInvitation',
         'finishSignIn',
         'health',
         'join',
