@@ -1,5 +1,12 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
+import { useState } from 'react';
 import type { Webhook, WebhookDelivery } from '../../lib/contract/schemas/webhooks.ts';
+import { useConsole } from '../shell/console-provider.tsx';
+import { Button } from '../ui/button.tsx';
+import { InfoDialog } from '../ui/info-dialog.tsx';
 import { Ago } from '../ui/time.tsx';
 import { Table, Td, Th } from '../ui/table.tsx';
 
@@ -7,8 +14,19 @@ export function resultOf({ status, error }: WebhookDelivery): string {
   return error ?? `HTTP ${status}`;
 }
 
+function Payload({ name, id }: { readonly name: string; readonly id: string }): ReactElement {
+  const { webhooks } = useConsole().reader.client;
+  const { data, error } = useQuery({ queryKey: ['webhook-payload', name, id], queryFn: async () => webhooks.payload(name, id), gcTime: 0 });
+  return (
+    <pre className="font-mono text-xs break-all whitespace-pre-wrap">
+      {data === undefined ? (error?.message ?? 'Loading') : JSON.stringify(data.data.body, null, 2)}
+    </pre>
+  );
+}
+
 /** The recent deliveries of a webhook. They are unfolded if the last one failed. */
 export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webhook }): ReactElement {
+  const [shown, setShown] = useState<string | null>(null);
   if (deliveries.length === 0) return <p className="text-sm text-ink-soft">No deliveries yet.</p>;
   return (
     <details open={deliveries[0]?.ok === false}>
@@ -19,7 +37,9 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
             <Th>Time</Th>
             <Th>Event</Th>
             <Th>Result</Th>
-            <Th className="max-md:hidden">ID</Th>
+            <Th>
+              <span className="sr-only">Actions</span>
+            </Th>
           </tr>
         </thead>
         <tbody>
@@ -28,13 +48,25 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
               <Td>
                 <Ago time={one.time} />
               </Td>
-              <Td className="font-mono text-[0.8125rem]">{one.type}</Td>
+              <Td className="font-mono text-[0.8125rem]">
+                {one.type}
+                <span className="block text-xs break-all text-ink-soft">{[one.namespace, one.key].filter(Boolean).join(' · ')}</span>
+              </Td>
               <Td className={one.ok ? 'text-ok' : 'text-bad'}>{resultOf(one)}</Td>
-              <Td className="font-mono text-xs text-ink-soft max-md:hidden">{one.id}</Td>
+              <Td className="text-right">
+                <Button size="sm" look="quiet" onClick={() => setShown(one.id)}>
+                  Payload
+                </Button>
+              </Td>
             </tr>
           ))}
         </tbody>
       </Table>
+      {shown === null ? null : (
+        <InfoDialog title={`Payload of ${shown}`} onClose={() => setShown(null)}>
+          <Payload name={name} id={shown} />
+        </InfoDialog>
+      )}
     </details>
   );
 }

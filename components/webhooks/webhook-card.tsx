@@ -5,6 +5,7 @@ import type { ReactElement } from 'react';
 import { Badge, type Tone } from '../ui/badge.tsx';
 import { Button } from '../ui/button.tsx';
 import { Panel } from '../ui/page.tsx';
+import { Moment } from '../ui/time.tsx';
 import { toast } from '../ui/toast.ts';
 import { Deliveries, resultOf } from './deliveries.tsx';
 import type { Webhook } from '../../lib/contract/schemas/webhooks.ts';
@@ -82,6 +83,11 @@ export function WebhookCard({ hook, onOpen, onChanged }: WebhookCardProps): Reac
     >
       <p className="font-mono text-sm break-all">{host}</p>
       <p className="text-sm break-words text-ink-soft">{facts.join(' · ')}</p>
+      {hook.retryAt === null ? null : (
+        <p className="mt-2 text-sm text-bad">
+          Next retry at <Moment time={hook.retryAt} />
+        </p>
+      )}
       {state === 'paused-after-410' ? (
         <p className="mt-2 text-sm text-bad">
           The receiver responded with 410 Gone. Repair it or edit the URL, then resume. Events wait until then.

@@ -34,7 +34,7 @@ test(
     await dialog.getByRole('checkbox').check();
     await dialog.getByRole('button', { name: 'Done' }).click();
 
-    const card = page.locator('section').filter({ hasText: name });
+    const card = page.locator('section').filter({ has: page.getByRole('heading', { name }) });
     await card.getByRole('button', { name: 'Send test' }).click();
     await expect(card).toContainText('Test delivered: HTTP 204');
     expect(receiver.messages(secret).map(({ type }) => type)).toContain('webhook.test');
@@ -42,7 +42,11 @@ test(
     await createClient({ endpoints: [new URL(page.url()).origin], key: cluster.adminKey }).config.put(name, 'k', { value: 'v' });
     await expect(card.getByRole('table')).toContainText('HTTP 500', { timeout: 60_000 });
     await expect(card.getByRole('heading')).toContainText('Failing');
+    await expect(card).toContainText(new RegExp(`Next retry at[^]*namespace.created${name}`));
     await expectUsableEverywhere(page);
+    await card.getByRole('button', { name: 'Payload' }).first().click();
+    await expect(dialog).toContainText(`"namespace": "${name}"`);
+    await page.keyboard.press('Escape');
 
     await card.getByRole('button', { name: 'Edit' }).click();
     await dialog.getByRole('combobox', { name: 'Format' }).selectOption('Slack');

@@ -1,4 +1,11 @@
-import type { PutWebhookRequest, Webhook, WebhookChange, WebhookDelivery, WebhookList } from '../../contract/schemas/webhooks.ts';
+import type {
+  PutWebhookRequest,
+  Webhook,
+  WebhookChange,
+  WebhookDelivery,
+  WebhookList,
+  WebhookPayload,
+} from '../../contract/schemas/webhooks.ts';
 import type { Exchange } from '../exchange.ts';
 import type { Answer, ConditionalWriteOptions, ReadOptions, WriteOptions } from '../types.ts';
 
@@ -21,6 +28,12 @@ export class Webhooks {
 
   async get(name: string, options: ReadOptions = {}): Promise<Answer<Webhook>> {
     return this.#exchange.call({ kind: 'read', method: 'GET', path: pathOf(name), options, cacheable: false });
+  }
+
+  /** @param id that of one of the webhook's recent deliveries */
+  async payload(name: string, id: string, options: ReadOptions = {}): Promise<Answer<WebhookPayload>> {
+    const path = `${pathOf(name)}/deliveries/${encodeURIComponent(id)}`;
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
   }
 
   /** Creates a webhook, or changes the given fields. `ifMatch` names its revision. */

@@ -29,6 +29,8 @@ export const WebhookDelivery = z
   .object({
     id: z.string().meta({ description: 'The header webhook-id' }),
     type: z.string(),
+    namespace: z.string().optional().meta({ description: 'Of its first event' }),
+    key: z.string().optional().meta({ description: 'Of its first event' }),
     time: Time,
     ok: z.boolean(),
     status: z.int().nullable().meta({ description: 'HTTP status; null without a response' }),
@@ -36,6 +38,11 @@ export const WebhookDelivery = z
   })
   .meta({ id: 'WebhookDelivery' });
 export type WebhookDelivery = z.infer<typeof WebhookDelivery>;
+
+export const WebhookPayload = z
+  .object({ id: z.string(), body: z.record(z.string(), z.unknown()).meta({ description: 'The JSON body of the request' }) })
+  .meta({ id: 'WebhookPayload' });
+export type WebhookPayload = z.infer<typeof WebhookPayload>;
 
 export const Webhook = z
   .object({

@@ -64,9 +64,9 @@ const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader requestPermit 
   closeChangeRequest reopenChangeRequest cancelAutoPublish
   getClusterPolicy putClusterPolicy deleteClusterPolicy historyClusterPolicy
   listAccessRules accessRuleHistory getAccessRule putAccessRule deleteAccessRule tryAccess
-  listWebhooks getWebhook putWebhook deleteWebhook rotateWebhookSecret testWebhook
+  listWebhooks getWebhook getWebhookPayload putWebhook deleteWebhook rotateWebhookSecret testWebhook
   listKeys createKey recoverKey revokeKey listOwnKeys createOwnKey revokeOwnKey
-  whoAmI signIn createSignInLink signOut startSignIn finishSignIn signInWithPassword
+  whoAmI signIn createSignInLink signOut startSignIn finishSignIn signInWithPassword checkInvitation
   listPeople endSessions listUsers inviteUser resetUser removeUser removeAccess updateUser revokeInvitation listLeftovers changePassword
   clusterStatus transferLeader replicaJournal openapi labState setLab health readiness readability metrics addMember removeMember join
   encryptionStatus activateEncryptionKey redactText

@@ -2,6 +2,9 @@
 import { hash } from 'node:crypto';
 import { topicOf } from '../../../lib/contract/webhooks.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { systemCall } from '../../services/routing/group-client.ts';
 import { batchOf, type Message, messageOf, type Payload } from './message.ts';
 import { isSubscribed, type StoredWebhook } from './model.ts';
 import { SLACK_CHARS_MAX, slackLine } from './slack.ts';
@@ -13,6 +16,7 @@ export interface Pending {
 }
 
 export interface Batch extends Payload {
+  readonly first: Message;
   readonly cursor: EventCursor;
 }
 
@@ -42,18 +46,35 @@ export function pendingOf(hook: StoredWebhook, group: string, events: readonly C
 }
 
 export function jsonBatch({ message, cursor }: Pending): Batch {
-  return { id: message.id, type: message.type, body: message, cursor };
+  return { id: message.id, type: message.type, body: message, first: message, cursor };
+}
+
+/** The current title of a message's change request; null if it has none, or its group is unavailable. */
+async function titleOf(
+  { reads }: Services,
+  { data: { namespace, request: number } }: Message,
+  signal: AbortSignal,
+): Promise<string | null> {
+  if (namespace === null || number === undefined) return null;
+  try {
+    const query = { type: 'changeRequest', namespace, number, detail: 'head' } as const;
+    return (await reads.scan(namespace, query, systemCall(signal))).data?.title ?? null;
+  } catch (error) {
+    if (error instanceof ServiceError) return null;
+    throw error;
+  }
 }
 
 /** Combines as many messages as fit, one per line. */
-export async function slackBatch(
-  first: Pending,
-  rest: readonly Pending[],
-  titleOf: (message: Message) => Promise<string | null>,
-): Promise<Batch> {
-  let [last, text] = [first, slackLine(first.message, await titleOf(first.message))];
+export async function slackBatch(services: Services, first: Pending, rest: readonly Pending[], signal: AbortSignal): Promise<Batch> {
+  const titles = new Map<string, string | null>();
+  const lineOf = async ({ message }: Pending): Promise<string> => {
+    if (!titles.has(message.data.url)) titles.set(message.data.url, await titleOf(services, message, signal));
+    return slackLine(message, titles.get(message.data.url) ?? null);
+  };
+  let [last, text] = [first, await lineOf(first)];
   for (const next of rest) {
-    const longer = `${text}\n${slackLine(next.message, await titleOf(next.message))}`;
+    const longer = `${text}\n${await lineOf(next)}`;
     if (longer.length > SLACK_CHARS_MAX) break;
     [last, text] = [next, longer];
   }
@@ -63,6 +84,7 @@ export async function slackBatch(
     id: last === first ? id : `msg_${hash('sha256', id + last.message.id).slice(0, 32)}`,
     type,
     body: { text },
+    first: first.message,
     cursor: last.cursor,
   };
 }

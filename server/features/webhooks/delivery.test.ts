@@ -38,6 +38,23 @@ test('with `batch`, each write is one event, also where it crosses a page of the
   expect(JSON.stringify(messages)).not.toContain('the-value');
 });
 
+test.each(['json', 'slack'] as const)('a %s delivery names its event, and its payload is what the receiver got', async (format) => {
+  const { receiver } = await subscribe({ format, events: ['config.created'] });
+  await bed().api.put('/api/v1/namespaces/shop/policy', { protected: true });
+  await batch('k', 3);
+  await recorded(({ deliveries }) => deliveries.length === (format === 'json' ? 3 : 1));
+  const { deliveries } = (await bed().api.get(HOOK)).json as { deliveries: { id: string }[] };
+  expect(deliveries.at(-1)).toEqual(expect.objectContaining({ namespace: 'shop', key: 'k0' }));
+  expect(deliveries.at(-1)).not.toHaveProperty('span');
+  const payloads = await Promise.all(
+    deliveries.toReversed().map(async ({ id }) => (await bed().api.get(`${HOOK}/deliveries/${id}`)).json['body']),
+  );
+  const withoutHosts = (text: string): string => text.replaceAll(/https?:\/\/[^/]+/g, '');
+  expect(payloads.map((one) => withoutHosts(JSON.stringify(one)))).toEqual(receiver.requests.map(({ body }) => withoutHosts(body)));
+  await bed().api.put(HOOK, { events: ['policies'] });
+  expect((await bed().api.get(`${HOOK}/deliveries/${deliveries[0]?.id}`)).json).toMatchObject({ code: 'not-found' });
+});
+
 test('Slack gets every event once and in order, in few messages that are a second apart', async () => {
   const { receiver } = await subscribe({ format: 'slack' });
   await batch('k', 70);

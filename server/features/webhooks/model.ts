@@ -30,15 +30,24 @@ export interface StoredWebhook extends Pick<Webhook, 'namespaces' | 'events' | '
   readonly previous: { readonly secret: string; readonly untilMs: number } | null;
 }
 
+/** The events of a delivery, from which its payload can be rebuilt. A stored payload would outlive a redaction. */
+export interface Span {
+  readonly group: string;
+  readonly after: EventCursor | 'start';
+  readonly last: EventCursor;
+}
+
+export type StoredDelivery = WebhookDelivery & { readonly span?: Span };
+
 export interface Progress {
   readonly cursors: Cursors;
-  readonly deliveries: readonly WebhookDelivery[];
+  readonly deliveries: readonly StoredDelivery[];
   /** Failures in a row. They count only for their revision, so any change of the webhook retries at once. */
   readonly failure: { readonly revision: number; readonly count: number; readonly sinceMs: number; readonly retryAtMs: number } | null;
 }
 
 export interface Attempt {
-  readonly delivery: WebhookDelivery;
+  readonly delivery: StoredDelivery;
   /** The header of the response. */
   readonly retryAfter?: string | undefined;
 }

@@ -1,6 +1,7 @@
 /** Routes of webhooks. */
 import * as schemas from '../../../lib/contract/schemas/webhooks.ts';
 import { deleteWebhook, getWebhook, listWebhooks, putWebhook, rotateWebhookSecret, testWebhook } from './webhooks.ts';
+import { getPayload } from './payload.ts';
 import { plainAnswer, readAnswer, wroteAnswer } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
 import { publicUrlOf } from '../../http/public-url.ts';
@@ -31,6 +32,18 @@ export const webhookRoutes = [
     description: 'Its state and recent deliveries may be five seconds old.',
     answers: { 200: { description: 'The webhook', schema: schemas.Webhook } },
     handle: async ({ api, call, params }) => readAnswer(await getWebhook(api.services, call, params.name)),
+  }),
+  route({
+    id: 'getWebhookPayload',
+    method: 'GET',
+    path: `${WEBHOOKS}/:name/deliveries/:id`,
+    right: 'admin',
+    kind: 'node',
+    summary: 'Get the payload of a recent delivery',
+    description: "It is rebuilt from the audit log, with the webhook's current format.",
+    answers: { 200: { description: 'The payload', schema: schemas.WebhookPayload } },
+    handle: async ({ api, call, params, request }) =>
+      plainAnswer(await getPayload(api.services, call, params.name, params.id, publicUrlOf(api.settings, request))),
   }),
   route<Record<string, never>, schemas.PutWebhookRequest>({
     id: 'putWebhook',

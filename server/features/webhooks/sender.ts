@@ -6,10 +6,9 @@ import type { GroupClient } from '../../jobs/group-client.ts';
 import type { CursorEvent, EventCursor } from '../../state/webhooks/types.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 import type { Services } from '../../services/context.ts';
-import { ServiceError } from '../../services/errors.ts';
 import { systemCall } from '../../services/routing/group-client.ts';
 import { timeOf } from '../../services/rows.ts';
-import { deliver, type Message } from './message.ts';
+import { deliver } from './message.ts';
 import { afterAttempt, DAY_MS, failureAt, type Progress, progressOf, stateOf, type StoredWebhook, withDelivery } from './model.ts';
 import { jsonBatch, type Batch, type Pending, pendingOf, slackBatch, wholeCommands } from './batches.ts';
 import { SLACK_PAUSE_MS } from './slack.ts';
@@ -132,27 +131,10 @@ export class Sender {
   /** Sends one message to Slack, and waits until it accepts another. @returns whether it was delivered */
   async #post(group: string, first: Pending, rest: readonly Pending[]): Promise<boolean> {
     const { revision } = this.#current;
-    const titles = new Map<string, Promise<string | null>>();
-    const parcel = await slackBatch(first, rest, (message) => {
-      const title = titles.get(message.data.url) ?? this.#titleOf(message);
-      titles.set(message.data.url, title);
-      return title;
-    });
+    const parcel = await slackBatch(this.#options.services, first, rest, this.#stop.signal);
     if (this.#current.revision !== revision) return true;
     if (!(await this.#deliver(group, parcel))) return false;
     return sleep(SLACK_PAUSE_MS, true, { signal: this.#stop.signal }).catch(() => false);
-  }
-
-  /** The current title of a message's change request; null if it has none, or its group is unavailable. */
-  async #titleOf({ data: { namespace, request: number } }: Message): Promise<string | null> {
-    if (namespace === null || number === undefined) return null;
-    try {
-      const query = { type: 'changeRequest', namespace, number, detail: 'head' } as const;
-      return (await this.#options.services.reads.scan(namespace, query, systemCall(this.#stop.signal))).data?.title ?? null;
-    } catch (error) {
-      if (error instanceof ServiceError) return null;
-      throw error;
-    }
   }
 
   #cursor(group: string): EventCursor | undefined {
@@ -199,7 +181,10 @@ export class Sender {
     const { status, error } = attempt.delivery;
     if (signal.aborted) return false;
     const nowMs = services.sources.nowMs();
-    this.#progress = afterAttempt(this.#progress, attempt, revision, nowMs);
+    const { namespace, key } = parcel.first.data;
+    const span = { group, after: this.#cursor(group) ?? 'start', last: parcel.cursor } as const;
+    const delivery = { ...attempt.delivery, namespace: namespace ?? undefined, key: key ?? undefined, span };
+    this.#progress = afterAttempt(this.#progress, { ...attempt, delivery }, revision, nowMs);
     this.#unrecorded = 'delivered';
     const { failure } = this.#progress;
     if (failure === null) {

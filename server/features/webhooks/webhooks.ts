@@ -57,7 +57,7 @@ function viewOf({ engine }: Services, row: DocumentRow): Webhook {
     paused: state !== 'active',
     state: failure === null ? state : 'failing',
     retryAt: failure === null ? null : timeOf(failure.retryAtMs),
-    deliveries: [...progress.deliveries],
+    deliveries: progress.deliveries.map(({ span: _span, ...delivery }) => delivery),
     updatedAt: timeOf(row.timeMs),
     updatedBy: row.actor,
   };

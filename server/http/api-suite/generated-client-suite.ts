@@ -105,6 +105,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.putWebhook(namespace, { url: 'https://hooks.invalid/a', paused: true });
   await api.getWebhook(namespace);
   await api.listWebhooks();
+  await refused(api.getWebhookPayload(namespace, 'none'));
   await api.rotateWebhookSecret(namespace);
   await api.deleteWebhook(namespace);
   await refused(api.testWebhook(namespace));
@@ -112,6 +113,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.listUsers();
   await api.resetUser('generated', {});
   await refused(api.signInWithPassword({ username: 'generated', password: 'not set yet' }));
+  await api.checkInvitation({ username: 'generated', invitation: 'wrong' });
   await api.updateUser('generated', { groups: ['leads'] });
   await api.revokeInvitation('generated');
   await api.listLeftovers('generated');

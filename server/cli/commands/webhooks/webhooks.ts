@@ -35,8 +35,8 @@ export async function deliveries(run: Run, [name = '']: readonly string[]): Prom
   await withClient(run, async ({ client, read, output }) => {
     const items = (await client.webhooks.get(name, read)).data.deliveries;
     await print(run.io, output, items, () => ({
-      header: ['TIME', 'EVENT', 'ID', 'RESULT'],
-      rows: items.map((item) => [item.time, item.type, item.id, resultOf(item)]),
+      header: ['TIME', 'EVENT', 'ID', 'RESULT', 'NAMESPACE', 'KEY'],
+      rows: items.map((item) => [item.time, item.type, item.id, resultOf(item), item.namespace ?? '', item.key ?? '']),
     }));
   });
 }
