@@ -11,6 +11,8 @@ export const CONDITION_LABELS: Readonly<Record<Condition, string>> = {
   waiting: 'waiting to restart',
 };
 
+export const LOCKED_OUT_LABEL = 'locked out: lacks the reveal permission';
+
 const NAMED_MAX = 3;
 
 /** Such as "2 instances held back: web-1, web-2"; null if there are none. @param qualified whether names have their namespace */

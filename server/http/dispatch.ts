@@ -1,10 +1,11 @@
 /** Handles a request after authentication: reads parameters and body, calls the route or relays to another node, and sends the answer. */
+import { READER_NAME } from '../../lib/contract/schemas/readers.ts';
 import type { Call } from '../services/call.ts';
 import { ClientGone, LeaderForward, LeaderRedirect, ServiceError } from '../services/errors.ts';
 import type { ApiReply, ApiRequest } from './exchange.ts';
 import type { Answer, Body } from './response.ts';
 import { relayTo, unreachable } from './relay.ts';
-import { checkParams, consistencyOf, goneSignal, queryOf, restrictedOf, toWriteCall } from './request-context.ts';
+import { checkParams, consistencyOf, goneSignal, header, queryOf, restrictedOf, toWriteCall } from './request-context.ts';
 import type { Caller } from './request-context.ts';
 import type { RawQuery } from './query-string.ts';
 import { checkBody, parseJson } from './request-body.ts';
@@ -132,6 +133,12 @@ async function relayNamed(api: ApiRuntime, route: AnyRoute, node: string, relaye
   return null;
 }
 
+/** Lets the list of a namespace's readers show why a named one has stopped. */
+function noteRefusedReader({ readers }: ApiRuntime, { method, params, raw }: ApiRequest): void {
+  const [name = '', { namespace }] = [header(raw, 'x-confman-client'), params as Partial<Record<ParameterName, string>>];
+  if (method === 'GET' && namespace !== undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
+}
+
 async function fail(
   api: ApiRuntime,
   request: ApiRequest,
@@ -149,6 +156,7 @@ async function fail(
     } else if (error instanceof LeaderForward && call !== null) {
       await relayTo(api, error.node, { request, reply, call, body: null, instead: error.instead, waited: true });
     } else {
+      if (error instanceof ServiceError && error.code === 'reveal-required') noteRefusedReader(api, request);
       sendProblem(api, request, reply, caller, error);
     }
   } catch (second) {

@@ -17,7 +17,7 @@ import { cx } from '../../ui/cx.ts';
 import { Link } from '../../ui/link.tsx';
 import { SkeletonLines } from '../../ui/skeleton.tsx';
 import { Table, Td, Th } from '../../ui/table.tsx';
-import { CONDITION_LABELS } from '../../../lib/changes/restart-text.ts';
+import { CONDITION_LABELS, LOCKED_OUT_LABEL } from '../../../lib/changes/restart-text.ts';
 import { failureText } from '../../../lib/contract/instances.ts';
 import type { ReaderRow } from '../../../lib/contract/schemas/readers.ts';
 import { formatBareToken, parseToken } from '../../../lib/contract/token.ts';
@@ -113,7 +113,9 @@ function ClientRow({ row, candidate }: { readonly row: ReaderRow; readonly candi
     <tr className="tnum text-ink-soft">
       <Td className="font-mono text-[0.8125rem] text-ink">{name}</Td>
       <Td>
-        {candidate !== undefined && condition === undefined && !row.stalled ? (
+        {row.lockedOut === true ? (
+          <Badge tone="bad">{LOCKED_OUT_LABEL}</Badge>
+        ) : candidate !== undefined && condition === undefined && !row.stalled ? (
           <Badge tone="accent">Running the candidate of #{candidate}</Badge>
         ) : (
           <Badge tone={TONES[condition ?? state]}>

@@ -27,6 +27,7 @@ export const ReaderRow = z
     reportedAt: z.string().nullable().meta({ description: 'Time of its last report; null for a watcher that never confirms' }),
     connected: z.boolean().meta({ description: 'Whether it has an open stream or blocking query' }),
     stalled: z.boolean().meta({ description: 'Whether it sends reports, but has not confirmed the current revision within 30 s' }),
+    lockedOut: z.boolean().optional().meta({ description: 'True if its reads are refused because it lacks the reveal permission' }),
     condition: z
       .enum(CONDITIONS)
       .optional()

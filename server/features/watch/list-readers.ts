@@ -56,7 +56,7 @@ export async function listReaders(services: Services, readers: Readers, call: Ca
   const rows = compared.map((row): ReaderRow => ({ ...row, ...conditions.get(row.name) }));
   const count = (state: ReaderRow['state']): number => rows.filter((row) => row.state === state).length;
   const order = (row: ReaderRow): number =>
-    row.stalled || row.condition === 'fallback' ? -1 : ['behind', 'told', 'has'].indexOf(row.state ?? 'has');
+    row.stalled || row.lockedOut === true || row.condition === 'fallback' ? -1 : ['behind', 'told', 'has'].indexOf(row.state ?? 'has');
   return {
     namespace,
     key,
@@ -102,10 +102,11 @@ function toKnown(row: Pick<ReaderRow, 'name' | 'told' | 'has'> & Partial<ReaderR
     reportedAtMs: reportedAt === null ? null : Date.parse(reportedAt),
     connected,
     unaffected,
+    lockedOut: row.lockedOut,
   };
 }
 
-function toRow({ name, told, has, reportedAtMs, connected }: KnownReader): ReaderRow {
+function toRow({ name, told, has, reportedAtMs, connected, lockedOut }: KnownReader): ReaderRow {
   return {
     name,
     state: null,
@@ -116,6 +117,7 @@ function toRow({ name, told, has, reportedAtMs, connected }: KnownReader): Reade
     reportedAt: timeOrNull(reportedAtMs),
     connected,
     stalled: false,
+    lockedOut: lockedOut === true || undefined,
   };
 }
 

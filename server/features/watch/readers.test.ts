@@ -94,6 +94,19 @@ test('lists who runs which revision since when, flags who stopped confirming, an
   expect(Object.fromEntries(readers.map(({ name, state }) => [name, state]))).toMatchObject({ current: 'has', frozen: 'behind' });
 });
 
+test('lists a reader that a restriction has locked out, until it is connected again', async () => {
+  apis.cluster.raiseLevel();
+  await client(0).config.put('shop', 'token', { value: '1' });
+  const key = (await client(0).keys.create({ name: 'app', role: 'viewer' })).data.secret ?? '';
+  const app = createClient({ endpoints: [urls[1] ?? ''], key, headers: { 'x-confman-client': 'web-1' }, onNotice: () => undefined });
+  await client(0).policies.put('shop', { restricted: ['token'] });
+  await expect(app.subscribe('shop', { signal: ending.signal })).rejects.toMatchObject({ code: 'reveal-required' });
+  const readers = async (): Promise<unknown> => (await client(2).readers.list('shop')).data.readers.map((one) => [one.name, one.lockedOut]);
+  expect(await readers()).toEqual([['web-1', true]]);
+  await app.subscribe('shop', { signal: ending.signal, restricted: 'omit' });
+  await expect.poll(readers, PATIENCE).toEqual([['web-1', undefined]]);
+});
+
 test('a lagging node does not count readers for a revision older than the requested one', async () => {
   await client(0).config.put('shop', 'k', { value: '1' });
   apis.cluster.engine('n3').holdApply(true);

@@ -55,6 +55,8 @@ interface Row {
   pinned: { readonly state: Token; readonly keys: readonly string[] | null } | null;
   /** Last answer to a blocking query: its index, and the state that it was read from; null if there was none. */
   answered: { readonly index: number; readonly state: Token } | null;
+  /** Whether a read was refused for lack of the reveal permission since the last stream began. */
+  isRefused: boolean;
   seenAtMs: number;
 }
 
@@ -85,6 +87,8 @@ export interface KnownReader {
   readonly connected: boolean;
   /** Number of its Consul blocking queries, at least 1 if it makes any; 0 for a watcher. */
   readonly pollers?: number | undefined;
+  /** Whether it is disconnected because it may not read a restricted key. */
+  readonly lockedOut?: boolean | undefined;
   /** Whether it has reported that it does not use the key. */
   readonly unaffected: boolean;
 }
@@ -145,9 +149,17 @@ export class Readers {
   follow(name: string, { namespace, subtree, prefix = '' }: Scope): Following {
     const row = this.#open(name, { namespace, subtree, prefix });
     const stream = new Readers.#Stream(this, row);
+    row.isRefused = false;
     (row.streams ??= new Set()).add(stream);
     this.#changes++;
     return stream;
+  }
+
+  /** Records that a reader may not read a restricted key of a namespace. */
+  refuse(name: string, namespace: string): void {
+    const row = this.#row(name, { namespace, subtree: false, prefix: '' });
+    if (!row.isRefused) this.#changes++;
+    row.isRefused = true;
   }
 
   /**
@@ -229,6 +241,7 @@ export class Readers {
         keys: null,
         pinned: null,
         answered: null,
+        isRefused: false,
         seenAtMs: 0,
       };
       this.#rows.set(id, row);
@@ -294,7 +307,17 @@ function readerOf(row: Row, key: string | null): KnownReader {
   const matches = (patterns: readonly string[] | null): boolean =>
     key === null || patterns === null || patterns.some((pattern) => matchesPattern(pattern, key));
   const used = pinned !== null && matches(pinned.keys) ? pinned.state : has;
-  return { name, told, has: used, reports, reportedAtMs, connected: open > 0, pollers, unaffected: !matches(keys) };
+  return {
+    name,
+    told,
+    has: used,
+    reports,
+    reportedAtMs,
+    connected: open > 0,
+    pollers,
+    unaffected: !matches(keys),
+    lockedOut: row.isRefused && open === 0,
+  };
 }
 
 /** Whether a reader follows an entry or, if `key` is null, anything in a namespace. */
@@ -325,8 +348,9 @@ function mergeReader(a: KnownReader, b: KnownReader): KnownReader {
   const reports = [...a.reports, ...b.reports].toSorted((x, y) => x.atMs - y.atMs);
   reports.splice(2, reports.length - REPORTS_MAX);
   const connected = a.connected || b.connected;
+  const lockedOut = !connected && (a.lockedOut === true || b.lockedOut === true);
   const pollers = Math.max(a.pollers ?? 0, b.pollers ?? 0);
-  return { name, told: merge(a.told, b.told), has: merge(a.has, b.has), reports, reportedAtMs, connected, pollers, unaffected };
+  return { name, told: merge(a.told, b.told), has: merge(a.has, b.has), reports, reportedAtMs, connected, pollers, unaffected, lockedOut };
 }
 
 /** Merges readers of the same name, on whatever nodes and streams they are. */

@@ -1,5 +1,5 @@
 /** Shows instances that do not run the current values, and releases those that are held back. */
-import { CONDITION_LABELS, conditionLine } from '../../../../lib/changes/restart-text.ts';
+import { CONDITION_LABELS, LOCKED_OUT_LABEL, conditionLine } from '../../../../lib/changes/restart-text.ts';
 import { countOf } from '../../../../lib/changes/rollout-text.ts';
 import { isConfmanError } from '../../../../lib/client/errors.ts';
 import { failureText } from '../../../../lib/contract/instances.ts';
@@ -59,7 +59,8 @@ export async function release(run: Run, [namespaceText]: readonly string[]): Pro
   });
 }
 
-function statusOf({ state, stalled, connected, condition, failure }: ReaderRow): string {
+function statusOf({ state, stalled, connected, condition, failure, lockedOut }: ReaderRow): string {
+  if (lockedOut === true) return LOCKED_OUT_LABEL;
   const progress = stalled ? 'stopped confirming' : STATE_LABELS[state ?? 'told'];
   const cause = failure === undefined ? '' : `: ${failureText(failure)}`;
   return `${condition === undefined ? progress : CONDITION_LABELS[condition] + cause}${connected ? '' : ', disconnected'}`;
