@@ -1,5 +1,6 @@
 /** Sample data for `confman up --demo`: three services of an online shop, each with dev, staging and prod. */
 import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
+import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import type { EntryType } from '../../../../../lib/contract/model.ts';
 import type { Invitation } from '../../../../../lib/contract/schemas/users.ts';
 
@@ -101,6 +102,19 @@ export async function loadDemoReview({ users, policies, changeRequests, signIn }
     operations: [{ op: 'put', key: 'page-size', value: '48' }],
   });
   return invitations;
+}
+
+/** Connects two instances that take part in the demo's rollout, until `signal` aborts; none if its namespace does not exist. */
+export async function connectDemoInstances(clientOf: (name: string) => ConfmanClient, signal: AbortSignal): Promise<void> {
+  for (const name of ['demo-search-1', 'demo-search-2']) {
+    const client = clientOf(name);
+    if ((await client.namespaces.list({ prefix: REVIEWED }).page()).data.items.every((one) => one.namespace !== REVIEWED)) return;
+    // The demo's application fails with an empty result page, which shows a rollback.
+    const apply = ({ entries }: Snapshot): void => {
+      if (Number(entries.get('page-size')?.value) < 1) throw new Error('page-size must be positive');
+    };
+    await client.subscribe(REVIEWED, { apply, healthy: () => true, service: 'search', restricted: 'omit', signal });
+  }
 }
 
 /** Loads the demo. Returns false, and changes nothing, if the cluster already has a namespace. */

@@ -8,7 +8,7 @@ import { CommandError, EXIT } from '../../../exit.ts';
 import { ensureLog } from '../external-log.ts';
 import { Child, describeExit } from './child.ts';
 import { deleteSecrets, saveShape, ensureSecrets, resolveShape } from './cluster-file.ts';
-import { loadDemo, loadDemoReview } from './demo.ts';
+import { connectDemoInstances, loadDemo, loadDemoReview } from './demo.ts';
 import { checkPortsAreFree, layOut } from './ports.ts';
 import { untilReady } from './readiness.ts';
 import type { UnreadyNode } from './readiness.ts';
@@ -59,11 +59,13 @@ export async function up(run: Run): Promise<number> {
   const env = file === undefined ? io.env : { ...io.env, [variableName('config')]: file };
   const settled = { ...values, log: shape.log, 'encryption-key-file': keyFile ?? null };
   const children = nodes.map((node) => startNode(node, nodes, settled, secrets, { ...io, env }));
+  const ending = new AbortController();
   try {
     // Scripts rely on all nodes.
     const times = { firstMsMax: readyMsMax, othersMsMax: values.json ? null : othersMsMax };
     const late = await untilReady(children, times, io.interrupted);
-    const client = createClient({ endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' });
+    const access = { endpoints: nodes.map(({ url }) => url), key: secrets.adminKey, source: 'cli' } as const;
+    const client = createClient(access);
     if (keyId !== null) {
       saveShape(directory, { ...shape, keyFile }, nodes);
       await ensureEncrypted(io, client, keyId).catch((error: unknown) => {
@@ -75,7 +77,12 @@ export async function up(run: Run): Promise<number> {
         );
       });
     }
-    if (values.demo) await fillWithDemo(client, io);
+    if (values.demo) {
+      await fillWithDemo(client, io);
+      const clientOf = (name: string): ConfmanClient =>
+        createClient({ ...access, headers: { 'x-confman-client': name }, onNotice: () => undefined });
+      await connectDemoInstances(clientOf, ending.signal);
+    }
     await io.stdout.write(values.json ? readyLine(children, secrets) : await welcome(children, late, secrets, directory, values.web, io));
     for (const { reason } of late) await io.stderr.write(`confman: ${reason}\n`);
     return await superviseUntilInterrupted(children, io);
@@ -83,6 +90,7 @@ export async function up(run: Run): Promise<number> {
     if (error instanceof CommandError && io.interrupted.aborted) return EXIT.ok;
     throw error;
   } finally {
+    ending.abort();
     await stopAll(children, io);
   }
 }
