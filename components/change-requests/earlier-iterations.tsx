@@ -3,6 +3,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
+import type { ChangeRequest } from '../../lib/contract/schemas/change-requests.ts';
 import { EditList } from '../entries/review/edit-list.tsx';
 import { useConsole } from '../shell/console-provider.tsx';
 import { requestQuery } from '../shell/queries/requests.ts';
@@ -46,23 +47,40 @@ export function ChangesSinceReview({ request }: Props): ReactElement | null {
   );
 }
 
-/** The rollout of an earlier iteration, collapsed, with the values that it tried. */
-export function EarlierRollout(props: RequestProps): ReactElement {
+/** The rollouts that were followed by an edit or by another rollout, newest first. */
+export function EarlierRollouts(props: RequestProps): ReactElement[] {
+  const { steps, rollout } = props.request;
+  const starts = steps.filter(({ kind }) => kind === 'rollout-start');
+  return starts
+    .slice(0, rollout?.outdated === true ? undefined : -1)
+    .map((start) => <EarlierRollout key={start.step} {...props} start={start} isLatest={start === starts.at(-1)} />)
+    .toReversed();
+}
+
+/** One rollout, collapsed, with the values that it tried. Instances are kept only for the latest. */
+function EarlierRollout({
+  start,
+  isLatest,
+  ...props
+}: RequestProps & { readonly start: ChangeRequest['steps'][number]; readonly isLatest: boolean }): ReactElement {
   const { request } = props;
   const [isOpen, setIsOpen] = useState(false);
-  const iteration = request.steps.findLast(({ kind }) => kind === 'rollout-start')?.iteration;
-  const { data, error } = useQuery({ ...requestQuery(useConsole().reader, request, iteration), enabled: isOpen });
+  const end = request.steps.find(({ kind, step }) => kind === 'rollout-rollback' && step > start.step);
+  const { data, error } = useQuery({ ...requestQuery(useConsole().reader, request, start.iteration), enabled: isOpen });
   const tried = data?.data;
   return (
     <details className="rounded-lg border bg-surface shadow-card" onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
-      <summary className="cursor-pointer px-4 py-3 text-sm font-semibold">The rollout of iteration {iteration} was rolled back</summary>
+      <summary className="cursor-pointer px-4 py-3 text-sm break-words">
+        <span className="font-semibold">The rollout of iteration {start.iteration} was rolled back</span>
+        {end === undefined ? null : <span className="text-ink-soft">: {end.text}</span>}
+      </summary>
       {isOpen ? (
         <div className="flex flex-col gap-3 px-4 pb-4">
           <StepError error={error} />
           {tried === undefined ? null : (
             <EditList namespace={request.namespace} edits={tried.changes.map((change) => editOf({ ...tried, outOfDate: [] }, change))} />
           )}
-          <RequestRollout {...props} />
+          {isLatest ? <RequestRollout {...props} /> : null}
         </div>
       ) : null}
     </details>

@@ -27,7 +27,7 @@ import { RequestDetails } from './request-details.tsx';
 import { EarlierRollback, RequestRollout } from './request-rollout.tsx';
 import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import { editWarning } from './strings.ts';
-import { ChangesSinceReview, EarlierRollout } from './earlier-iterations.tsx';
+import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
 import type { RequestProps } from './use-request-step.ts';
@@ -124,7 +124,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
             </Panel>
           )}
           <RequestChanges {...props} />
-          {request.rollout?.outdated === true ? <EarlierRollout {...props} /> : null}
+          <EarlierRollouts {...props} />
           <Panel title="Activity">
             <RequestTimeline request={request} />
             <CommentBox {...props} />

@@ -16,6 +16,9 @@ const DOTS: Partial<Record<StepKind, string>> = {
   comment: 'bg-accent',
 };
 
+/** Whether a user has asked for a rollback, or caused it by an edit or a write. Steps store only the text. */
+const isByUser = ({ text, actor }: Step): boolean => text.startsWith('requested by ') || text.startsWith(`${actor.name} `);
+
 /** A comment below the change that it is about. */
 export function Comment({ step: { actor, time, text } }: { readonly step: Step }): ReactElement {
   return (
@@ -43,7 +46,7 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
             <p className="text-ink-soft">
               {/* The actor of an automatic rollback is the API key of an instance. The text names the cause. */}
               {step.kind === 'rollout-rollback' ? (
-                <span className="font-medium text-ink">Rolled back</span>
+                <span className="font-medium text-ink">Rolled back{isByUser(step) ? null : ' automatically'}</span>
               ) : (
                 <>
                   <span className="font-medium text-ink">{step.actor.name}</span>{' '}

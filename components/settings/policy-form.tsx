@@ -77,7 +77,7 @@ function Matches({ preview, name }: ControlProps): ReactElement {
 function Text({ lines = false, ...props }: ControlProps & { readonly lines?: boolean }): ReactElement {
   const { path, drafts, name } = props;
   const onChange = ({ target }: { readonly target: { readonly value: string } }): void => drafts.set(path, name, target.value);
-  const input = { value: drafts.textOf(path, name), placeholder: PLACEHOLDERS[name], spellCheck: false, onChange };
+  const input = { name, value: drafts.textOf(path, name), placeholder: PLACEHOLDERS[name], spellCheck: false, onChange };
   return (
     <div className="flex min-w-0 flex-col gap-1">
       <Field label={FIELDS[name].label} hint={HINTS[name]} error={faultOf(props)}>

@@ -1,6 +1,8 @@
 'use client';
 
 import type { ReactElement } from 'react';
+import { firstGroup } from '../shell/live/cluster-summary.ts';
+import { useLive } from '../shell/live/live-provider.tsx';
 import { Button } from '../ui/button.tsx';
 import { Notice } from '../ui/notice.tsx';
 import { FIELD_NAMES, type FieldName, FIELDS } from './policy-fields.ts';
@@ -41,7 +43,10 @@ function Conflict({
 export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; readonly saving: PolicySave }): ReactElement {
   const { edited } = drafts;
   const { previews, findings, error, isPending, isBlocked, save } = saving;
+  const { status } = useLive();
+  const hasNoLeader = status !== null && firstGroup(status)?.leader === null;
   const errors = [
+    ...(hasNoLeader ? ['The cluster has no leader, so nothing can be saved now. Your changes are kept.'] : []),
     ...edited.flatMap(({ faults }) =>
       FIELD_NAMES.flatMap((name) => (faults[name] === undefined ? [] : [`Correct “${FIELDS[name].label}” first.`])),
     ),
@@ -67,7 +72,7 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
         )}
       </div>
       <div className="flex flex-wrap items-center gap-2">
-        <Button look="primary" aria-disabled={isBlocked} onClick={save}>
+        <Button look="primary" aria-disabled={isBlocked || hasNoLeader} onClick={hasNoLeader ? undefined : save}>
           {isPending ? 'Saving' : findings.length === 0 ? 'Save' : 'Confirm and save'}
         </Button>
         <Button look="quiet" disabled={isPending} onClick={() => edited.map(({ path }) => drafts.discard(path))}>

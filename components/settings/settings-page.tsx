@@ -1,6 +1,8 @@
 'use client';
 
 import type { ReactElement } from 'react';
+import { useEffect, useEffectEvent } from 'react';
+import { useAddress } from '../shell/navigation/use-address.ts';
 import { environmentsOf } from '../../lib/changes/stages.ts';
 import { EnvironmentBadge, EnvironmentLine } from '../policies/environment.tsx';
 import { paths } from '../shell/paths.ts';
@@ -14,10 +16,24 @@ import { InheritedRules, inheritedRules } from './inherited-rules.tsx';
 import { PolicyForm } from './policy-form.tsx';
 import { RulesGrid } from './rules-grid.tsx';
 import { SaveBar } from './save-bar.tsx';
-import { usePolicyDrafts } from './use-policy-drafts.ts';
+import { type PolicyDrafts, usePolicyDrafts } from './use-policy-drafts.ts';
 import { usePolicySave } from './use-policy-save.ts';
 
 const ROWS_MAX = 50;
+
+/** Turns `?restrict=KEY` into an unsaved change. */
+function useRestrictParameter(path: string, { isLoaded, textOf, set }: PolicyDrafts): void {
+  const { query, write } = useAddress();
+  const key = query.get('restrict');
+  const add = useEffectEvent((added: string) => {
+    set(path, 'restricted', [...new Set([...textOf(path, 'restricted').split('\n'), added])].filter(Boolean).join('\n'));
+    write(paths.settings(path));
+    document.querySelector<HTMLElement>('textarea[name=restricted]')?.focus();
+  });
+  useEffect(() => {
+    if (isLoaded && key !== null) add(key);
+  }, [isLoaded, key]);
+}
 
 /** The rules in force in the environments of a path, and the path's own policy. */
 export function SettingsPage({ path }: { readonly path: string }): ReactElement {
@@ -27,6 +43,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
   const rows = environments.length === 0 || names.includes(path) ? [path, ...environments] : environments;
   const drafts = usePolicyDrafts(path, administers);
   const saving = usePolicySave(drafts);
+  useRestrictParameter(path, drafts);
   const inherited = inheritedRules(path, drafts.storedOf);
   return (
     <>

@@ -21,7 +21,8 @@ export const paths = {
   namespace: (namespace: string) => about('namespace', namespace),
   /** The environments below a path, side by side. */
   service: (path: string) => about('service', path),
-  settings: (path: string) => about('settings', path),
+  /** @param restrict a key to add to the restricted ones, as an unsaved change */
+  settings: (path: string, restrict?: string) => about('settings', path, { restrict }),
   text: (namespace: string) => about('text', namespace),
   clients: (namespace: string, key?: string) => about('clients', namespace, { key }),
   /** One change, with its diff. */

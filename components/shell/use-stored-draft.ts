@@ -3,7 +3,7 @@
 import { useMemo, useSyncExternalStore } from 'react';
 import { useConsole } from './console-provider.tsx';
 
-const texts = new Map<string, string | null>();
+const drafts = new Map<string, unknown>();
 const listeners = new Set<() => void>();
 
 function subscribe(listener: () => void): () => void {
@@ -11,20 +11,20 @@ function subscribe(listener: () => void): () => void {
   return () => void listeners.delete(listener);
 }
 
-function load(name: string): string | null {
+function load(name: string): unknown {
   try {
-    if (!texts.has(name)) texts.set(name, sessionStorage.getItem(name));
+    if (!drafts.has(name)) drafts.set(name, JSON.parse(sessionStorage.getItem(name) ?? 'null'));
   } catch {
-    texts.set(name, null);
+    drafts.set(name, null);
   }
-  return texts.get(name) ?? null;
+  return drafts.get(name);
 }
 
-function save(name: string, text: string | null): void {
-  texts.set(name, text);
+function save(name: string, draft: unknown): void {
+  drafts.set(name, draft);
   try {
     sessionStorage.removeItem(name);
-    if (text !== null) sessionStorage.setItem(name, text);
+    if (draft !== null) sessionStorage.setItem(name, JSON.stringify(draft));
   } catch {
     // The storage is disabled or full. The draft still lasts until the next reload.
   }
@@ -34,18 +34,11 @@ function save(name: string, text: string | null): void {
 /** Unsaved input that belongs to one user and tab, and survives navigation and reloads. null stands for no draft. */
 export function useStoredDraft<T>(subject: string): readonly [T | null, (update: (draft: T | null) => T | null) => void] {
   const { clusterId, session } = useConsole();
-  const name = `confman_input_${clusterId}_${session.actor.id}_${subject}`;
-  const text = useSyncExternalStore(
+  const name = `confman_${subject}_${clusterId}_${session.actor.id}`;
+  const draft = useSyncExternalStore(
     subscribe,
-    () => load(name),
+    () => load(name) as T | null,
     () => null,
   );
-  return useMemo(() => {
-    const parse = (json: string | null): T | null => JSON.parse(json ?? 'null') as T | null;
-    const change = (update: (draft: T | null) => T | null): void => {
-      const next = update(parse(load(name)));
-      save(name, next === null ? null : JSON.stringify(next));
-    };
-    return [parse(text), change];
-  }, [name, text]);
+  return useMemo(() => [draft, (update) => save(name, update(load(name) as T | null))], [name, draft]);
 }

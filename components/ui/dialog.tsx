@@ -7,6 +7,7 @@ import type { ReactElement, ReactNode, RefObject } from 'react';
 import { useContext, useEffect, useState } from 'react';
 import { Button, buttonStyle } from './button.tsx';
 import { cx } from './cx.ts';
+import { useLeaveGuard } from './use-leave-guard.ts';
 import { useNonce } from './nonce.tsx';
 import { NestedDialogContext } from './nested-dialog.ts';
 
@@ -27,8 +28,10 @@ export interface DialogProps {
   readonly initialFocus: RefObject<HTMLElement | null> | (() => HTMLElement | null);
   /** Width of the dialog. `wide` has room for two texts side by side. */
   readonly size?: 'narrow' | 'medium' | 'wide' | undefined;
-  /** Whether closing loses input. Escape, the close button and a reload then ask first, once something was entered. */
+  /** Whether closing loses input. Escape, the close button, Back and a reload then ask first, once something was entered. */
   readonly losesInput?: boolean | undefined;
+  /** Whether closing keeps input that leaving the page would lose. Back then closes the dialog, and a reload asks first. */
+  readonly keepsInput?: boolean | undefined;
   readonly children: ReactNode;
 }
 
@@ -42,6 +45,7 @@ export function Dialog({
   initialFocus,
   size = 'narrow',
   losesInput = false,
+  keepsInput = false,
   children,
 }: DialogProps): ReactElement {
   const over = useContext(NestedDialogContext);
@@ -50,12 +54,7 @@ export function Dialog({
   const [typed, setTyped] = useState(false);
   const [asking, setAsking] = useState(false);
   const isGuarded = open && losesInput && typed;
-  useEffect(() => {
-    if (!isGuarded) return;
-    const confirm = (event: BeforeUnloadEvent): void => event.preventDefault();
-    addEventListener('beforeunload', confirm);
-    return () => removeEventListener('beforeunload', confirm);
-  }, [isGuarded]);
+  useLeaveGuard(isGuarded || (open && keepsInput && typed), () => (isGuarded ? setAsking(true) : onOpenChange(false)));
   return (
     <CSPProvider nonce={useNonce()}>
       <Base.Root

@@ -38,8 +38,13 @@ test(
       await entry.reviewButton.click();
       await expect(page.getByText('3 instances can take part')).toBeVisible();
       await expect(entry.review).toContainText('web: 3 instances, 3 without a health check');
-      await request.button('Roll out gradually').click();
-      await expect(request.main).toContainText('1 of 1 accepted');
+      await request.button('Change the plan').click();
+      await page.getByLabel('Stages').fill('10%, 50%');
+      await expect(entry.review).toContainText('Enter rising percentages that end in 100%');
+      await page.getByLabel('Stages').fill('10%, 100%');
+      await expect(entry.review).toContainText('Reaches 1, then all 3 instances');
+      await page.keyboard.press('Enter');
+      await expect(request.main).toContainText(/Stage 1 · 10%1 of 1 accepted/);
       await expect(page.getByRole('list', { name: 'Services' })).toHaveText('web: 1 of 3 selected, 1 accepted');
       await expectAccessible(page);
 
@@ -68,12 +73,16 @@ test(
       await page.keyboard.press('Enter');
       await expect(page.getByRole('list', { name: 'Instances' })).toContainText(/apply failed.*Rejected: invalid value/);
       await expect(request.main).not.toContainText('Approved');
+      await expect(request.main.getByText('The rollout of iteration 1 was rolled back')).toHaveCount(2);
+      await expect(request.main.getByText('Rolled back automatically')).toHaveCount(1);
       await request.button('Publish anyway').click();
       await expect(entry.review).toContainText('with no automatic rollback');
       expect(await api.values(namespace)).toEqual({ region: 'eu' });
 
       await api.client.policies.put(namespace, { rollout: { paceWrites: true } });
       await api.client.config.put(namespace, 'region', { value: 'mars' });
+      await page.goto(paths.home);
+      await expect(page.getByRole('list', { name: 'Needs attention' })).toContainText(`${namespace}1 failing instance`);
       await page.goto(paths.namespace(namespace));
       await expect(page.getByRole('region', { name: `Restarts in ${namespace}` })).toContainText('2 instances held back');
       await expectAccessible(page);

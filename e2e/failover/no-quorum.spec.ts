@@ -1,5 +1,7 @@
 import { ClusterPage } from '../pages/cluster-page.ts';
 import { EntryPage } from '../pages/entry-page.ts';
+import { SettingsPage } from '../pages/settings-page.ts';
+import { paths } from '../../components/shell/paths.ts';
 import { Shell } from '../pages/shell.ts';
 import { expect } from '../support/fixtures.ts';
 import { test } from '../support/processes.ts';
@@ -16,9 +18,12 @@ test('tells the truth about a save without a quorum, keeps the text, and saves i
   const shell = new Shell(page);
   await entry.open(namespace, 'limit');
   await entry.replaceValue('new');
+  const settings = new SettingsPage(await as('admin', { at: paths.settings(namespace) }));
+  await settings.field('Label').fill('kept');
   await api.cutAll(true);
   try {
     await expect(shell.strip).toContainText('Unavailable');
+    await expect(settings.unsaved).toContainText('The cluster has no leader');
     await entry.reviewAndSave();
     await expect(entry.review.getByRole('alert')).toContainText(
       /Not saved: the cluster has no leader right now|may or may not have been saved/,

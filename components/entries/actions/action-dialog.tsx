@@ -63,7 +63,7 @@ export function ActionDialog({ work, ...props }: ActionDialogProps): ReactElemen
     case 'connect':
       return <ConnectDialog environments={work.environments} onClose={props.onClose} />;
     case 'new-environment':
-      return <CreateNamespace parent={props.namespace} onClose={props.onClose} onCreated={props.onClose} />;
+      return <CreateNamespace noun="environment" parent={props.namespace} onClose={props.onClose} onCreated={props.onClose} />;
     case 'export':
       return <Export {...props} only={work.only} count={work.count} />;
     case 'delete':

@@ -13,12 +13,13 @@ import { NAMESPACE_EXISTS } from './strings.ts';
 export interface CreateNamespaceProps {
   /** Path below which it is created, unless the user changes that. */
   readonly parent?: string | undefined;
+  readonly noun?: 'namespace' | 'environment';
   readonly onClose: () => void;
   readonly onCreated: (namespace: string) => void;
 }
 
 /** Dialog that creates a namespace. It does not change an existing one. Afterwards the tree and the namespace are read again. */
-export function CreateNamespace({ parent, onClose, onCreated }: CreateNamespaceProps): ReactElement {
+export function CreateNamespace({ parent, noun = 'namespace', onClose, onCreated }: CreateNamespaceProps): ReactElement {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const wrote = useOwnWrite();
@@ -50,6 +51,7 @@ export function CreateNamespace({ parent, onClose, onCreated }: CreateNamespaceP
   const { error } = mutation;
   return (
     <NewNamespaceDialog
+      noun={noun}
       parent={parent}
       pending={mutation.isPending}
       error={error === null ? null : error instanceof NamespaceExistsError ? NAMESPACE_EXISTS : error.message}

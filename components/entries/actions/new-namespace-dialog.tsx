@@ -13,6 +13,7 @@ export interface NewNamespace {
 }
 
 export interface NewNamespaceDialogProps {
+  readonly noun: 'namespace' | 'environment';
   readonly parent: string | undefined;
   readonly pending: boolean;
   readonly error: string | null;
@@ -20,7 +21,7 @@ export interface NewNamespaceDialogProps {
   readonly onClose: () => void;
 }
 
-export function NewNamespaceDialog({ parent, pending, error, onSubmit, onClose }: NewNamespaceDialogProps): ReactElement {
+export function NewNamespaceDialog({ noun, parent, pending, error, onSubmit, onClose }: NewNamespaceDialogProps): ReactElement {
   const [fault, setFault] = useState<string | null>(null);
   const submit = (form: FormData): void => {
     const namespace = fieldText(form, 'namespace');
@@ -29,7 +30,7 @@ export function NewNamespaceDialog({ parent, pending, error, onSubmit, onClose }
     if (wrong === null) onSubmit({ namespace, description: fieldText(form, 'description'), owner: fieldText(form, 'owner') });
   };
   return (
-    <FormDialog title="New namespace" submit="Create namespace" pending={pending} error={error} onSubmit={submit} onClose={onClose}>
+    <FormDialog title={`New ${noun}`} submit={`Create ${noun}`} pending={pending} error={error} onSubmit={submit} onClose={onClose}>
       <Field label="Path" hint="Up to 8 segments, for example teams/payments/prod" error={fault}>
         {(control) => (
           <TextInput

@@ -67,6 +67,8 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       where={<ChangesIn namespace={props.namespace} />}
       initialFocus={start}
       size="wide"
+      losesInput={!merge.byHand && merge.choices.some((choice) => choice !== null)}
+      keepsInput
       title={props.title ?? (draft.base === null ? 'An entry with this key already exists' : 'Somebody else has saved this entry')}
       description={
         <>

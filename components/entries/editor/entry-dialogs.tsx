@@ -4,7 +4,7 @@ import { useRouter } from 'next/navigation';
 import type { ReactElement } from 'react';
 import { Suspense, useEffect, useRef, useState } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
-import type { Saved, Saving } from './use-save.ts';
+import type { Saved, SaveRequest, Saving } from './use-save.ts';
 import type { Base, Draft, DraftAction } from './draft.ts';
 import { SaveFailure } from '../review/save-failure.tsx';
 import { paths } from '../../shell/paths.ts';
@@ -38,7 +38,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
   const router = useRouter();
   const { outcome, save, reset } = saving;
   usePreloadedDialogs(session.role !== 'viewer');
-  const asRollout = useRef(false);
+  const asRollout = useRef<SaveRequest['rollout']>(undefined);
   const rollouts = useRolloutPreviews(open === 'review' ? [namespace] : []);
   const asDraft = useRef(false);
   const [message, setMessage] = useState('');
@@ -112,7 +112,7 @@ export function EntryDialogs({ namespace, entryKey, entry, draft, act, saving, o
           onMessage={setMessage}
           onSubmit={(choices) => {
             asDraft.current = choices.draft;
-            asRollout.current = choices.rollout === true;
+            asRollout.current = choices.rollout;
             saveDraft();
           }}
           onClose={close}

@@ -8,7 +8,7 @@ import { ConfmanError, isConfmanError } from '../../../lib/client/errors.ts';
 import type { EntryType } from '../../../lib/contract/model.ts';
 import { currentEntries } from '../queries/change.ts';
 import { toastSaved } from '../review/saved-toast.ts';
-import { refreshAfterWrite, useSubmit } from '../review/submit.ts';
+import { refreshAfterWrite, type Submission, useSubmit } from '../review/submit.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 
 /** Time limit for a dry run. It is longer than an election. */
@@ -19,7 +19,7 @@ export interface SaveRequest {
   readonly type: EntryType;
   readonly message: string;
   readonly draft?: boolean | undefined;
-  readonly rollout?: boolean | undefined;
+  readonly rollout?: Submission['rollout'];
   /** The entry as the user saw it; null if it must not exist. */
   readonly base: StoredContent | null;
 }

@@ -8,6 +8,7 @@ import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { arrowsBetweenLinks } from './arrow-keys.ts';
+import { ChangeOrigin } from './change-origin.tsx';
 import type { NamespaceChange } from './changes.ts';
 
 /** Maximum number of keys that are named. All others are only counted. */
@@ -103,6 +104,7 @@ function Line({ change: { version, first, keys }, isChosen, href, onChoose }: Li
         <p className="text-xs text-ink-soft">
           by {first.actor} · <Ago time={first.time} />
         </p>
+        {first.namespace === null ? null : <ChangeOrigin namespace={first.namespace} event={first} />}
       </div>
     </li>
   );

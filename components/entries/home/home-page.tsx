@@ -21,6 +21,8 @@ import { useHydrated } from '../../ui/use-hydrated.ts';
 import type { LatestChange } from '../queries/latest-changes.ts';
 import { latestQuery } from '../queries/latest-changes.ts';
 import { namespacesQuery } from '../../shell/queries/namespaces.ts';
+import { useOpenRequests } from '../../shell/queries/use-open-requests.ts';
+import { useMay } from '../../shell/permissions.ts';
 import { useActionDialog } from '../actions/use-action-dialog.tsx';
 import { NOTHING_READABLE } from '../strings.ts';
 
@@ -85,10 +87,14 @@ export function ConfigHome({ attention, Activity }: Pick<ServiceCardsProps, 'Act
 }
 
 function ChangeLine({ change: { namespace, event, entries } }: { readonly change: LatestChange }): ReactElement {
+  const number = /^(?:request|rollout)\./.test(event.action) ? Number.parseInt(event.message.slice(1), 10) : null;
+  const request = useOpenRequests().find((one) => one.namespace === namespace && one.number === number);
+  const change = event.key === null ? paths.namespace(namespace) : paths.change(namespace, event.version);
+  const mayOpen = useMay('editor', namespace) || request !== undefined;
   return (
     <li>
       <Link
-        href={event.key === null ? paths.namespace(namespace) : paths.change(namespace, event.version)}
+        href={number !== null && mayOpen ? paths.request({ namespace, number }) : change}
         className="grid items-center gap-x-4 gap-y-0.5 px-4 py-2.5 text-sm -outline-offset-2 hover:bg-ink/4 lg:grid-cols-[16rem_1fr_auto]"
       >
         <span className="flex min-w-0 items-center gap-2">
@@ -103,7 +109,7 @@ function ChangeLine({ change: { namespace, event, entries } }: { readonly change
               {actionText(event.action)} <span className="font-mono text-[0.8125rem] text-ink">{event.key}</span>
             </>
           )}
-          {event.message === '' ? null : ` · “${event.message}”`}
+          {number === null ? event.message && ` · “${event.message}”` : ` · #${number} ${request?.title ?? ''}`}
         </span>
         <span className="tnum truncate text-xs text-ink-faint">
           {event.actor} · <Ago time={event.time} />

@@ -3,9 +3,9 @@
 import type { ReactElement, ReactNode, SyntheticEvent } from 'react';
 import { useMemo, useRef, useState } from 'react';
 import { useIsProtected, useNeedsApproval } from '../../policies/environment.tsx';
-import { PlanSummary } from '../../rollouts/plan-summary.tsx';
 import { OverlapNotice } from './overlap-notice.tsx';
-import { RolloutCoverage } from '../../rollouts/rollout-coverage.tsx';
+import { useRolloutOffer } from './use-rollout-offer.tsx';
+import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
 import { formatNumber } from '../../ui/format.ts';
 import { MessageField } from '../../ui/message-field.tsx';
 import { Button } from '../../ui/button.tsx';
@@ -27,8 +27,8 @@ export interface ReviewChoices {
   readonly confirmed: readonly string[];
   /** Whether change requests start as drafts. */
   readonly draft: boolean;
-  /** Whether the change goes through a staged rollout. */
-  readonly rollout?: boolean | undefined;
+  /** Set if the change goes through a staged rollout: the fields that replace those of the policy's plan. */
+  readonly rollout?: RolloutPlan | undefined;
 }
 
 export interface ReviewDialogProps {
@@ -69,15 +69,15 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const guarded = guardedOf(props, isProtected);
   const [draft, setDraft] = useState(false);
   const proposed = groups.filter((group) => needsApproval(group.namespace, group.edits)).map(({ namespace }) => namespace);
-  const { audience, isOptional, isRequired } = rolloutOffer(props, batches);
+  const { audience, isOptional, isOnlyWay, plan } = useRolloutOffer(props.rollouts, batches === 1 && props.deletes === undefined, locked);
   const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? 'Propose' : 'Save and propose';
-  const label = isRequired ? 'Roll out gradually' : direct;
-  const chosen = useRef(false);
-  const ready = props.ready && !saving && guarded.every((namespace) => typed[namespace] === namespace);
+  const label = isOnlyWay ? 'Roll out gradually' : direct;
+  const chosen = useRef<RolloutPlan>(undefined);
+  const ready = props.ready && !saving && plan !== null && guarded.every((namespace) => typed[namespace] === namespace);
   const submit = (event: SyntheticEvent, gradually = false): void => {
     event.preventDefault();
     // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
-    if (!locked) chosen.current = gradually || isRequired;
+    if (!locked) chosen.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
     if (ready) props.onSubmit({ confirmed: guarded, draft, rollout: chosen.current });
   };
   return (
@@ -169,28 +169,6 @@ function Atomicity({ batches, namespaces }: { readonly batches: number; readonly
           : 'Saved together, or not at all.'}
     </p>
   );
-}
-
-/** A rollout takes one batch. It is offered where instances are connected, or a policy requires it. */
-function rolloutOffer(
-  { rollouts, deletes, locked }: ReviewDialogProps,
-  batches: number,
-): { readonly audience: ReactElement | null; readonly isOptional: boolean; readonly isRequired: boolean } {
-  const [preview] = rollouts.values();
-  if (preview === undefined || batches !== 1 || deletes !== undefined || (preview.instances === 0 && !preview.required))
-    return { audience: null, isOptional: false, isRequired: false };
-  const { required, plan } = preview;
-  return {
-    audience: (
-      <div className="flex flex-col gap-0.5">
-        <RolloutCoverage preview={preview} />
-        {required ? <p className="text-xs text-ink-soft">A policy requires a rollout for this namespace.</p> : null}
-        <PlanSummary plan={plan} preview={preview} />
-      </div>
-    ),
-    isOptional: !required && !locked,
-    isRequired: required,
-  };
 }
 
 function ReviewBody({

@@ -44,13 +44,13 @@ export function useSubmit(): (submission: Submission) => Promise<SavedBatch> {
   const wrote = useOwnWrite();
   const sent = useRef<{ readonly body: string; readonly idempotencyKey: string } | null>(null);
   return async (submission) => {
-    const { namespace, edits, message, draft, confirmed } = submission;
+    const { namespace, edits, message, draft, confirmed, rollout } = submission;
     const operations = edits.map(operationOf);
     const body = JSON.stringify([namespace, operations, message, needsApproval(namespace, edits), draft]);
     if (sent.current?.body !== body) sent.current = { body, idempotencyKey: systemEnvironment.uniqueId() };
     const options = { idempotencyKey: sent.current.idempotencyKey, timeoutMs: TIMEOUT_MS };
-    if (needsApproval(namespace, edits) || submission.rollout === true) {
-      const publication = submission.rollout === true ? { whenApproved: true, rollout: {} } : undefined;
+    if (needsApproval(namespace, edits) || rollout !== undefined) {
+      const publication = rollout === undefined ? undefined : { whenApproved: true, rollout };
       const confirm = confirmed.find((name) => name === namespace);
       const proposal = { namespace, operations, message, draft, publication };
       const { receipt, replayed, failure } = await openChangeRequest(client, proposal, { ...options, confirm });

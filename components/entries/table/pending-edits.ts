@@ -1,34 +1,18 @@
 'use client';
 
-import { useMemo, useSyncExternalStore } from 'react';
+import { useMemo } from 'react';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { changesNothing, editId } from '../../../lib/changes/edit.ts';
-import { useConsole } from '../../shell/console-provider.tsx';
+import { useStoredDraft } from '../../shell/use-stored-draft.ts';
 
-type Edits = ReadonlyMap<string, Edit>;
+const byId = (edits: readonly Edit[] | null): Map<string, Edit> => new Map(edits?.map((edit) => [editId(edit), edit]));
 
-const NONE: Edits = new Map();
-const stores = new Map<string, Edits>();
-const listeners = new Set<() => void>();
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener);
-  return () => void listeners.delete(listener);
-}
-
-function load(store: string): Edits {
-  let edits = stores.get(store);
-  try {
-    edits ??= new Map((JSON.parse(sessionStorage.getItem(store) ?? '[]') as readonly Edit[]).map((edit) => [editId(edit), edit]));
-  } catch {
-    edits = NONE;
-  }
-  stores.set(store, edits);
-  return edits;
-}
-
-function update(store: string, added: readonly Edit[], dropped: readonly Pick<Edit, 'namespace' | 'key'>[]): void {
-  const edits = new Map(load(store));
+function updated(
+  stored: readonly Edit[] | null,
+  added: readonly Edit[],
+  dropped: readonly Pick<Edit, 'namespace' | 'key'>[],
+): Edit[] | null {
+  const edits = byId(stored);
   for (const edit of dropped) edits.delete(editId(edit));
   for (const edit of added) {
     // Editing a cell again keeps its first base, so that a change in between is still detected.
@@ -36,33 +20,24 @@ function update(store: string, added: readonly Edit[], dropped: readonly Pick<Ed
     if (changesNothing(next)) edits.delete(editId(edit));
     else edits.set(editId(edit), next);
   }
-  stores.set(store, edits);
-  try {
-    sessionStorage.removeItem(store);
-    if (edits.size > 0) sessionStorage.setItem(store, JSON.stringify([...edits.values()]));
-  } catch {
-    // The storage is disabled or full. The edits still last until the next reload.
-  }
-  for (const listener of listeners) listener();
+  return edits.size === 0 ? null : [...edits.values()];
 }
 
 export interface PendingEdits {
-  readonly edits: Edits;
+  readonly edits: ReadonlyMap<string, Edit>;
   readonly add: (edits: readonly Edit[]) => void;
   readonly drop: (edits: readonly Pick<Edit, 'namespace' | 'key'>[]) => void;
 }
 
 /** Unsaved edits of table cells. They belong to one user and tab, and survive navigation and reloads. */
 export function usePendingEdits(): PendingEdits {
-  const { clusterId, session } = useConsole();
-  const store = `confman_edits_${clusterId}_${session.actor.id}`;
-  const edits = useSyncExternalStore(
-    subscribe,
-    () => load(store),
-    () => NONE,
-  );
+  const [stored, change] = useStoredDraft<readonly Edit[]>('edits');
   return useMemo(
-    () => ({ edits, add: (added) => update(store, added, []), drop: (dropped) => update(store, [], dropped) }),
-    [edits, store],
+    () => ({
+      edits: byId(stored),
+      add: (added) => change((all) => updated(all, added, [])),
+      drop: (dropped) => change((all) => updated(all, [], dropped)),
+    }),
+    [stored, change],
   );
 }

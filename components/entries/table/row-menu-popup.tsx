@@ -1,8 +1,9 @@
 'use client';
 
 import { useQueryClient } from '@tanstack/react-query';
+import { useRouter } from 'next/navigation';
 import type { LucideIcon } from 'lucide-react';
-import { Clipboard, Copy, Eye, EyeOff, Link2, PencilLine, Pin, Trash2 } from 'lucide-react';
+import { Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Trash2 } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/strings.ts';
 import { openReview } from '../review/proposal.ts';
@@ -19,6 +20,7 @@ import type { MenuPart } from '../../ui/menu.tsx';
 import type { PopupProps } from '../../ui/on-demand.tsx';
 import { toast } from '../../ui/toast.ts';
 import { isWithin } from '../../../lib/contract/names.ts';
+import { isRestrictedKey } from '../../../lib/contract/policy.ts';
 import { matchesPattern } from '../../../lib/contract/patterns.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { currentEntries } from '../queries/change.ts';
@@ -81,12 +83,13 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
   return <MenuPopup trigger={trigger} parts={parts} />;
 }
 
-/** Actions that mark a key as secret or environment-specific in the policy of the table's path. */
+/** Actions that mark a key as secret, restricted or environment-specific in the policy of the table's path. */
 function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPart[] {
   const { reader } = useConsole();
   const queries = useQueryClient();
   const may = useMayIn();
   const policyOf = usePolicyOf();
+  const router = useRouter();
   // A pattern cannot name such a key without matching others.
   if (!may('admin', path) || /^!|\*/.test(key)) return [];
   const saved = async (at: string): Promise<void> => {
@@ -115,6 +118,10 @@ function useMarks({ path, entryKey: key, cells }: RowMenuProps): readonly MenuPa
   return [
     { kind: 'line' },
     action(secret ? 'Unmark as secret' : 'Mark as secret', secret ? Eye : EyeOff, markSecret),
+    // Settings shows who would lose access, and splits its input at commas.
+    ...(key.includes(',') || cells.every(({ namespace }) => isRestrictedKey(policyOf(namespace), key))
+      ? []
+      : [action('Restrict', Lock, () => router.push(paths.settings(path, key)))]),
     fixed === undefined
       ? action(own.length === 0 ? 'Mark as environment-specific' : 'Unmark as environment-specific', Pin, markOwn)
       : { kind: 'note', title: 'Environment-specific', lines: [patternHint(fixed.value, fixed.from)] },

@@ -49,6 +49,7 @@ export function ValueDialog({ cell, editing, onClose }: ValueDialogProps): React
       initialFocus={() => body.current?.querySelector<HTMLElement>('textarea, .cm-content') ?? body.current}
       size="medium"
       title={cell.key}
+      keepsInput
     >
       <div ref={body} tabIndex={-1} className="flex h-96 min-h-0 flex-col outline-none">
         {whole === undefined ? (

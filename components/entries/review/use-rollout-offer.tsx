@@ -1,0 +1,51 @@
+'use client';
+
+import type { ReactElement } from 'react';
+import { useState } from 'react';
+import type { RolloutPlan } from '../../../lib/contract/schemas/rollouts.ts';
+import { PlanFields, type PlanInput, planInputOf, planOf } from '../../rollouts/plan-fields.tsx';
+import { PlanSummary } from '../../rollouts/plan-summary.tsx';
+import { RolloutCoverage } from '../../rollouts/rollout-coverage.tsx';
+import type { RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
+import { Button } from '../../ui/button.tsx';
+
+export interface RolloutOffer {
+  readonly audience: ReactElement | null;
+  /** Whether a rollout is offered beside the direct way. */
+  readonly isOptional: boolean;
+  /** True if a policy requires it, and while the plan is edited: Enter in one of its fields must not save directly. */
+  readonly isOnlyWay: boolean;
+  /** null while the edited plan has a fault. */
+  readonly plan: RolloutPlan | null;
+}
+
+/** Offers a rollout where instances are connected, or a policy requires it. @param isOneBatch whether the change fits into a rollout */
+export function useRolloutOffer(rollouts: RolloutPreviews, isOneBatch: boolean, locked: boolean): RolloutOffer {
+  const [input, setInput] = useState<PlanInput | null>(null);
+  const [preview] = rollouts.values();
+  if (preview === undefined || !isOneBatch || (preview.instances === 0 && !preview.required && input === null))
+    return { audience: null, isOptional: false, isOnlyWay: false, plan: {} };
+  const { required } = preview;
+  const isEdited = input !== null && !required;
+  return {
+    audience: (
+      <div className="flex flex-col gap-1">
+        <RolloutCoverage preview={preview} />
+        {required ? <p className="text-xs text-ink-soft">A policy requires a rollout for this namespace.</p> : null}
+        {isEdited ? (
+          <PlanFields preview={preview} input={input} readOnly={locked} onChange={setInput} />
+        ) : (
+          <PlanSummary plan={preview.plan} preview={preview} />
+        )}
+        {required || locked ? null : (
+          <Button size="sm" className="self-start" onClick={() => setInput(isEdited ? null : planInputOf(preview))}>
+            {isEdited ? 'Use the default plan' : 'Change the plan'}
+          </Button>
+        )}
+      </div>
+    ),
+    isOptional: !required && !locked && !isEdited,
+    isOnlyWay: required || isEdited,
+    plan: isEdited ? planOf(input) : {},
+  };
+}
