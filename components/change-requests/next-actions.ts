@@ -46,7 +46,7 @@ function waysToPublish({ request, preview }: Situation): Partial<Record<RequestA
   if (!allowed.includes('publish') || isBlocked(request)) return {};
   return {
     rollOut: whenApproved === null && (required || instances > 0),
-    [isRolledBack(request) ? 'publishAnyway' : 'publish']: !required && approved && isNext,
+    [isRolledBack(request) ? 'publishAnyway' : 'publish']: !required && approved && isNext && request.plan === undefined,
     whenApproved: !required && !(approved && isNext) && whenApproved === null,
     publishEmergency: isNext && (required || !approved) && allowed.includes('emergency'),
   };
@@ -54,7 +54,9 @@ function waysToPublish({ request, preview }: Situation): Partial<Record<RequestA
 
 /** A new request has only one writer, so the others can approve again. Values that were not read cannot be copied. */
 function helpsToProposeAgain(request: ChangeRequest): boolean {
-  const writers = new Set(request.steps.flatMap(({ kind, actor }) => (kind === 'create' || kind === 'edit' ? [actor.id] : [])));
+  const writers = new Set(
+    request.steps.flatMap(({ kind, actor }) => ((kind === 'create' || kind === 'edit') && actor.kind === 'person' ? [actor.id] : [])),
+  );
   const isWhole = request.part === undefined && request.changes.every(({ restricted, purged }) => restricted !== true && purged !== true);
   const helps = lacksApprovers(request) && !lacksApprovers(request, 1 - writers.size);
   return request.allowed.includes('edit') && helps && isWhole && !isBlocked(request);
@@ -85,7 +87,7 @@ export function actionsOf(situation: Situation): { readonly actions: readonly Re
   const candidates: readonly RequestAction[] = approved
     ? isRolledBack(request)
       ? []
-      : request.rollout === undefined
+      : request.rollout === undefined && situation.preview !== undefined
         ? ['rollOut', 'publish']
         : ['rollOut']
     : ['ready', 'acknowledge', 'proposeAgain', 'approveAndRollOut', 'approve'];

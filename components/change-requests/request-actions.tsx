@@ -47,13 +47,6 @@ function stepOf(action: RequestAction, { request, iteration }: RequestProps, gua
       return async (api) => api.edit(request, { iteration, draft: false });
     case 'approve':
       return async (api) => api.review(request, { iteration, verdict: 'approve', text: comment });
-    case 'proposeAgain':
-      return async (api) => {
-        const { namespace, title, description, changes } = request;
-        // Closing fails if the request was edited meanwhile. It can be reopened if the second step fails.
-        await api.close(request, { iteration });
-        return api.create(namespace, { title, description, operations: changes.map(operationFor) });
-      };
     case 'publish':
     case 'whenApproved':
       // An edit since the rollback may have left the failing value as it was.
@@ -95,10 +88,16 @@ export function RequestActions(props: RequestProps): ReactElement {
         ) : null}
         {plan === undefined ? null : <PlanSummary plan={completePlan(plan)} preview={preview} />}
         <ApprovalHint request={request} />
+        {actions.includes('approve') && comment.text !== '' ? (
+          <p className="truncate">Approving also sends your comment: “{comment.text}”</p>
+        ) : null}
+        {isRolledBack(request) && request.allowed.includes('edit') ? (
+          <p>Correct the value in the menu of its change, or roll it out again.</p>
+        ) : null}
         <div className="mt-2 flex flex-wrap gap-2 empty:hidden">
           {actions.map((action) => (
             <Button key={action} look={action === next ? 'primary' : LOOKS[action]} aria-disabled={pending} onClick={() => choose(action)}>
-              {ACTION_LABELS[action]}
+              {ACTION_LABELS[action === 'approve' && plan !== undefined ? 'approveAndRollOut' : action]}
             </Button>
           ))}
           {revert === null ? null : (
@@ -118,6 +117,7 @@ export function RequestActions(props: RequestProps): ReactElement {
         <StartRolloutDialog {...dialog} preview={preview} approves={asking === 'approveAndRollOut'} />
       ) : null}
       {publication === undefined ? null : <PublishDialog {...dialog} how={publication} />}
+      {asking === 'proposeAgain' ? <ProposeAgainDialog {...props} onClose={dialog.onClose} /> : null}
       {asking === 'requestChanges' ? (
         <StepDialog
           {...props}
@@ -142,6 +142,25 @@ export function RequestActions(props: RequestProps): ReactElement {
         </StepDialog>
       ) : null}
     </>
+  );
+}
+
+function ProposeAgainDialog(props: RequestProps & { readonly onClose: () => void }): ReactElement {
+  const { request, iteration } = props;
+  const { namespace, number, title, changes, rollout, reverts } = request;
+  const origin = `Replaces #${number}${rollout === undefined ? '' : ', whose rollout was rolled back'}.${reverts === null ? '' : ` Reverts #${reverts}.`}`;
+  const call: StepDialogProps['call'] = async (api) => {
+    // Closing fails if the request was edited meanwhile. It can be reopened if the second step fails.
+    await api.close(request, { iteration });
+    const description = `${origin}\n\n${request.description}`.trim().slice(0, COMMENT_CHARS_MAX);
+    return api.create(namespace, { title, description, operations: changes.map(operationFor) });
+  };
+  return (
+    <StepDialog {...props} title={ACTION_LABELS.proposeAgain} submit="Close and propose a copy" call={call}>
+      <p className="text-sm">
+        You are the only writer of the copy, so the other writers can approve it. Its description begins with: {origin}
+      </p>
+    </StepDialog>
   );
 }
 

@@ -34,25 +34,17 @@ const ENTER_AGAIN_HINT = 'The proposed value is restricted. Enter the value to p
 
 type Operation = NonNullable<RequestEdit['operations']>[number];
 interface Open {
-  readonly kind: 'comment' | 'edit' | 'resolve' | 'reveal';
+  readonly kind: 'comment' | 'edit' | 'resolve' | 'reveal' | 'drop';
   readonly change: Change;
 }
 
 /** The diff of a change request, where single changes are commented on, edited, merged or removed. */
 export function RequestChanges(props: RequestProps): ReactElement {
   const { request, iteration } = props;
-  const { error, run } = useRequestStep(props);
   const [open, setOpen] = useState<Open | null>(null);
   const reveals = mayReveal(useConsole().session.grants, request.namespace);
   const edits = request.allowed.includes('edit');
   const onClose = (): void => setOpen(null);
-  // A request cannot be empty.
-  const drop = (key: string): void =>
-    run(async (api) =>
-      request.changes.length === 1
-        ? api.close(request, { iteration })
-        : api.edit(request, { iteration, operations: [{ op: 'drop', key }] }),
-    );
   const renderActions = ({ key }: Edit): ReactNode => {
     const change = request.changes.find((each) => each.key === key);
     if (change === undefined) return null;
@@ -64,7 +56,7 @@ export function RequestChanges(props: RequestProps): ReactElement {
     if (edits && change.op === 'put')
       parts.push({ kind: 'action', label: 'Edit value', Icon: Pencil, onChoose: () => setOpen({ kind: 'edit', change }) });
     if (edits && request.changes.length > 1)
-      parts.push({ kind: 'action', label: 'Remove from request', Icon: X, onChoose: () => drop(key) });
+      parts.push({ kind: 'action', label: 'Remove from request', Icon: X, onChoose: () => setOpen({ kind: 'drop', change }) });
     return (
       <span className="-my-1 ml-auto flex gap-1 self-center">
         {edits && request.outOfDate.includes(key) ? (
@@ -85,7 +77,6 @@ export function RequestChanges(props: RequestProps): ReactElement {
   };
   return (
     <>
-      <StepError error={error} />
       <EditList
         namespace={request.namespace}
         edits={request.changes.map((change) => editOf(request, change))}
@@ -106,17 +97,10 @@ export function RequestChanges(props: RequestProps): ReactElement {
         </StepDialog>
       ) : null}
       {open?.kind === 'reveal' ? <RevealedChanges request={request} onClose={onClose} /> : null}
+      {open?.kind === 'drop' ? <DropChange {...props} change={open.change} onClose={onClose} /> : null}
       {open?.kind === 'edit' ? <EditChange {...props} change={open.change} onClose={onClose} /> : null}
       {open?.kind === 'resolve' ? (
-        <ResolveChange
-          {...props}
-          change={open.change}
-          onClose={onClose}
-          onDrop={() => {
-            drop(open.change.key);
-            onClose();
-          }}
-        />
+        <ResolveChange {...props} change={open.change} onClose={onClose} onDrop={() => setOpen({ ...open, kind: 'drop' })} />
       ) : null}
     </>
   );
@@ -125,6 +109,25 @@ export function RequestChanges(props: RequestProps): ReactElement {
 interface ChangeProps extends RequestProps {
   readonly change: Change;
   readonly onClose: () => void;
+}
+
+function DropChange({ change, ...props }: ChangeProps): ReactElement {
+  const { request, iteration } = props;
+  // A request cannot be empty.
+  const closes = request.changes.length === 1;
+  return (
+    <StepDialog
+      {...props}
+      title={`Remove ${change.key} from the request`}
+      lead={closes ? 'This is its only change, so the request is closed.' : editWarning(request)}
+      submit={closes ? 'Close request' : 'Remove from request'}
+      call={async (api) =>
+        closes ? api.close(request, { iteration }) : api.edit(request, { iteration, operations: [{ op: 'drop', key: change.key }] })
+      }
+    >
+      <EditList namespace={request.namespace} edits={[editOf(request, change)]} />
+    </StepDialog>
+  );
 }
 
 function EditChange({ change, error = null, ...props }: ChangeProps & { readonly error?: Error | null }): ReactElement {
@@ -208,6 +211,7 @@ function ResolveChange({ change, onDrop, ...props }: ChangeProps & { readonly on
   return (
     <ConflictDialog
       title={`Resolve ${key}`}
+      warning={editWarning(request)}
       namespace={namespace}
       draft={{ ...after, base: before, newer: null }}
       theirs={theirs}

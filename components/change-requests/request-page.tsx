@@ -13,7 +13,6 @@ import { Ago } from '../ui/time.tsx';
 import { Button } from '../ui/button.tsx';
 import { Field, fieldText, TextArea } from '../ui/field.tsx';
 import { Link } from '../ui/link.tsx';
-import { Notice } from '../ui/notice.tsx';
 import { Page, Panel } from '../ui/page.tsx';
 import { SkeletonLines } from '../ui/skeleton.tsx';
 import type { RequestName } from '../../lib/client/resources/change-requests.ts';
@@ -25,7 +24,7 @@ import { RequestActions } from './request-actions.tsx';
 import { RequestChanges } from './request-changes.tsx';
 import { RequestDetails } from './request-details.tsx';
 import { EarlierRollback, RequestRollout } from './request-rollout.tsx';
-import { RequiredField, StepDialog, StepError } from './step-dialog.tsx';
+import { EditedMeanwhile, RequiredField, StepDialog, StepError } from './step-dialog.tsx';
 import { editWarning } from './strings.ts';
 import { ChangesSinceReview, EarlierRollouts } from './earlier-iterations.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
@@ -69,7 +68,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
       .slice(read - request.iteration)
       .some(({ actor }) => actor.id !== session.actor.id);
   const iteration = editedByOthers ? read : request.iteration;
-  const props = { request, iteration };
+  const props = { request, iteration, onRead: () => setRead(request.iteration) };
   return (
     <Page
       title={
@@ -97,18 +96,7 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
       <div className="grid grid-cols-1 items-start gap-4 lg:grid-cols-[minmax(0,1fr)_18rem]">
         <div className="flex flex-col gap-4">
           {notices}
-          {editedByOthers ? (
-            <Notice
-              look="warn"
-              live="assertive"
-              title="This request was edited after you opened it. Read its changes again."
-              actions={
-                <Button size="sm" onClick={() => setRead(request.iteration)}>
-                  I have read them
-                </Button>
-              }
-            />
-          ) : null}
+          <EditedMeanwhile {...props} />
           <RequestActions {...props} />
           {request.rollout === undefined ? null : request.rollout.outdated === true ? (
             <EarlierRollback {...props} />

@@ -36,6 +36,9 @@ export function Comment({ step: { actor, time, text } }: { readonly step: Step }
 /** Everything that has happened to a change request, oldest first. Comments on its present changes stand beside those. */
 export function RequestTimeline({ request: { steps, changes, plan, iteration } }: { readonly request: ChangeRequest }): ReactElement {
   const planned = plan === undefined ? undefined : steps.findLast(({ kind }) => kind === 'auto-publish');
+  const startsRollout = ({ step }: Step): boolean =>
+    steps.find((later) => later.step > step && /^(?:edit|publish|close|(?:cancel-)?auto-publish|rollout-start)$/.test(later.kind))?.kind ===
+    'rollout-start';
   const isBeside = ({ kind, subject }: Step): boolean => kind === 'comment' && changes.some(({ key }) => key === subject);
   return (
     <ol aria-label="Activity" className="flex flex-col gap-3 text-sm">
@@ -50,7 +53,9 @@ export function RequestTimeline({ request: { steps, changes, plan, iteration } }
               ) : (
                 <>
                   <span className="font-medium text-ink">{step.actor.name}</span>{' '}
-                  {step === planned ? 'set it to roll out after approval' : STEP_LABELS[step.kind]}
+                  {step === planned || (step.kind === 'auto-publish' && startsRollout(step))
+                    ? 'set it to roll out after approval'
+                    : STEP_LABELS[step.kind]}
                 </>
               )}
               {step.kind === 'rollout-start' && iteration > 1 ? ` of iteration ${step.iteration}` : null}

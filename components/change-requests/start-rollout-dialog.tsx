@@ -10,7 +10,7 @@ import { RolloutCoverage } from '../rollouts/rollout-coverage.tsx';
 import { fieldText } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import { useCommentDraft } from './use-comment-draft.ts';
-import { messageOf, RequiredField } from './step-dialog.tsx';
+import { EditedMeanwhile, messageOf, RequiredField } from './step-dialog.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
 
@@ -59,6 +59,8 @@ export function StartRolloutDialog({ preview, guarded, approves, onClose, ...pro
       onSubmit={submit}
       onClose={onClose}
     >
+      <EditedMeanwhile {...props} withChanges />
+      {approves && comment.text !== '' ? <p className="text-sm break-words">With your comment: “{comment.text}”</p> : null}
       <RolloutCoverage preview={preview} />
       <PlanFields preview={preview} input={input} error={error} readOnly={preview.required} onChange={setInput} />
       {guarded ? (

@@ -2,6 +2,9 @@
 
 import type { ComponentProps, ReactElement, ReactNode } from 'react';
 import { isConfmanError } from '../../lib/client/errors.ts';
+import { EditList } from '../entries/review/edit-list.tsx';
+import { Button } from '../ui/button.tsx';
+import { editOf } from './change-edits.ts';
 import { ChangesIn } from '../policies/environment.tsx';
 import { Field, type FieldProps, TextInput } from '../ui/field.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
@@ -40,8 +43,32 @@ export function StepDialog({ title, lead, submit, call, onClose, children, ...pr
       onSubmit={(form) => run(async (api) => call(api, form), onClose)}
       onClose={onClose}
     >
+      <EditedMeanwhile {...props} withChanges />
       {children}
     </FormDialog>
+  );
+}
+
+/** Asks the user to read somebody else's edit. A dialog shows the changes itself, because it covers the page. */
+export function EditedMeanwhile({
+  request,
+  iteration,
+  onRead,
+  withChanges = false,
+}: RequestProps & { readonly withChanges?: boolean }): ReactElement | null {
+  if (iteration === request.iteration) return null;
+  const button = (
+    <Button size="sm" onClick={onRead}>
+      I have read them
+    </Button>
+  );
+  return (
+    <>
+      <Notice look="warn" live="assertive" title="This request was edited after you opened it. Read its changes again." actions={button}>
+        {withChanges ? <span className="break-words whitespace-pre-wrap">{`${request.title}\n${request.description}`.trim()}</span> : null}
+      </Notice>
+      {withChanges ? <EditList namespace={request.namespace} edits={request.changes.map((change) => editOf(request, change))} /> : null}
+    </>
   );
 }
 

@@ -16,6 +16,8 @@ export interface RequestProps {
   readonly request: ChangeRequest;
   /** Iteration that the user has read. Every step names it, so that nobody approves or overwrites an unseen edit. */
   readonly iteration: number;
+  /** Records that the user has read the current iteration. */
+  readonly onRead: () => void;
 }
 
 export interface Stepping {

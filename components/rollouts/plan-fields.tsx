@@ -10,10 +10,10 @@ import { errorAt } from '../shell/field-errors.ts';
 import { Field, TextInput } from '../ui/field.tsx';
 
 const LABELS = {
-  stages: 'Stages, in percent',
-  bake: 'Bake time per stage, or "manual"',
+  stages: 'Stages',
+  bake: 'Bake time per stage',
   timeout: 'Time to accept',
-  maxUnavailable: 'Maximum unavailable per service',
+  maxUnavailable: 'Maximum unavailable',
 } as const;
 
 type Name = keyof typeof LABELS;
@@ -25,17 +25,22 @@ export function planInputOf({ plan, coverage }: RolloutPreview): PlanInput {
   return { stages: `${plan.stages.join('%, ')}%`, bake: plan.bake, timeout: plan.timeout, maxUnavailable };
 }
 
-/** Faults that can be seen without a request. The API validates the limits. */
-function faultsOf({ stages, bake, timeout }: PlanInput): Partial<Record<Name, string>> {
+const isWithinHours = (text: string, hours: number): boolean => planMs(text.trim()) >= 1000 && planMs(text.trim()) <= hours * 3_600_000;
+
+/** The limits of the API, checked before a review creates its change request. */
+function faultsOf({ stages, bake, timeout, maxUnavailable = '1' }: PlanInput): Partial<Record<Name, string>> {
   const faults: Partial<Record<Name, string>> = {};
   try {
     const all = parseStages(stages);
-    if (all.at(-1) !== 100 || all.some((one, at) => one <= (all[at - 1] ?? 0))) faults.stages = 'Enter rising percentages that end in 100%';
+    if (all.length > 10 || all.at(-1) !== 100 || all.some((one, at) => one <= (all[at - 1] ?? 0)))
+      faults.stages = 'Enter up to 10 rising percentages that end in 100%';
   } catch (error) {
     faults.stages = (error as Error).message;
   }
-  if (bake.trim() !== 'manual' && !(planMs(bake.trim()) < Infinity)) faults.bake = 'Enter a duration such as 2m, or "manual"';
-  if (!(planMs(timeout.trim()) < Infinity)) faults.timeout = 'Enter a duration such as 5m';
+  if (bake.trim() !== 'manual' && !isWithinHours(bake, 6)) faults.bake = 'Enter a duration from 1s to 6h, or "manual"';
+  if (!isWithinHours(timeout, 1)) faults.timeout = 'Enter a duration from 1s to 1h';
+  if (!/^(?:[1-9]\d{0,3}|10000|(?:[1-9]\d?|100) *%)$/.test(maxUnavailable.trim()))
+    faults.maxUnavailable = 'Enter a number of instances, or a percentage';
   return faults;
 }
 
@@ -65,7 +70,7 @@ export function PlanFields({ preview, input, error = null, readOnly, onChange }:
   const names = (Object.keys(LABELS) as Name[]).filter((name) => input[name] !== undefined);
   return (
     <>
-      <div className="grid grid-cols-2 gap-3 md:grid-cols-[repeat(4,auto)]">
+      <div className="grid grid-cols-2 gap-3 md:grid-cols-4">
         {names.map((name) => (
           <Field key={name} label={LABELS[name]} error={faults[name] ?? errorAt(error, `/rollout/${name}`)}>
             {(control) => (

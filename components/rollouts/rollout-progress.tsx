@@ -35,7 +35,7 @@ export function RolloutStages({ rollout: { stages, stage, state } }: { readonly 
     <ol className="grid grid-cols-[repeat(auto-fit,minmax(7rem,1fr))] gap-3 text-xs">
       {stages.map(({ percent, selected, accepted }, at) => {
         const isCurrent = at + 1 === stage;
-        const empty = at + 1 < stage || state === 'published' ? 'Skipped' : 'Not reached';
+        const empty = at + 1 < stage || state === 'published' ? 'Skipped: adds no instance' : 'Not reached';
         const share = selected === 0 ? 0 : isActive(state) ? accepted / selected : 1;
         return (
           <li key={percent} aria-current={isCurrent ? 'step' : undefined} className="flex flex-col gap-1">

@@ -4,6 +4,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { MAX_UNAVAILABLE_DEFAULT } from '../../lib/contract/instances.ts';
 import { countText, namesText } from '../../lib/contract/policy-text.ts';
 import { completePlan } from '../../lib/contract/rollouts.ts';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
 import { deriveSchema, formOf, type RuleForm } from '../schemas/rule-form.ts';
 import { SchemaFields } from '../schemas/schema-fields.tsx';
 import { errorAt } from '../shell/field-errors.ts';
@@ -144,11 +145,16 @@ function Section({ title, children }: { readonly title: string; readonly childre
 }
 
 /** All fields of the policy of one path. @param requiredBy paths above whose policies require approval here */
-export function PolicyForm({ requiredBy, ...props }: PolicyFormProps & { readonly requiredBy: readonly string[] }): ReactElement {
+export function PolicyForm({
+  requiredBy,
+  environments,
+  ...props
+}: PolicyFormProps & Readonly<Record<'requiredBy' | 'environments', readonly string[]>>): ReactElement {
   const { path, drafts } = props;
   const texts = (names: readonly FieldName[], lines = false): ReactNode =>
     names.map((name) => <Text key={name} {...props} name={name} lines={lines} />);
   const checks = (names: readonly FieldName[]): ReactNode => names.map((name) => <Check key={name} {...props} name={name} />);
+  const ownPlans = environments.filter((one) => drafts.storedOf(one)?.rollout !== undefined);
   const reviewHint =
     requiredBy.length === 0
       ? 'Entries then change only through change requests.'
@@ -161,6 +167,11 @@ export function PolicyForm({ requiredBy, ...props }: PolicyFormProps & { readonl
         {checks(['emergency'])}
       </Section>
       <Section title="Rollouts">
+        {ownPlans.length === 0 ? null : (
+          <p className="col-span-full text-xs text-warn">
+            These have a plan of their own, which their Settings change: {joinTruncated(ownPlans, 10)}
+          </p>
+        )}
         {checks(['rollout', 'requireHealthCheck', 'paceWrites'])}
         {texts(['stages', 'bake', 'timeout', 'maxUnavailable', 'maxSilent', 'minInstances', 'healthUrl'])}
       </Section>

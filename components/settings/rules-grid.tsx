@@ -112,7 +112,7 @@ function RuleCell(props: CellProps): ReactElement {
 }
 
 /** A rule that is inherited is switched at its source, except that the page's own approval rule can exempt an environment. */
-function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded } }: CellProps): ReactNode {
+function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded, storedText } }: CellProps): ReactNode {
   const box = (label: string, sources: readonly string[], editable: readonly string[], onChange: (on: boolean) => void): ReactElement => (
     <input
       type="checkbox"
@@ -131,7 +131,10 @@ function toggleOf({ path, namespace, column, drafts: { policyOf, set, isLoaded }
   const sources = reviewInForce(namespace, policyOf).review.map(({ from }) => from);
   const exempt = policyOf(path)?.review?.except ?? [];
   return box('Approval', sources, [namespace, path], (on) => {
-    if (on && exempt.includes(namespace)) return set(path, 'unreviewed', exempt.filter((one) => one !== namespace).join(', '));
+    if (on && exempt.includes(namespace)) {
+      set(namespace, 'review', storedText(namespace, 'review'));
+      return set(path, 'unreviewed', exempt.filter((one) => one !== namespace).join(', '));
+    }
     set(namespace, 'review', on ? ON : '');
     if (!on && path !== namespace && sources.includes(path)) set(path, 'unreviewed', [...exempt, namespace].join(', '));
   });

@@ -65,7 +65,7 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
           <Notice look="warn" live="polite" title="Check this before saving">
             <ul className="list-inside list-disc break-words">
               {findings.map((finding, at) => (
-                <li key={at}>{finding}</li>
+                <li key={at}>{finding.replace(/^these /, 'These ')}</li>
               ))}
             </ul>
           </Notice>

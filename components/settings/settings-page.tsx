@@ -76,6 +76,7 @@ export function SettingsPage({ path }: { readonly path: string }): ReactElement 
             <PolicyForm
               path={path}
               drafts={drafts}
+              environments={environments}
               preview={saving.previews.find(({ edited }) => edited.path === path)}
               requiredBy={inherited.filter(({ value }) => value.review !== undefined).map(({ from }) => from)}
             />

@@ -55,8 +55,12 @@ export function usePolicyDrafts(page: string, enabled: boolean): PolicyDrafts {
     const own = owns.get(path);
     return own === undefined ? ((listed.get(path) as Policy | undefined) ?? {}) : (own?.policy ?? {});
   };
+  // An environment starts from the plan that the page is about to save.
+  const draftedOf = (path: string): Policy =>
+    path === page ? merge(storedOf(page), drafts.get(page) ?? {}, page, planAbove(page)).policy : storedOf(path);
   const planAbove = (path: string): Policy['rollout'] =>
-    bindingPolicies(path, storedOf).find(({ from, value }) => from !== path && value.rollout !== undefined)?.value.rollout;
+    bindingPolicies(path, path === page ? storedOf : draftedOf).find(({ from, value }) => from !== path && value.rollout !== undefined)
+      ?.value.rollout;
   const storedText = (path: string, name: FieldName): string => FIELDS[name].read(withPlan(storedOf(path), planAbove(path)));
   const merged = paths.map((path): EditedPolicy => {
     const [own, stored] = [owns.get(path), storedOf(path)];

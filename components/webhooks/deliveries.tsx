@@ -37,9 +37,6 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
             <Th>Time</Th>
             <Th>Event</Th>
             <Th>Result</Th>
-            <Th>
-              <span className="sr-only">Actions</span>
-            </Th>
           </tr>
         </thead>
         <tbody>
@@ -52,9 +49,9 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
                 {one.type}
                 <span className="block text-xs break-all text-ink-soft">{[one.namespace, one.key].filter(Boolean).join(' · ')}</span>
               </Td>
-              <Td className={one.ok ? 'text-ok' : 'text-bad'}>{resultOf(one)}</Td>
-              <Td className="text-right">
-                <Button size="sm" look="quiet" onClick={() => setShown(one.id)}>
+              <Td>
+                <span className={`mr-2 ${one.ok ? 'text-ok' : 'text-bad'}`}>{resultOf(one)}</span>{' '}
+                <Button size="sm" onClick={() => setShown(one.id)}>
                   Payload
                 </Button>
               </Td>
@@ -64,6 +61,9 @@ export function Deliveries({ hook: { name, deliveries } }: { readonly hook: Webh
       </Table>
       {shown === null ? null : (
         <InfoDialog title={`Payload of ${shown}`} onClose={() => setShown(null)}>
+          <p className="mb-2 text-xs text-ink-soft">
+            Rebuilt from the audit log. Its links may name another node than those that were sent.
+          </p>
           <Payload name={name} id={shown} />
         </InfoDialog>
       )}

@@ -137,3 +137,48 @@ test('Back asks before it discards a form, and keeps the open editor of a cell',
   await expect(service.unsaved).toContainText('1 unsaved change');
   await expect(page).toHaveURL(paths.service(namespace));
 });
+
+test('a dialog of a request keeps its input across an edit by somebody else, and a removal asks first', async ({ as, api, namespace }) => {
+  const operations = ['a', 'b'].map((key) => ({ op: 'put' as const, key, value: 'v' }));
+  const { data: request } = await api.client.changeRequests.create(namespace, { title: 'Two keys', operations });
+  const page = await as('viewer');
+  await acceptInvitation(api, page.request, { username: `u${uniqueName()}`, role: 'editor', namespaces: [namespace] });
+  await page.goto(paths.request(request));
+  const { dialog } = new ServicePage(page);
+  await page.getByRole('button', { name: 'Edit title and description' }).click();
+  await dialog.getByLabel('Description').fill('Mine');
+  await api.client.changeRequests.edit(request, { iteration: 1, operations: [{ op: 'put', key: 'a', value: 'theirs' }] });
+  await expect(dialog).toContainText('theirs');
+  await dialog.getByRole('button', { name: 'I have read them' }).click();
+  await dialog.getByRole('button', { name: 'Save' }).click();
+  await expect(dialog).toBeHidden();
+  await page.getByRole('button', { name: 'Actions for b' }).click();
+  await page.getByRole('menuitem', { name: 'Remove from request' }).click();
+  await expect(dialog).toContainText('An edit voids all reviews');
+  await dialog.getByRole('button', { name: 'Remove from request' }).click();
+  await expect.poll(async () => (await api.client.changeRequests.get(request)).data).toMatchObject({ description: 'Mine', keys: ['a'] });
+});
+
+test('the grid gives an environment the plan that is saved with it, and a second click restores its own approval rule', async ({
+  as,
+  api,
+  namespace,
+}) => {
+  const prod = `${namespace}/prod`;
+  await api.fill(prod, { pool: 1 });
+  for (const [path, approvals] of [
+    [namespace, 1],
+    [prod, 2],
+  ] as const)
+    await api.client.policies.put(path, { review: { approvals } }, { confirm: true });
+  const settings = new SettingsPage(await as('admin', { at: paths.settings(namespace) }));
+  await settings.field('Bake time per stage').fill('7m');
+  await settings.field('Rollout required in prod').check();
+  await settings.field('Approval in prod').uncheck();
+  await settings.field('Approval in prod').check();
+  await settings.field('Secret keys').fill('nothing');
+  await settings.confirm('matches no entry');
+  const { own } = (await api.client.policies.get(prod, { consistency: 'linearizable' })).data;
+  expect(own?.policy).toEqual({ review: { approvals: 2 }, rollout: { required: true, bake: '7m' } });
+  for (const path of [prod, namespace]) await api.client.policies.delete(path);
+});

@@ -215,7 +215,8 @@ test('a reviewer rolls out from the home page in three clicks, and later sees th
     await expect(ben.main).toContainText(/Rolls out after approval[^]*Stages: 50%, 100%/);
     await ben.button('I have read them').click();
     await ben.page.getByRole('textbox', { name: 'Comment' }).fill('Better');
-    await ben.button('Approve').click();
+    await expect(ben.main).toContainText('Approving also sends your comment');
+    await ben.button('Approve and roll out').click();
     await expect(ana.page.getByRole('list', { name: 'Activity' })).toContainText('Better');
     await ana.page.goto(paths.service(namespace));
     await expect(ana.page.getByRole('table').getByRole('link', { name: '→ 10 #1, 1 of 2 instances' })).toBeVisible();
@@ -250,6 +251,7 @@ test('a request that all approvers have edited can be proposed again', async ({ 
   await expect(ben.page.getByRole('dialog')).toContainText('Too few approvers would remain');
   await ben.button('Save').click();
   await ben.button('Propose again').click();
+  await ben.button('Close and propose a copy').click();
   await expect(ben.page).toHaveURL(/number=2/);
   await ana.page.goto(ben.page.url());
   await ana.button('Approve').click();

@@ -40,7 +40,7 @@ test(
       await expect(entry.review).toContainText('web: 3 instances, 3 without a health check');
       await request.button('Change the plan').click();
       await page.getByLabel('Stages').fill('10%, 50%');
-      await expect(entry.review).toContainText('Enter rising percentages that end in 100%');
+      await expect(entry.review).toContainText('Enter up to 10 rising percentages that end in 100%');
       await page.getByLabel('Stages').fill('10%, 100%');
       await expect(entry.review).toContainText('Reaches 1, then all 3 instances');
       await page.keyboard.press('Enter');

@@ -25,7 +25,7 @@ export function consolePages(
     '/settings/[...namespace]': [paths.settings(namespace), `Settings · ${namespace}`],
     '/requests': [paths.requests, '<title>Change requests'],
     '/requests/[...namespace]': [paths.request({ namespace, number: 1 }), '<title>Change requests'],
-    '/sign-in/invitation': ['/sign-in/invitation', 'Set your password'],
+    '/sign-in/invitation': ['/sign-in/invitation', 'Set a password'],
     '/sign-in/password': ['/sign-in/password', 'Change password'],
     '/compare': [paths.compare(namespace, namespace), 'Compare'],
     '/search': [paths.search(key), key],

@@ -135,8 +135,8 @@ async function relayNamed(api: ApiRuntime, route: AnyRoute, node: string, relaye
 
 /** Lets the list of a namespace's readers show why a named one has stopped. */
 function noteRefusedReader({ readers }: ApiRuntime, { method, params, raw }: ApiRequest): void {
-  const [name = '', { namespace }] = [header(raw, 'x-confman-client'), params as Partial<Record<ParameterName, string>>];
-  if (method === 'GET' && namespace !== undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
+  const [name = '', { namespace, key }] = [header(raw, 'x-confman-client'), params as Partial<Record<ParameterName, string>>];
+  if (method === 'GET' && namespace !== undefined && key === undefined && READER_NAME.test(name)) readers.refuse(name, namespace);
 }
 
 async function fail(

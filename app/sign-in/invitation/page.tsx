@@ -10,7 +10,7 @@ export const metadata: Metadata = { title: 'Set your password' };
 export default async function InvitationPage(): Promise<ReactElement> {
   await connection();
   return (
-    <Card title="Set your password" lead={`You are invited to the cluster ${nodeHandle().settings.clusterName}`}>
+    <Card title="Invitation" lead={`Set a password for the cluster ${nodeHandle().settings.clusterName}`}>
       <AcceptInvitation />
     </Card>
   );

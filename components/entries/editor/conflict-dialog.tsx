@@ -20,6 +20,8 @@ import { useMerge } from './use-merge.ts';
 export interface ConflictDialogProps {
   /** Replaces the title of the merge, where the page behind it does not name the key. */
   readonly title?: string | undefined;
+  /** What else saving does. */
+  readonly warning?: string | undefined;
   readonly namespace: string;
   readonly draft: Draft;
   /** Current entry; null if it was deleted. */
@@ -73,7 +75,7 @@ function MergeDialog({ draft, theirs, ...props }: ConflictDialogProps & { readon
       description={
         <>
           {theirs.updatedBy} saved this entry <Ago time={theirs.updatedAt} />
-          {theirs.message === '' ? null : `: “${theirs.message}”`}. Nothing was overwritten, and your text is safe.
+          {theirs.message === '' ? null : `: “${theirs.message}”`}. Nothing was overwritten, and your text is safe. {props.warning}
         </>
       }
     >

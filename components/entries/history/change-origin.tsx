@@ -2,36 +2,49 @@
 
 import { useQuery } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
-import { isConfmanError } from '../../../lib/client/errors.ts';
 import type { AuditEvent } from '../../../lib/contract/model.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { paths } from '../../shell/paths.ts';
-import { requestQuery } from '../../shell/queries/requests.ts';
+import { useMay } from '../../shell/permissions.ts';
 import { Link } from '../../ui/link.tsx';
 
 const LINK = 'relative z-10 underline decoration-line-strong underline-offset-2';
+const REQUESTS_MAX = 200;
 
-/** Names the change request that has published a change, with its author and approvers. Viewers get a link to the audit log. */
-export function ChangeOrigin({ namespace, event }: { readonly namespace: string; readonly event: AuditEvent }): ReactElement | null {
-  const number = Number(/ \(#(\d{1,9})\)$/.exec(event.message)?.[1] ?? 0);
-  const { data, error } = useQuery({ ...requestQuery(useConsole().reader, { namespace, number }), enabled: number > 0 });
-  const request = data?.data;
-  if (isConfmanError(error) && (error.status === 403 || error.status === 404))
+/**
+ * Returns a function that names the change request which has published a version, with its author and approvers; null for a direct write.
+ * Viewers see no requests, and get a link to the audit log.
+ *
+ * @param events those of the namespace, newest first
+ */
+export function useOrigins(namespace: string, events: readonly AuditEvent[]): (version: string) => ReactElement | null {
+  const { reader } = useConsole();
+  const seesRequests = useMay('editor', namespace);
+  const publications = events.filter(({ action }) => action === 'request.published' || action === 'request.emergency');
+  const newest = publications[0]?.version;
+  const { data } = useQuery({
+    queryKey: ['published-requests', namespace, newest],
+    enabled: seesRequests && newest !== undefined,
+    queryFn: async ({ signal }) =>
+      (await reader.client.changeRequests.list({ ...reader.options(0), namespace, state: 'published', limit: REQUESTS_MAX, signal }).page())
+        .data.items,
+  });
+  return (version) => {
+    const event = publications.find((one) => one.version === version);
+    if (event === undefined) return null;
+    const number = Number.parseInt(event.message.slice(1), 10);
+    const request = data?.find((one) => one.namespace === namespace && one.number === number);
+    const approvers = request?.reviews.flatMap(({ reviewer, verdict }) => (verdict === 'approve' ? [reviewer.name] : [])) ?? [];
+    const audit = `${paths.audit}?${new URLSearchParams({ namespace, search: `#${number}` })}`;
     return (
-      <Link href={`${paths.audit}?${new URLSearchParams({ namespace, search: `#${number}` })}`} className={`${LINK} text-xs text-ink-soft`}>
-        Who proposed and approved #{number}
-      </Link>
+      <p className="text-xs text-ink-soft">
+        <Link href={seesRequests ? paths.request({ namespace, number }) : audit} className={LINK}>
+          {seesRequests ? 'Request' : 'Who proposed and approved'} #{number}
+        </Link>
+        {request &&
+          ` · proposed by ${request.author.name} · ${approvers.length === 0 ? 'no approval' : `approved by ${approvers.join(', ')}`}`}
+        {event.action === 'request.emergency' ? ' · emergency' : null}
+      </p>
     );
-  // Anybody can end a message with a number.
-  if (request?.publishedVersion !== event.version) return null;
-  const approvers = request.reviews.flatMap(({ reviewer, verdict }) => (verdict === 'approve' ? [reviewer.name] : []));
-  return (
-    <p className="text-xs text-ink-soft">
-      <Link href={paths.request(request)} className={LINK}>
-        Request #{number}
-      </Link>{' '}
-      · proposed by {request.author.name} · {approvers.length === 0 ? 'no approval' : `approved by ${approvers.join(', ')}`}
-      {request.emergency === null ? null : ' · emergency'}
-    </p>
-  );
+  };
 }

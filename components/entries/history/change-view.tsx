@@ -10,7 +10,6 @@ import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import { readState } from '../../shell/reads/read-state.ts';
 import { useMay } from '../../shell/permissions.ts';
 import { actionText } from '../../audit/describe.ts';
-import { ChangeOrigin } from './change-origin.tsx';
 import { EditList } from '../review/edit-list.tsx';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { changesNothing, storedOf } from '../../../lib/changes/edit.ts';
@@ -31,6 +30,8 @@ export interface ChangeViewProps {
   readonly namespace: string;
   readonly version: string;
   readonly time: string | undefined;
+  /** Names the change request that has published it. */
+  readonly origin: ReactElement | null;
   /** Whether nothing has changed since, so that there is nothing to restore. */
   readonly isLatest: boolean;
   /** Compares the namespace with its state at a version or time. */
@@ -38,7 +39,7 @@ export interface ChangeViewProps {
 }
 
 /** One change: its author, message and diff. Reverting it leaves later changes of other keys alone. */
-export function ChangeView({ namespace, version, time, isLatest, onRestore }: ChangeViewProps): ReactElement {
+export function ChangeView({ namespace, version, time, origin, isLatest, onRestore }: ChangeViewProps): ReactElement {
   const { reader } = useConsole();
   const writes = useMay('editor', namespace);
   const options = pastChangeQuery(reader, namespace, version, time);
@@ -70,7 +71,7 @@ export function ChangeView({ namespace, version, time, isLatest, onRestore }: Ch
               Version {version}
             </Link>
           </p>
-          {writes ? <ChangeOrigin namespace={namespace} event={event} /> : null}
+          {origin}
         </div>
         {event.action === 'namespace.deleted' ? (
           <Button onClick={() => onRestore(new Date(Date.parse(event.time) - 1).toISOString())}>

@@ -8,7 +8,6 @@ import { Ago } from '../../ui/time.tsx';
 import { Button } from '../../ui/button.tsx';
 import { cx } from '../../ui/cx.ts';
 import { arrowsBetweenLinks } from './arrow-keys.ts';
-import { ChangeOrigin } from './change-origin.tsx';
 import type { NamespaceChange } from './changes.ts';
 
 /** Maximum number of keys that are named. All others are only counted. */
@@ -19,6 +18,7 @@ export interface ChangesListProps {
   readonly changes: readonly NamespaceChange[];
   /** Version of the selected change; null if none is selected. */
   readonly chosen: string | null;
+  readonly originOf: (version: string) => ReactElement | null;
   readonly hrefOf: (version: string) => string;
   readonly onChoose: (version: string) => void;
   readonly onOlder: (() => void) | null;
@@ -26,7 +26,7 @@ export interface ChangesListProps {
 }
 
 /** Changes of a namespace as a timeline. Each change is a link to its diff. */
-export function ChangesList({ changes, chosen, hrefOf, onChoose, onOlder, loading }: ChangesListProps): ReactElement {
+export function ChangesList({ changes, chosen, originOf, hrefOf, onChoose, onOlder, loading }: ChangesListProps): ReactElement {
   return (
     <>
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions -- it handles the keys that are pressed in the links inside */}
@@ -39,13 +39,16 @@ export function ChangesList({ changes, chosen, hrefOf, onChoose, onOlder, loadin
             key={change.first.id}
             change={change}
             isChosen={change.version === chosen}
+            origin={originOf(change.version)}
             href={hrefOf(change.version)}
             onChoose={onChoose}
           />
         ))}
       </ol>
       {onOlder === null ? (
-        <p className="px-4 py-3 text-xs text-ink-faint">Older changes are no longer kept, or there are none.</p>
+        changes.at(-1)?.first.action === 'namespace.created' ? null : (
+          <p className="px-4 py-3 text-xs text-ink-faint">Older changes are no longer kept, or there are none.</p>
+        )
       ) : (
         <div className="p-3">
           <Button size="sm" className="w-full" onClick={onOlder} disabled={loading}>
@@ -60,11 +63,12 @@ export function ChangesList({ changes, chosen, hrefOf, onChoose, onOlder, loadin
 interface LineProps {
   readonly change: NamespaceChange;
   readonly isChosen: boolean;
+  readonly origin: ReactElement | null;
   readonly href: string;
   readonly onChoose: (version: string) => void;
 }
 
-function Line({ change: { version, first, keys }, isChosen, href, onChoose }: LineProps): ReactElement {
+function Line({ change: { version, first, keys }, isChosen, origin, href, onChoose }: LineProps): ReactElement {
   const choose = (event: MouseEvent): void => {
     // The browser opens the link in a new tab if the reader asks for one.
     if (event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;
@@ -102,9 +106,9 @@ function Line({ change: { version, first, keys }, isChosen, href, onChoose }: Li
         )}
         {first.message === '' ? null : <p className="text-sm break-words">“{first.message}”</p>}
         <p className="text-xs text-ink-soft">
-          by {first.actor} · <Ago time={first.time} />
+          {origin === null ? 'by' : 'published by'} {first.actor} · <Ago time={first.time} />
         </p>
-        {first.namespace === null ? null : <ChangeOrigin namespace={first.namespace} event={first} />}
+        {origin}
       </div>
     </li>
   );

@@ -11,6 +11,7 @@ import { readState } from '../../shell/reads/read-state.ts';
 import { useLoadMore } from '../../shell/queries/use-load-more.ts';
 import { fromFieldTime, toFieldTime } from '../../audit/describe.ts';
 import { timesOf } from '../compare/sides.ts';
+import { useOrigins } from './change-origin.tsx';
 import { ChangesList } from './changes-list.tsx';
 import { changesOf } from './changes.ts';
 import { EarlierHistory } from './earlier-history.tsx';
@@ -39,11 +40,9 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
   const options = changesQuery(reader, namespace);
   const list = useInfiniteQuery(options);
   const more = useLoadMore(list, options.queryKey);
-  const changes = useMemo(
-    () =>
-      changesOf(list.data?.pages.flatMap(({ data }) => data.items.filter(({ action }) => /^(?:config|namespace)\./.test(action))) ?? []),
-    [list.data],
-  );
+  const events = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const changes = useMemo(() => changesOf(events.filter(({ action }) => /^(?:config|namespace)\./.test(action))), [events]);
+  const originOf = useOrigins(namespace, events);
   const state = readState(list, failure);
   const read = list.data?.pages[0]?.meta;
   const { query, write } = useAddress();
@@ -83,6 +82,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
             <ChangesList
               changes={changes}
               chosen={selected}
+              originOf={originOf}
               hrefOf={(version) => paths.change(namespace, version)}
               onChoose={(version) => write(paths.change(namespace, version))}
               onOlder={more.load}
@@ -98,6 +98,7 @@ export function NamespaceHistoryPage({ namespace, failure }: NamespaceHistoryPag
                 key={selected}
                 namespace={namespace}
                 version={selected}
+                origin={originOf(selected)}
                 isLatest={selected === changes[0]?.version}
                 time={changes.find(({ version }) => version === selected)?.first.time}
                 onRestore={(point) => go({ at: point, key: null })}

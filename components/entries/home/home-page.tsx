@@ -112,7 +112,9 @@ function ChangeLine({ change: { namespace, event, entries } }: { readonly change
           {number === null ? event.message && ` · “${event.message}”` : ` · #${number} ${request?.title ?? ''}`}
         </span>
         <span className="tnum truncate text-xs text-ink-faint">
-          {event.actor} · <Ago time={event.time} />
+          {/* An instance's API key is the actor of an automatic rollback. */}
+          {event.action === 'rollout.rolled-back' ? null : `${event.actor} · `}
+          <Ago time={event.time} />
         </span>
       </Link>
     </li>

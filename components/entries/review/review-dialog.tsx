@@ -69,7 +69,11 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
   const guarded = guardedOf(props, isProtected);
   const [draft, setDraft] = useState(false);
   const proposed = groups.filter((group) => needsApproval(group.namespace, group.edits)).map(({ namespace }) => namespace);
-  const { audience, isOptional, isOnlyWay, plan } = useRolloutOffer(props.rollouts, batches === 1 && props.deletes === undefined, locked);
+  const { audience, isOptional, isOnlyWay, isEdited, plan } = useRolloutOffer(
+    props.rollouts,
+    batches === 1 && props.deletes === undefined,
+    locked,
+  );
   const direct = proposed.length === 0 ? props.submit : proposed.length === groups.length ? 'Propose' : 'Save and propose';
   const label = isOnlyWay ? 'Roll out gradually' : direct;
   const chosen = useRef<RolloutPlan>(undefined);
@@ -78,7 +82,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
     event.preventDefault();
     // Repeating a rollout whose outcome is unknown must not turn it into a direct write.
     if (!locked) chosen.current = gradually || isOnlyWay ? (plan ?? undefined) : undefined;
-    if (ready) props.onSubmit({ confirmed: guarded, draft, rollout: chosen.current });
+    if (ready) props.onSubmit({ confirmed: guarded, draft: draft && !isEdited, rollout: chosen.current });
   };
   return (
     <Dialog
@@ -107,16 +111,7 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         </ReviewBody>
         {/* These fields are outside the scrolling part, so that focusing them never hides the first changes. */}
         <div className="flex flex-col gap-3 border-t px-4 py-3">
-          {proposed.length === 0 ? null : (
-            <Notice
-              look="info"
-              title={`Changes to ${proposed.join(', ')} need approval, so they become a change request. Your message is its title.`}
-            >
-              <CheckField checked={draft} onChange={locked ? () => undefined : setDraft}>
-                Keep it as a draft that only I can see
-              </CheckField>
-            </Notice>
-          )}
+          <ProposalNotice namespaces={proposed} draft={isEdited ? null : draft} onDraft={locked ? () => undefined : setDraft} />
           {audience}
           <MessageField value={props.message} onChange={locked ? () => undefined : props.onMessage} field={message} />
           {guarded.map((namespace) => (
@@ -156,6 +151,29 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
         </DialogFooter>
       </form>
     </Dialog>
+  );
+}
+
+interface ProposalNoticeProps {
+  readonly namespaces: readonly string[];
+  /** null while a plan is edited, which a draft cannot store. */
+  readonly draft: boolean | null;
+  readonly onDraft: (draft: boolean) => void;
+}
+
+function ProposalNotice({ namespaces, draft, onDraft }: ProposalNoticeProps): ReactElement | null {
+  if (namespaces.length === 0) return null;
+  return (
+    <Notice
+      look="info"
+      title={`Changes to ${namespaces.join(', ')} need approval, so they become a change request. Your message is its title.`}
+    >
+      {draft === null ? null : (
+        <CheckField checked={draft} onChange={onDraft}>
+          Keep it as a draft that only I can see
+        </CheckField>
+      )}
+    </Notice>
   );
 }
 

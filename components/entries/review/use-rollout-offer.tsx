@@ -15,6 +15,7 @@ export interface RolloutOffer {
   readonly isOptional: boolean;
   /** True if a policy requires it, and while the plan is edited: Enter in one of its fields must not save directly. */
   readonly isOnlyWay: boolean;
+  readonly isEdited: boolean;
   /** null while the edited plan has a fault. */
   readonly plan: RolloutPlan | null;
 }
@@ -24,12 +25,12 @@ export function useRolloutOffer(rollouts: RolloutPreviews, isOneBatch: boolean, 
   const [input, setInput] = useState<PlanInput | null>(null);
   const [preview] = rollouts.values();
   if (preview === undefined || !isOneBatch || (preview.instances === 0 && !preview.required && input === null))
-    return { audience: null, isOptional: false, isOnlyWay: false, plan: {} };
+    return { audience: null, isOptional: false, isOnlyWay: false, isEdited: false, plan: {} };
   const { required } = preview;
   const isEdited = input !== null && !required;
   return {
     audience: (
-      <div className="flex flex-col gap-1">
+      <section aria-label="Rollout" className="flex flex-col gap-1.5 rounded-md border bg-ground px-3 py-2">
         <RolloutCoverage preview={preview} />
         {required ? <p className="text-xs text-ink-soft">A policy requires a rollout for this namespace.</p> : null}
         {isEdited ? (
@@ -39,13 +40,14 @@ export function useRolloutOffer(rollouts: RolloutPreviews, isOneBatch: boolean, 
         )}
         {required || locked ? null : (
           <Button size="sm" className="self-start" onClick={() => setInput(isEdited ? null : planInputOf(preview))}>
-            {isEdited ? 'Use the default plan' : 'Change the plan'}
+            {isEdited ? 'Discard this plan' : 'Change the plan'}
           </Button>
         )}
-      </div>
+      </section>
     ),
     isOptional: !required && !locked && !isEdited,
     isOnlyWay: required || isEdited,
+    isEdited,
     plan: isEdited ? planOf(input) : {},
   };
 }

@@ -24,7 +24,7 @@ function statusOf(row: RequestRow, { missing }: ApprovalStatus): string {
   if (row.superseded === true) return 'Superseded by a later run of apply, without being published.';
   if (row.state === 'closed') return 'Closed without being published.';
   if (row.state === 'published') return isFlagged(row) ? 'Published in an emergency: an approver has to acknowledge it.' : 'Published.';
-  if (row.rollout?.state === 'running') return `Rolling out: at the stage of ${row.rollout.plan.stages[row.rollout.stage - 1]}%.`;
+  if (row.rollout?.state === 'running') return `Rolling out: stage ${row.rollout.stage} of at most ${row.rollout.plan.stages.length}.`;
   if (row.rollout?.state === 'paused') return 'The rollout is paused.';
   if (row.outOfDate.length > 0) return `Out of date: ${outOfDateText(row.outOfDate)}.`;
   if (row.state === 'draft') return 'Draft: only you can see it until you open it for review.';

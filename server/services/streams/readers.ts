@@ -158,8 +158,9 @@ export class Readers {
   /** Records that a reader may not read a restricted key of a namespace. */
   refuse(name: string, namespace: string): void {
     const row = this.#row(name, { namespace, subtree: false, prefix: '' });
-    if (!row.isRefused) this.#changes++;
+    if (row.isRefused || row.open > 0) return;
     row.isRefused = true;
+    this.#changes++;
   }
 
   /**

@@ -19,6 +19,8 @@ test('loads the demo into an empty cluster, and never overwrites data', async ()
   expect(await client.config.value('shop/checkout/prod', 'db/pool-size')).toBe(40);
   expect(await loadDemoReview(client)).toMatchObject([{ username: 'demo-reviewer' }, { username: 'demo-editor' }]);
   expect(await client.changeRequests.list().all()).toMatchObject([{ state: 'open', keys: ['page-size'], requirements: [{ required: 1 }] }]);
+  await client.policies.delete('shop/search/prod');
+  await client.config.put('shop/search/prod', 'page-size', { value: '0' });
   await connect();
   await expect.poll(async () => (await client.changeRequests.previewRollout('shop/search/prod')).data.instances).toBe(2);
   // Its users outlive the deletion of its namespaces, after which it is loaded again.

@@ -104,14 +104,16 @@ export async function loadDemoReview({ users, policies, changeRequests, signIn }
   return invitations;
 }
 
-/** Connects two instances that take part in the demo's rollout, until `signal` aborts; none if its namespace does not exist. */
+/** Connects two instances that take part in the demo's rollout, until `signal` aborts; none if the cluster does not have the demo. */
 export async function connectDemoInstances(clientOf: (name: string) => ConfmanClient, signal: AbortSignal): Promise<void> {
   for (const name of ['demo-search-1', 'demo-search-2']) {
     const client = clientOf(name);
-    if ((await client.namespaces.list({ prefix: REVIEWED }).page()).data.items.every((one) => one.namespace !== REVIEWED)) return;
+    const { items } = (await client.namespaces.list({ prefix: REVIEWED }).page()).data;
+    if (!items.some(({ namespace, description }) => namespace === REVIEWED && SERVICES.some((one) => one.description === description)))
+      return;
     // The demo's application fails with an empty result page, which shows a rollback.
-    const apply = ({ entries }: Snapshot): void => {
-      if (Number(entries.get('page-size')?.value) < 1) throw new Error('page-size must be positive');
+    const apply = ({ entries, rollout }: Snapshot): void => {
+      if (rollout !== undefined && Number(entries.get('page-size')?.value) < 1) throw new Error('page-size must be positive');
     };
     await client.subscribe(REVIEWED, { apply, healthy: () => true, service: 'search', restricted: 'omit', signal });
   }

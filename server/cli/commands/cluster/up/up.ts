@@ -81,7 +81,9 @@ export async function up(run: Run): Promise<number> {
       await fillWithDemo(client, io);
       const clientOf = (name: string): ConfmanClient =>
         createClient({ ...access, headers: { 'x-confman-client': name }, onNotice: () => undefined });
-      await connectDemoInstances(clientOf, ending.signal);
+      await connectDemoInstances(clientOf, ending.signal).catch(async (error: unknown) =>
+        io.stderr.write(`confman: the demo's instances are not running: ${error instanceof Error ? error.message : String(error)}\n`),
+      );
     }
     await io.stdout.write(values.json ? readyLine(children, secrets) : await welcome(children, late, secrets, directory, values.web, io));
     for (const { reason } of late) await io.stderr.write(`confman: ${reason}\n`);
