@@ -32,7 +32,7 @@ export class ResumingWatch {
 
   constructor(ports: readonly number[], request: RequestTemplate, events: WatchEvents) {
     this.#request = request;
-    this.#endpoints = new Endpoints(ports.map(String), Date.now);
+    this.#endpoints = new Endpoints(ports.map(String), { now: Date.now, random: Math.random }, async () => false);
     this.#events = events;
     this.#connect();
   }

@@ -57,7 +57,7 @@ describe('what may be repeated', () => {
 describe('endpoints', () => {
   test('stays with one until it fails, then takes the next that has not failed lately', () => {
     let now = 0;
-    const endpoints = new Endpoints(['a/', 'b', 'c', 'b'], () => now);
+    const endpoints = new Endpoints(['a/', 'b', 'c', 'b'], { now: () => now, random: () => 0 }, async () => false);
     expect(endpoints.count).toBe(3);
     expect(endpoints.current()).toBe('a');
     endpoints.failed('a');
@@ -78,7 +78,7 @@ describe('endpoints', () => {
 
   test('picks evenly among those that have not failed lately', () => {
     const picked = [0, 0.49, 0.5, 0.99].map((pick) => {
-      const endpoints = new Endpoints(['a', 'b', 'c', 'd'], () => 0);
+      const endpoints = new Endpoints(['a', 'b', 'c', 'd'], { now: () => 0, random: () => 0 }, async () => false);
       endpoints.failed('c');
       endpoints.failed('a', pick);
       return endpoints.current();
@@ -87,7 +87,7 @@ describe('endpoints', () => {
   });
 
   test('has nowhere to go with a single endpoint', () => {
-    const endpoints = new Endpoints(['a'], () => 0);
+    const endpoints = new Endpoints(['a'], { now: () => 0, random: () => 0 }, async () => false);
     endpoints.failed('a');
     expect(endpoints.current()).toBe('a');
   });

@@ -1,18 +1,30 @@
-/** Chooses the endpoint to ask: always the same one, until it fails. */
+/** Chooses the endpoint to ask: the first one, and after a failure another one until the first has recovered. */
+import type { Environment } from './environment.ts';
 
 /** Time after a failure in which an endpoint is asked only if all others have failed as well. */
 const coolDownMs = 5000;
+/** Shortest time between two checks of the first endpoint. Jitter adds as much, so that clients do not return together. */
+const recheckMs = 15_000;
 
 export class Endpoints {
   readonly #urls: readonly string[];
   readonly #failedAtMs = new Map<string, number>();
   readonly #now: () => number;
+  readonly #random: () => number;
+  readonly #isReady: (url: string) => Promise<boolean>;
   #current = 0;
+  /** When the first endpoint is checked next; null until that is drawn. */
+  #recheckAtMs: number | null = null;
 
-  /** @param urls base URLs, at least one, with or without a trailing slash */
-  constructor(urls: readonly string[], now: () => number) {
+  /**
+   * @param urls base URLs, at least one, with or without a trailing slash
+   * @param isReady checks an endpoint, and never rejects
+   */
+  constructor(urls: readonly string[], environment: Pick<Environment, 'now' | 'random'>, isReady: (url: string) => Promise<boolean>) {
     this.#urls = [...new Set(urls.map((url) => url.replace(/\/+$/, '')))];
-    this.#now = now;
+    this.#now = () => environment.now();
+    this.#random = () => environment.random();
+    this.#isReady = isReady;
   }
 
   get count(): number {
@@ -32,6 +44,7 @@ export class Endpoints {
   failed(url: string, pick = 0): void {
     const now = this.#now();
     this.#failedAtMs.set(url, now);
+    if (url === this.#urls[0]) this.#recheckAtMs = null;
     // Another call may have chosen the next endpoint already.
     if (url !== this.current()) return;
     const order = this.#urls.map((_, step) => (this.#current + 1 + step) % this.#urls.length);
@@ -43,6 +56,28 @@ export class Endpoints {
 
   succeeded(url: string): void {
     this.#failedAtMs.delete(url);
+  }
+
+  /** Checks the first endpoint in the background if that is due, and returns to it if it is ready. No call waits for this. */
+  recheck(): void {
+    const [first = '', now] = [this.#urls[0], this.#now()];
+    const failedAtMs = this.#failedAt(0);
+    if ((this.#current === 0 && failedAtMs === -Infinity) || this.count === 1 || now < failedAtMs + recheckMs) return;
+    this.#recheckAtMs ??= failedAtMs + recheckMs * (1 + this.#random());
+    if (now < this.#recheckAtMs) return;
+    this.#recheckAtMs = now + recheckMs * (1 + this.#random());
+    void this.#returnTo(first);
+  }
+
+  async #returnTo(first: string): Promise<void> {
+    if (!(await this.#isReady(first))) return;
+    this.#current = 0;
+    this.succeeded(first);
+  }
+
+  /** Whether a stream at this endpoint should move to the first one, which works again. */
+  shouldLeave(url: string): boolean {
+    return url !== this.#urls[0] && this.#current === 0 && this.#failedAt(0) === -Infinity;
   }
 
   #failedAt(at: number): number {

@@ -28,6 +28,7 @@ import type { Answer, ClientOptions, CloseOptions, Notice, RetryPolicy, Timeouts
 const defaultTimeouts: Timeouts = { totalMs: 30_000, attemptMs: 10_000, beforeCacheMs: 3000, streamIdleMs: 16_000 };
 /** Time that a node waits for a version if the request names no other. */
 const holdMsDefault = 5000;
+const readinessMs = 3000;
 
 /** An open view or follower of a namespace. */
 export interface Subscription {
@@ -62,7 +63,7 @@ export class Exchange {
     this.timeouts = { ...defaultTimeouts, ...options.timeouts };
     this.retry = { ...defaultRetry, ...options.retry };
     this.session = options.session ?? (options.storage === undefined ? new Session() : Session.over(options.storage));
-    this.#endpoints = new Endpoints(checkedEndpoints(options.endpoints), () => this.environment.now());
+    this.#endpoints = new Endpoints(checkedEndpoints(options.endpoints), this.environment, async (url) => this.#isReady(url));
     this.#parts = {
       fetch: options.fetch ?? globalFetch,
       environment: this.environment,
@@ -148,6 +149,33 @@ export class Exchange {
   /** Records that a stream broke, so that the next one is opened at another endpoint, chosen at random. */
   streamFailed(endpoint: string): void {
     this.#endpoints.failed(endpoint, this.environment.random());
+  }
+
+  /** Called at each bookmark of a stream, and at its end. @returns whether it should reconnect, because the first endpoint has recovered */
+  streamShouldMove(endpoint: string): boolean {
+    this.#endpoints.recheck();
+    return this.#endpoints.shouldLeave(endpoint);
+  }
+
+  async #isReady(endpoint: string): Promise<boolean> {
+    const { signal, close } = startDeadline(this.environment, readinessMs, undefined);
+    try {
+      const init = {
+        method: 'GET',
+        headers: { ...this.#options.headers },
+        signal,
+        redirect: 'manual',
+        credentials: 'same-origin',
+        cache: 'no-store',
+      } as const;
+      const response = await this.#parts.fetch(`${endpoint}/health/ready`, init);
+      await response.text();
+      return response.status === 200;
+    } catch {
+      return false;
+    } finally {
+      close();
+    }
   }
 
   async #write(request: WriteRequest, deadline: Deadline): Promise<RawAnswer> {
@@ -301,6 +329,7 @@ export class Exchange {
   #attempt(request: Request, idempotencyKey: string | null, deadline: Deadline, number: number): Attempt {
     const { headers } = this.#options;
     const key = this.#key();
+    this.#endpoints.recheck();
     const endpoint = this.#endpoints.current();
     return {
       method: request.method,

@@ -85,6 +85,8 @@ async function* reconnecting(exchange: Exchange, options: LiveOptions, live: boo
           return;
         }
         if (!isRetryable(error)) throw error;
+        // A stream that has left for the first endpoint is no failure.
+        if (error.endpoint !== null && exchange.streamShouldMove(error.endpoint) && failures++ === 0) continue;
         yield { type: 'disconnected', error };
         const delayMs = pauseBefore(failures++, exchange.retry, error.retryAfterMs, () => exchange.environment.random());
         exchange.notify({ type: 'retry', endpoint: error.endpoint ?? '', attempt: failures, delayMs, code: error.code });
@@ -139,7 +141,7 @@ async function* watchOnce(
   if (position.isOpen() && start !== null) position.advance(start);
   let events = 0;
   try {
-    for await (const event of readEvents(answer, exchange.timeouts.streamIdleMs, exchange.environment)) {
+    for await (const event of untilReturn(exchange, endpoint, readEvents(answer, exchange.timeouts.streamIdleMs, exchange.environment))) {
       events++;
       if (live && event.event === 'bookmark') {
         // The first bookmark precedes the changes that the consumer has missed, so it proves nothing.
@@ -172,6 +174,15 @@ async function* watchOnce(
   }
   if (lifetime.signal.aborted) throw lifetime.error(lifetime.signal.reason);
   throw new ConfmanError('unreachable', 'the stream ended', { retryable: true, endpoint });
+}
+
+/** Ends a stream that has caught up once the client's first endpoint has recovered. */
+async function* untilReturn(exchange: Exchange, endpoint: string, events: AsyncIterable<ServerEvent>): AsyncGenerator<ServerEvent> {
+  let bookmarks = 0;
+  for await (const event of events) {
+    yield event;
+    if (event.event === 'bookmark' && ++bookmarks > 2 && exchange.streamShouldMove(endpoint)) return;
+  }
 }
 
 /** Returns the item without the changes of other namespaces; null if none are left. */

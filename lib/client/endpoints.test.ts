@@ -1,0 +1,37 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { startTestApis } from '../../server/features/testing/test-api.ts';
+import { createClient } from './create-client.ts';
+import { systemEnvironment } from './environment.ts';
+import type { Fetch } from './fetch.ts';
+
+test('calls and streams return to the first endpoint once it is ready, and no call waits for it before', async () => {
+  const apis = startTestApis({ nodes: ['n1', 'n2'] });
+  onTestFinished(async () => apis.close());
+  const endpoints = await apis.listen();
+  const [near = '', far = ''] = endpoints;
+  let [isDown, aheadMs] = [true, 0];
+  const asked: string[] = [];
+  const fetcher: Fetch = async (url, init) => {
+    asked.push(url.replace(near, 'near').replace(far, 'far').replace(/\?.*/, ''));
+    if (isDown && url.startsWith(near)) throw new TypeError('refused');
+    return fetch(url, init);
+  };
+  const environment = { ...systemEnvironment, now: () => systemEnvironment.now() + aheadMs };
+  const client = createClient({ endpoints, key: apis.adminKey, fetch: fetcher, environment });
+  await client.config.put('shop', 'k', { value: '1' });
+  const view = await client.subscribe('shop');
+  onTestFinished(() => view.close());
+  const endpoint = async (): Promise<string | null> => (await client.config.get('shop', 'k')).meta.endpoint;
+
+  asked.length = 0;
+  aheadMs += 31_000;
+  expect([await endpoint(), await endpoint()]).toEqual([far, far]);
+  expect(asked.filter((url) => url.startsWith('near'))).toEqual(['near/health/ready']);
+
+  isDown = false;
+  aheadMs += 31_000;
+  await expect.poll(() => asked).toContain('near/api/v1/watch');
+  expect(await endpoint()).toBe(near);
+  await client.config.put('shop', 'k', { value: '2' });
+  expect(view.get('k')).toBe('2');
+});
