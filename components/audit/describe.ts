@@ -40,6 +40,7 @@ const ACTION_LABELS: Readonly<Record<string, string>> = {
   'member.added': 'Member added',
   'member.removed': 'Member removed',
   'member.promoted': 'Member given a vote',
+  'member.role-changed': 'Role of a member changed',
   'cluster.formed': 'Cluster formed',
   'cluster.restored': 'Cluster restored from a backup',
   'cluster.level-raised': 'Cluster level raised',

@@ -9,6 +9,7 @@ import { joiningOf, removalEffect } from './joining.ts';
 import { Button } from '../ui/button.tsx';
 import { Dialog, DialogBody, DialogFooter } from '../ui/dialog.tsx';
 import { Field, fieldText, TextInput } from '../ui/field.tsx';
+import { CheckField } from '../ui/form-fields.tsx';
 import { FormDialog } from '../ui/form-dialog.tsx';
 import type { ClusterStatus } from '../../lib/contract/cluster.ts';
 import { baseUrlFault, hostPortFault, nodeIdFault } from '../../lib/contract/names.ts';
@@ -31,6 +32,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
   const old = status.nodes.find(({ id }) => id === replaces) ?? null;
   const alive = old?.state === 'live';
   const [disk, setDisk] = useState(old !== null && !alive);
+  const [readReplica, setReadReplica] = useState(false);
   const [faults, setFaults] = useState<Readonly<Record<string, string | null>>>({});
   const add = useMutation({
     mutationFn: (body: AddMemberRequest) => reader.client.cluster.addMember(body, { timeoutMs: MEMBERS_MS }),
@@ -44,7 +46,8 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
         : { id: fieldText(form, 'id'), peer: fieldText(form, 'peer'), url: fieldText(form, 'url').replace(/\/$/, '') };
     const found = disk ? {} : faultsOf(body, status);
     setFaults(found);
-    if (Object.values(found).every((fault) => fault === null)) add.mutate({ ...body, ...(replaces === null ? {} : { replaces }) });
+    if (Object.values(found).every((fault) => fault === null))
+      add.mutate({ ...body, ...(replaces === null ? { readReplica: readReplica || undefined } : { replaces }) });
   };
 
   if (add.data !== undefined)
@@ -66,13 +69,16 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
                 step: 'awaited',
                 behind: null,
                 replaces: null,
+                readReplica: add.data.data.role === 'read-replica',
               }
             }
             door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
             program={command}
           />
           {added?.step === 'votes' ? null : (
-            <p className="text-xs text-ink-faint">You can close this dialog: the page keeps showing the progress. {STANDBY_HINT}</p>
+            <p className="text-xs text-ink-faint">
+              You can close this dialog: the page keeps showing the progress. {add.data.data.role === 'learner' ? STANDBY_HINT : null}
+            </p>
           )}
         </DialogBody>
         <DialogFooter>
@@ -86,11 +92,7 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
   return (
     <FormDialog
       title={replaces === null ? 'Add a node' : `Replace ${replaces}?`}
-      description={
-        replaces === null
-          ? 'Add the node here, then start it. It copies the data while the cluster keeps working, and gets a vote once it has caught up.'
-          : undefined
-      }
+      description={replaces === null ? 'Add the node here, then start it. It copies the data while the cluster keeps working.' : undefined}
       initialFocus={replaces === null ? undefined : 'cancel'}
       submit={replaces === null ? 'Add node' : 'Replace node'}
       submitting={replaces === null ? 'Adding' : 'Replacing'}
@@ -101,7 +103,18 @@ export function AddDialog({ status, replaces, onClose }: AddDialogProps): ReactE
     >
       {old === null ? null : <Choice node={old.id} alive={alive} disk={disk} onChange={setDisk} />}
       {disk ? null : <Fields faults={faults} />}
-      {replaces === null ? <p className="text-sm text-ink-soft">{effect(status)}</p> : null}
+      {replaces === null ? (
+        <>
+          <CheckField checked={readReplica} onChange={setReadReplica}>
+            Read replica, for another region
+          </CheckField>
+          <p className="text-sm text-ink-soft">
+            {readReplica
+              ? 'It serves reads and forwards writes. It never votes, and delays no write.'
+              : `It gets a vote once it has caught up. ${effect(status)}`}
+          </p>
+        </>
+      ) : null}
     </FormDialog>
   );
 }

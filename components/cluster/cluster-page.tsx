@@ -33,9 +33,10 @@ const BackupDialog = lazyPart(async () => (await import('./backup-dialog.tsx')).
 const TransferDialog = lazyPart(async () => (await import('./transfer-leadership-dialog.tsx')).TransferDialog);
 const AddDialog = lazyPart(async () => (await import('./add-node-dialog.tsx')).AddDialog);
 const RemoveDialog = lazyPart(async () => (await import('./remove-node-dialog.tsx')).RemoveDialog);
+const RoleDialog = lazyPart(async () => (await import('./member-role-dialog.tsx')).MemberRoleDialog);
 
 /** A change of members whose dialog is open. */
-type MemberAction = { readonly kind: 'add' } | { readonly kind: 'replace' | 'remove'; readonly node: string };
+type MemberAction = { readonly kind: 'add' } | { readonly kind: 'replace' | 'remove' | 'role'; readonly node: string };
 
 /** Time for which the picture shows that an entry was committed. */
 const BUSY_MS = 2_000;
@@ -172,7 +173,7 @@ function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly 
             door={status.nodes.find(({ id }) => id === status.node)?.url ?? ''}
             program={command}
           />
-          {joining.behind === 0 ? <p className="mt-3 text-xs text-ink-faint">{STANDBY_HINT}</p> : null}
+          {joining.behind === 0 && joining.readReplica !== true ? <p className="mt-3 text-xs text-ink-faint">{STANDBY_HINT}</p> : null}
         </Panel>
       ))}
       <Panel
@@ -191,7 +192,11 @@ function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly 
           status={status}
           actions={
             mayAct
-              ? { onReplace: (node) => setWork({ kind: 'replace', node }), onRemove: (node) => setWork({ kind: 'remove', node }) }
+              ? {
+                  onReplace: (node) => setWork({ kind: 'replace', node }),
+                  onRemove: (node) => setWork({ kind: 'remove', node }),
+                  onChangeRole: (node) => setWork({ kind: 'role', node }),
+                }
               : null
           }
         />
@@ -200,6 +205,8 @@ function Members({ status, mayAct }: { readonly status: ClusterStatus; readonly 
         <Suspense>
           {work.kind === 'remove' ? (
             <RemoveDialog status={status} node={work.node} onClose={close} />
+          ) : work.kind === 'role' ? (
+            <RoleDialog status={status} node={work.node} onClose={close} />
           ) : (
             <AddDialog status={status} replaces={work.kind === 'add' ? null : work.node} onClose={close} />
           )}

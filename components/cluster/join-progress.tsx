@@ -36,7 +36,7 @@ export function JoinProgress({ joining, door, program, status }: JoinProgressPro
       : at > 2
         ? 'Up to date'
         : copyingText(step === 'copying' ? behind : null),
-    'Voting: it counts towards majorities',
+    joining.readReplica === true ? 'Serving as a read replica' : 'Voting: it counts towards majorities',
   ];
   return (
     <div className="flex flex-col gap-3">

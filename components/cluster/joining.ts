@@ -8,13 +8,14 @@ export interface Joining {
   readonly url: string;
   /**
    * `awaited`: its process has not been heard of yet. `silent`: it was there, but does not answer now. `copying`: it receives state and
-   * log. `votes`: it counts for majorities, so joining has ended.
+   * log. `votes`: it counts for majorities, or serves as a read replica, so joining has ended.
    */
   readonly step: 'awaited' | 'silent' | 'copying' | 'votes';
   /** Number of entries that it still has to apply; null if it is not known. */
   readonly behind: number | null;
   /** Member that it replaces as soon as it has caught up. */
   readonly replaces: string | null;
+  readonly readReplica?: boolean | undefined;
 }
 
 function votesIn({ members }: GroupStatus, id: string): boolean {
@@ -49,9 +50,10 @@ export function joiningOf({ nodes, groups }: ClusterStatus, id: string, incarnat
     node: id,
     peer: node.peer ?? null,
     url: node.url,
-    step: votes ? 'votes' : !heard ? 'awaited' : fresh ? 'copying' : 'silent',
+    step: votes || (node.readReplica === true && node.state === 'live') ? 'votes' : !heard ? 'awaited' : fresh ? 'copying' : 'silent',
     behind: !fresh || lags.length === 0 || lags.includes(null) ? null : Math.max(...lags.map((lag) => lag ?? 0)),
     replaces: node.replaces ?? null,
+    readReplica: node.readReplica,
   };
 }
 

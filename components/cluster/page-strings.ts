@@ -1,3 +1,6 @@
+import { nodeFailures } from '../../lib/contract/cluster-health.ts';
+import { pluralize } from '../ui/format.ts';
+
 export const STANDBY_HINT = 'If the cluster already has the maximum number of voting nodes, the new one remains a standby without a vote.';
 
 export const NO_LEADER =
@@ -9,4 +12,12 @@ export function joiningTitle(node: string, replaces: string | null): string {
 
 export function formatList(all: readonly string[]): string {
   return all.length === 0 ? 'none' : new Intl.ListFormat('en').format(all);
+}
+
+export function remainingVotersText(voters: number, spare: number): string {
+  return voters === 0
+    ? 'It is the only voting node: without it, there is no cluster.'
+    : spare === 0
+      ? `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates no node failures: if one stops, so does saving.`
+      : `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailures(spare)}.`;
 }

@@ -3,8 +3,7 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactElement } from 'react';
 import { useState } from 'react';
-import { nodeFailures } from '../../lib/contract/cluster-health.ts';
-import { pluralize } from '../ui/format.ts';
+import { remainingVotersText } from './page-strings.ts';
 import { removalEffect } from './joining.ts';
 import { paths } from '../shell/paths.ts';
 import { ConfirmDialog } from '../ui/confirm-dialog.tsx';
@@ -74,12 +73,4 @@ function OtherDoors({ status }: { readonly status: ClusterStatus }): ReactElemen
       </ul>
     </div>
   );
-}
-
-function remainingVotersText(voters: number, spare: number): string {
-  return voters === 0
-    ? 'It is the only voting node: without it, there is no cluster.'
-    : spare === 0
-      ? `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates no node failures: if one stops, so does saving.`
-      : `${pluralize(voters, 'voting node remains', 'voting nodes remain')}. That tolerates ${nodeFailures(spare)}.`;
 }

@@ -128,7 +128,7 @@ function Role({
   const { role, voter } = replica;
   return (
     <span className={cx(role === 'leader' && 'font-medium text-accent', role === 'quarantined' && 'text-bad')}>
-      {voter || !votes ? REPLICA_ROLE_LABELS[role] : `${REPLICA_ROLE_LABELS[role]} (no vote)`}
+      {voter || !votes || role === 'read-replica' ? REPLICA_ROLE_LABELS[role] : `${REPLICA_ROLE_LABELS[role]} (no vote)`}
     </span>
   );
 }
@@ -142,6 +142,16 @@ function contactText(ms: number | null): string {
 export interface MemberActions {
   readonly onReplace: (node: string) => void;
   readonly onRemove: (node: string) => void;
+  readonly onChangeRole: (node: string) => void;
+}
+
+function RoleButton({ node: { id, readReplica }, onClick }: { readonly node: NodeRow; readonly onClick: () => void }): ReactElement {
+  const verb = readReplica === true ? 'Promote' : 'Demote';
+  return (
+    <Button size="sm" aria-label={`${verb} ${id}`} onClick={onClick}>
+      {verb}
+    </Button>
+  );
 }
 
 /** Table of all nodes with their processes and disks, and with actions if the reader may take them. */
@@ -172,6 +182,7 @@ export function NodeTable({ status, actions }: { readonly status: ClusterStatus;
                 {node.id === status.node ? <span className="ml-2 font-sans text-xs font-normal text-ink-faint">this page</span> : null}
               </Td>
               <Td className="whitespace-nowrap">
+                {node.readReplica === true ? 'read replica, ' : null}
                 {NODE_STATE_LABELS[node.state]}
                 {fresh ? '' : `, as of ${ageText(node.ageMs)}`}
               </Td>
@@ -186,6 +197,7 @@ export function NodeTable({ status, actions }: { readonly status: ClusterStatus;
               {actions === null ? null : (
                 <Td className="py-0.5">
                   <div className="flex gap-1.5">
+                    {status.cluster.store === undefined ? <RoleButton node={node} onClick={() => actions.onChangeRole(node.id)} /> : null}
                     <Button size="sm" aria-label={`Replace ${node.id}`} onClick={() => actions.onReplace(node.id)}>
                       Replace
                     </Button>

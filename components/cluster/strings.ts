@@ -8,6 +8,7 @@ export const REPLICA_ROLE_LABELS = {
   follower: 'follower',
   candidate: 'candidate',
   learner: 'learner',
+  'read-replica': 'read replica',
   quarantined: 'quarantined',
 } as const;
 

@@ -65,6 +65,13 @@ groups:
         annotations:
           summary: A replica of {{ $labels.group }} is more than 1000 entries behind.
           runbook_url: docs/operating/troubleshooting.md#replication-lag
+      - alert: ConfmanReadReplicaStale
+        expr: max by (job, instance) (confman_read_replica_staleness_seconds) > 30
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The read replica {{ $labels.instance }} serves stale data.
+          runbook_url: docs/operating/troubleshooting.md#a-read-replica-is-stale
       - alert: ConfmanDiskLow
         expr: confman_disk_free_bytes < 2 * 2^30
         for: 10m

@@ -225,6 +225,14 @@ export class RealCluster {
     return this.api(by, '/cluster/members', { method: 'POST', body: { id, peer, url, ...(replaces === undefined ? {} : { replaces }) } });
   }
 
+  /** Adds a node that was prepared as `joining`, and starts it. */
+  async addReadReplica(by: NodeProcess, node: NodeProcess): Promise<void> {
+    const body = { id: node.id, peer: node.spec.peer, url: node.url, readReplica: true };
+    await until(`${node.id} is added`, async () => (await this.api(by, '/cluster/members', { method: 'POST', body })).status < 300);
+    node.start();
+    await this.ready([node]);
+  }
+
   async removeMember(by: NodeProcess, id: string): Promise<RawAnswer> {
     return this.api(by, `/cluster/members/${id}`, { method: 'DELETE' });
   }

@@ -15,6 +15,8 @@ export interface LinkCondition {
   readonly cut: boolean;
   /** Range of the delay in milliseconds. Bytes of a connection stay in their order. */
   readonly delayMs: { readonly min: number; readonly max: number };
+  /** Share of the packets that are retransmitted, which holds up their connection for a round trip. */
+  readonly loss?: number | undefined;
 }
 
 const OPEN: LinkCondition = { cut: false, delayMs: { min: 0, max: 0 } };
@@ -23,6 +25,9 @@ const HELD_BYTES_MAX = 4 * 2 ** 20;
 /** Finds the name of the dialling node, which it sends in clear text (server/peers/handshake.ts, message 3). */
 const NAME = /"name":"([^"]+)"/;
 const OPENING_BYTES_MAX = 64 * 1024;
+const PACKET_BYTES = 1460;
+/** The link to another region: a round trip of 150 ms, jitter of 10 ms each way, and 0.5 % loss. */
+const DISTANT: LinkCondition = { cut: false, delayMs: { min: 65, max: 85 }, loss: 0.005 };
 
 /** One direction of one connection. */
 class Pipe {
@@ -58,8 +63,12 @@ class Pipe {
   push(bytes: Buffer | null): void {
     if (this.#ending) return;
     this.#ending = bytes === null;
-    const { min, max } = this.#condition().delayMs;
-    this.#lastDueMs = Math.max(this.#lastDueMs, performance.now() + min + this.#random() * (max - min));
+    const {
+      delayMs: { min, max },
+      loss = 0,
+    } = this.#condition();
+    const isLost = loss > 0 && this.#random() > (1 - loss) ** Math.ceil((bytes?.length ?? 0) / PACKET_BYTES);
+    this.#lastDueMs = Math.max(this.#lastDueMs, performance.now() + min + this.#random() * (max - min) + (isLost ? min + max : 0));
     this.#queue.push({ bytes, dueMs: this.#lastDueMs });
     this.#heldBytes += bytes?.length ?? 0;
     if (this.#heldBytes > HELD_BYTES_MAX) this.#from.pause();
@@ -131,6 +140,14 @@ export class PeerNetwork {
     this.#set(from, to, { ...this.#of(from, to), delayMs: { min: minMs, max: maxMs } });
   }
 
+  /** Puts a node into another region than the others, or cuts that region off. null stands for diallers that send no name. */
+  distance(node: string, others: readonly (string | null)[], cut = false): void {
+    for (const other of others) {
+      this.#set(node, other, { ...DISTANT, cut });
+      this.#set(other, node, { ...DISTANT, cut });
+    }
+  }
+
   /** Breaks all connections between two nodes. The nodes may connect again. */
   reset(a: string, b: string): void {
     for (const connection of this.#connections) {
@@ -163,7 +180,7 @@ export class PeerNetwork {
     return this.#conditions.get(`${from} ${to}`) ?? OPEN;
   }
 
-  #set(from: string, to: string, condition: LinkCondition): void {
+  #set(from: string | null, to: string | null, condition: LinkCondition): void {
     this.#conditions.set(`${from} ${to}`, condition);
     this.#flush();
   }

@@ -126,6 +126,15 @@ test('lets a node in, gives it a new disk, and removes it for good', async ({ as
   await expect(cluster.replica(id)).toContainText('follower', LONG);
   await expect(cluster.verdict('Healthy')).toBeVisible(LONG);
 
+  for (const [verb, role] of [
+    ['Demote', 'read replica'],
+    ['Promote', 'follower'],
+  ] as const) {
+    await page.getByRole('button', { name: `${verb} ${id}` }).click();
+    await cluster.dialog.getByRole('button', { name: verb }).click();
+    await expect(cluster.replica(id)).toContainText(role, LONG);
+  }
+
   // Its disk is lost: it is awaited under its own name, and comes back.
   await processes.node(id).kill();
   await processes.node(id).wipe();

@@ -17,3 +17,11 @@ test.each(RUNS)('keeps every promise in the run of seed %i', async (seed, only) 
   expect(result.faults.length).toBeGreaterThan(1);
   expect(result.counts['watch change']).toBeGreaterThan(0);
 });
+
+test('keeps every promise with a read replica', async () => {
+  const only = ['kill', 'pause', 'isolate', 'one-way', 'partial', 'delay', 'transfer', 'hold-apply'] as const;
+  const result = await runSeed({ seed: 3, seconds: SECONDS, only, readReplicas: 1 });
+  const replay = `npm run faults -- --seed 3 --seconds ${SECONDS} --only ${only.join(',')} --read-replicas 1`;
+  expect(result.findings, formatRun(result, replay)).toEqual([]);
+  expect(result.faults.length).toBeGreaterThan(1);
+});

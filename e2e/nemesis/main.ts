@@ -17,6 +17,7 @@ const USAGE = `npm run faults -- [options]
   --seconds N          how long faults strike in each (6)
   --without KIND,KIND  leaves kinds of faults out
   --only KIND,KIND     these kinds in every run, instead of drawn ones
+  --read-replicas N    besides the three voters (0); without replace and rejoin
   --mistakes           instead: builds the product with mistakes in it and expects each to be found
   --mistake TEXT       those whose name has this in it
   --standby KIND       the log is in a store that fails over: a PostgreSQL whose standby is synchronous, or asynchronous, where that lacks
@@ -52,6 +53,7 @@ function parse(argv: readonly string[]): {
   readonly without: readonly FaultKind[] | undefined;
   readonly only: readonly FaultKind[] | undefined;
   readonly standby: StandbyChoice | null;
+  readonly readReplicas: number;
   /** Names of the mistakes that are built into the product and must be found; null for a normal run. */
   readonly mistakes: readonly string[] | null;
 } {
@@ -66,6 +68,7 @@ function parse(argv: readonly string[]): {
       without: text,
       only: text,
       standby: text,
+      'read-replicas': text,
       mistakes: { type: 'boolean' },
       mistake: text,
     },
@@ -78,6 +81,7 @@ function parse(argv: readonly string[]): {
     without: kindsOf(values.without),
     only: kindsOf(values.only),
     standby: standbyOf(values.standby),
+    readReplicas: numberOf('read-replicas', values['read-replicas'] ?? '0'),
     mistakes: values.mistake !== undefined ? [values.mistake] : values.mistakes === true ? [] : null,
   };
 }
@@ -94,7 +98,7 @@ async function runLosses(seeds: readonly number[]): Promise<number> {
 }
 
 async function main(argv: readonly string[]): Promise<number> {
-  const { seeds, seconds, without, only, standby, mistakes } = parse(argv);
+  const { seeds, seconds, without, only, standby, readReplicas, mistakes } = parse(argv);
   execFileSync(process.execPath, [join('scripts', 'build.mjs'), '--only', 'server'], {
     cwd: join(import.meta.dirname, '..', '..'),
     stdio: ['ignore', 2, 2],
@@ -104,11 +108,12 @@ async function main(argv: readonly string[]): Promise<number> {
   const failed: number[] = [];
   const total = new Map<string, number>();
   for (const seed of seeds) {
-    const result = await runSeed({ seed, seconds, without, only, standby });
+    const result = await runSeed({ seed, seconds, without, only, standby, readReplicas });
     const same = [
       ...(without === undefined ? [] : [`--without ${without.join(',')}`]),
       ...(only === undefined ? [] : [`--only ${only.join(',')}`]),
       ...(standby === null ? [] : [`--standby ${standby}`]),
+      ...(readReplicas === 0 ? [] : [`--read-replicas ${readReplicas}`]),
     ];
     process.stdout.write(formatRun(result, ['npm run faults --', `--seed ${seed}`, `--seconds ${seconds}`, ...same].join(' ')));
     for (const { kind } of result.faults) total.set(kind, (total.get(kind) ?? 0) + 1);

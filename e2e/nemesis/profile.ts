@@ -48,6 +48,8 @@ export interface Profile {
   readonly seconds: number;
   /** Store that keeps the log and fails over; null if the nodes keep the log. */
   readonly standby: StandbyChoice | null;
+  /** Nodes besides the three voters. */
+  readonly readReplicas: number;
 }
 
 export interface ProfileOptions {
@@ -57,9 +59,10 @@ export interface ProfileOptions {
   /** If set, only these kinds are used. */
   readonly only?: readonly FaultKind[] | undefined;
   readonly standby?: StandbyChoice | null | undefined;
+  readonly readReplicas?: number | undefined;
 }
 
-export function drawProfile({ seed, seconds, without = [], only, standby = null }: ProfileOptions): Profile {
+export function drawProfile({ seed, seconds, without = [], only, standby = null, readReplicas = 0 }: ProfileOptions): Profile {
   const all = standby === null ? FAULT_KINDS : KINDS_WITH_STORE;
   const seeded = new SeededRandom(seed);
   // The kinds are drawn before some are left out, so that a seed keeps its other kinds.
@@ -68,12 +71,15 @@ export function drawProfile({ seed, seconds, without = [], only, standby = null 
   const keepsLittleLog = seeded.below(2) === 0;
   // Runs with a store always contain a failover, because they are about that.
   const chosen = only ?? [...new Set([...(standby === null ? [] : (['fail-over'] as const)), ...(drawn.length >= 3 ? drawn : all)])];
-  const kinds = chosen.filter((kind) => !without.includes(kind));
+  // These two wait until their node votes.
+  const excluded = readReplicas === 0 ? without : [...without, 'replace', 'rejoin'];
+  const kinds = chosen.filter((kind) => !excluded.includes(kind));
   return {
     seed,
     kinds,
     seconds,
     standby,
+    readReplicas,
     flags: [
       // No revision may be removed, because all of them are counted afterwards.
       '--history-keep',

@@ -163,8 +163,10 @@ function keepEvidence(run: Run, cluster: RealCluster, findings: readonly Finding
 async function carryOut(run: Run, cluster: RealCluster, options: RunOptions): Promise<readonly Finding[]> {
   let stage = 'before any fault';
   try {
-    for (const node of cluster.nodes) node.start();
-    await cluster.ready();
+    const voters = cluster.nodes.slice(0, 3);
+    for (const node of voters) node.start();
+    await cluster.ready(voters);
+    for (const node of cluster.others(...voters)) await cluster.addReadReplica(cluster.node('n1'), node);
     stage = 'after healing';
     return await run.carryOut(options);
   } catch (error) {
@@ -186,7 +188,8 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
   const profile = drawProfile(options);
   const store = await startStore(profile.standby);
   const { program } = options;
-  const cluster = await RealCluster.prepare({ proxied: true, compares: true, flags: profile.flags, program, log: store?.url });
+  const size = { nodes: 3 + profile.readReplicas, joining: profile.readReplicas };
+  const cluster = await RealCluster.prepare({ ...size, proxied: true, compares: true, flags: profile.flags, program, log: store?.url });
   try {
     const run = new Run(profile, cluster, store);
     const findings = await carryOut(run, cluster, options);

@@ -1,6 +1,9 @@
 /** Conclusions from the status of a cluster that nodes, CLI and console share. */
 import type { Reason } from './cluster.ts';
 
+/** Election timeouts for which a read replica counts as current. It asks the leader once in each. */
+export const READ_REPLICA_FRESH_TIMEOUTS = 3;
+
 /** Names of the nodes whose storage is full. */
 export function fullNodes(reasons: readonly Reason[]): ReadonlySet<string> {
   return new Set(reasons.flatMap(({ code, node }) => (code === 'storage-full' && node !== undefined ? [node] : [])));

@@ -33,11 +33,13 @@ export interface NodeRow {
   readonly build?: string | undefined;
   /** Id of the member that this one replaces once it has caught up. */
   readonly replaces?: string | undefined;
+  /** True for a member that never votes. */
+  readonly readReplica?: boolean | undefined;
   /** Absent while the node has no encryption key and has never had to scrub. */
   readonly encryption?: NodeEncryption | undefined;
 }
 
-export type ReplicaRole = 'leader' | 'follower' | 'candidate' | 'learner' | 'quarantined';
+export type ReplicaRole = 'leader' | 'follower' | 'candidate' | 'learner' | 'read-replica' | 'quarantined';
 
 export interface ReplicaRow {
   readonly node: string;
@@ -51,7 +53,7 @@ export interface ReplicaRow {
   readonly lagEntries: number | null;
   /** How long this replica has been behind; 0 if it has applied all committed entries, null if unknown. */
   readonly lagMs: number | null;
-  /** Time since this replica last heard from the leader; 0 at the leader, null if never. */
+  /** Time since this replica last heard from the leader, or since a read replica was known to be current; 0 at the leader, null if never. */
   readonly lastContactMs: number | null;
   /** Last index that only the snapshot holds, and the log no longer does. */
   readonly snapshotIndex: number;

@@ -8,6 +8,7 @@
  *     5  encrypted values, rewrites, purges and scrubs
  *     6  removals of users, required keys, superseded and ordered requests, redactions, encrypted webhooks
  *     7  services, limits and causes in rollouts; paced writes
+ *     8  read replicas
  *
  * The cluster has one level, which its state contains. It begins at the lowest, and a `raise-level` entry raises it once every member runs
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
@@ -16,7 +17,7 @@
 /** Lowest level that this program still speaks. */
 export const COMMAND_LEVEL_MIN = 1;
 /** Highest level that this program can apply. */
-export const COMMAND_LEVEL_MAX = 7;
+export const COMMAND_LEVEL_MAX = 8;
 /** Level at which a new cluster begins. */
 export const FIRST_LEVEL = 1;
 
@@ -58,3 +59,6 @@ export const WEBHOOKS_LEVEL = 6;
 
 /** Rollouts count per service and store their causes, and every node paces restarts. */
 export const SERVICES_LEVEL = 7;
+
+/** No leader promotes a read replica. */
+export const READ_REPLICAS_LEVEL = 8;

@@ -90,6 +90,7 @@ export const AUDIT_ACTIONS = [
   'member.added',
   'member.removed',
   'member.promoted',
+  'member.role-changed',
   'cluster.formed',
   'cluster.restored',
   'cluster.level-raised',

@@ -82,6 +82,7 @@ export const PROBLEMS = {
   'member-alive': kind(409, 'The member that is to get a new disk is still running'),
   'member-change-pending': kind(409, 'Another change of members is under way', true),
   'last-voter': kind(409, 'The last voter cannot be removed'),
+  'too-many-voters': kind(409, 'The cluster has the maximum number of voters'),
   'engine-unsupported': kind(501, 'This is not possible with an external log'),
   'quorum-at-risk': kind(409, 'The change would leave too few live voters'),
   'move-in-progress': kind(409, 'A move between groups is under way'),

@@ -240,6 +240,7 @@ function toNodeSettings(values: NodeValues, cwd: string): NodeSettings {
     waitersMax: values['max-waiters'],
     blockingQueriesMax: values['max-blocking-queries'],
     votersMax: values['max-voters'],
+    staleMsMax: values['read-replica-max-stale'],
     readyLagEntriesMax: values['ready-max-lag'],
     diskReserveBytes: values['disk-reserve'],
     stateBytesMax: values['state-bytes-max'],

@@ -68,6 +68,8 @@ export interface NodeSettings {
   readonly votersMax: number;
   /** Largest difference between commit and applied index at which the node counts as ready. */
   readonly readyLagEntriesMax: number;
+  /** Longest time that a read replica serves stale data; 0 for no limit. */
+  readonly staleMsMax: number;
   readonly diskReserveBytes: number;
   readonly stateBytesMax: number;
   /** Time between two checkpoints, which make the state durable so that the log can be cut. */

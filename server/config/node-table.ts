@@ -292,6 +292,12 @@ export const nodeTable = {
     fallback: 5,
     doc: 'A node that was added does not become a voter when there are already this many: it stays a learner until one of them is removed.',
   }),
+  'read-replica-max-stale': duration(
+    0,
+    0,
+    2_592_000_000,
+    'How long a read replica serves requests after it was last known to be current; 0s: without a limit. Other nodes ignore it.',
+  ),
   'ready-max-lag': value({
     placeholder: 'ENTRIES',
     parse: whole(0, 1_000_000_000),

@@ -74,7 +74,7 @@ export type ReplicaCondition = 'ok' | 'forming' | 'wiped-node' | 'joining' | 're
 export interface GroupView {
   readonly group: string;
   readonly condition: ReplicaCondition;
-  readonly role: 'leader' | 'follower' | 'candidate' | 'learner';
+  readonly role: 'leader' | 'follower' | 'candidate' | 'learner' | 'read-replica';
   readonly term: number;
   /** Last commit index that this replica has heard of. */
   readonly commitIndex: number;
@@ -100,7 +100,9 @@ export type MemberChange =
       readonly url: string;
       /** Name of the member that this one replaces. It may be the same name, for a member that has lost its disk. */
       readonly replaces: string | null;
+      readonly readReplica?: true | undefined;
     }
+  | { readonly type: 'role'; readonly name: string; readonly readReplica: boolean }
   | { readonly type: 'remove'; readonly name: string };
 
 /** Reason why the members were certainly not changed. */
@@ -110,6 +112,7 @@ export type MemberRefusal =
   | 'member-alive'
   | 'member-change-pending'
   | 'last-voter'
+  | 'too-many-voters'
   | 'quorum-at-risk'
   /** This engine keeps no list of members that could be changed. */
   | 'engine-unsupported'
@@ -242,10 +245,10 @@ export interface Engine {
   health(): Promise<readonly HealthCheck[]>;
 
   /** Returns the name, public URL and peer address of every member in the configuration that this node has applied. */
-  members(): readonly { readonly node: string; readonly url: string; readonly peer: string }[];
+  members(): readonly { readonly node: string; readonly url: string; readonly peer: string; readonly readReplica?: true | undefined }[];
 
   /**
-   * Adds or removes a member, through the leader. A new member starts as a learner, and becomes a voter by itself once it has caught up.
+   * Adds or removes a member or changes its role, through the leader. A new member starts as a learner, and becomes a voter by itself once it has caught up.
    */
   changeMembers(
     change: MemberChange,

@@ -187,6 +187,7 @@ export class Neighbours {
   /** Removes a node that is gone. Nodes are never added here: every node that runs with this log belongs to the cluster. */
   async change({ type, name }: MemberChange, position: LogPosition): Promise<MemberChangeOutcome> {
     const member = this.#members.find((each) => each.name === name);
+    if (type === 'role') return { kind: 'refused', code: 'engine-unsupported', detail: 'with an external log, no node votes' };
     if (type === 'add')
       return { kind: 'refused', code: 'engine-unsupported', detail: 'start a node with the same --log: that is all it takes to add one' };
     if (member === undefined) return { kind: 'refused', code: 'member-not-found', detail: `there is no node ${name}` };

@@ -6,6 +6,7 @@ import type { Authentication } from '../auth/authenticate.ts';
 import { hasRight } from '../auth/principal.ts';
 import type { Right } from '../auth/principal.ts';
 import { CLUSTER_GROUP } from '../services/routing/placement.ts';
+import { requireFreshEnough } from '../services/routing/staleness.ts';
 import { ServiceError } from '../services/errors.ts';
 import { requireRight } from '../services/guards.ts';
 import type { ApiReply, ApiRequest, SendFailure } from './exchange.ts';
@@ -38,6 +39,8 @@ declare module 'fastify' {
 /** Longest wait for a sign-in that happened on another node. */
 const SIGN_IN_WAIT_MS = 5_000;
 
+const MONITORING: ReadonlySet<string> = new Set(['/metrics', '/api/v1/cluster', '/api/v1/lab']);
+
 type Hook = (request: ApiRequest, reply: ApiReply, done: () => void) => void;
 
 export function authenticateRequest(api: ApiRuntime): Hook {
@@ -48,6 +51,7 @@ export function authenticateRequest(api: ApiRuntime): Hook {
         throw new ServiceError('uri-too-long', `an address has at most ${URL_BYTES_MAX} bytes`);
       const right = request.is404 ? rightOfUnknown(request) : (request.routeOptions.config.right ?? 'read');
       if (right !== 'open') {
+        requireCurrentAccess(api, request);
         const late = admit(api, request, reply, right);
         if (late !== null) {
           void settle(late, done, (error) => sendProblem(api, request, reply, request.caller, error));
@@ -60,6 +64,12 @@ export function authenticateRequest(api: ApiRuntime): Hook {
     }
     done();
   };
+}
+
+/** A read replica that is too stale may not know of a revocation. It still serves what is needed to monitor it. */
+function requireCurrentAccess({ services: { engine, settings } }: ApiRuntime, { routeOptions }: ApiRequest): void {
+  if (settings.staleMsMax > 0 && !MONITORING.has(routeOptions.url ?? ''))
+    requireFreshEnough(engine.view(CLUSTER_GROUP), settings.staleMsMax);
 }
 
 /** Lets the caller in: at once as a rule, or when the returned promise resolves. Throws or rejects with the reason for a refusal. */

@@ -21,6 +21,7 @@ function apiSettings(settings: NodeSettings, isMainThread: boolean): ApiSettings
     readCacheBytes: Math.floor(settings.readCacheBytes * (isPublic ? 1 : SIDE_CACHE_SHARE)),
     blockingQueriesMax: settings.blockingQueriesMax,
     readyLagEntriesMax: settings.readyLagEntriesMax,
+    staleMsMax: settings.staleMsMax,
     writeDeadlineMs: settings.writeDeadlineMs,
     streamsMax: streamsWithin(connectionsWithin(openFilesMax())),
     advertiseUrl: settings.advertiseUrl,

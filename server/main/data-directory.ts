@@ -18,6 +18,7 @@ const Member = z.object({
   url: z.string(),
   claim: z.optional(z.nullable(z.string())),
   replaces: z.optional(z.string()),
+  readReplica: z.optional(z.literal(true)),
 });
 export const Identity = z.object({
   nodeId: z.string(),

@@ -38,6 +38,8 @@ export interface StatusCollectorOptions {
  * second.
  */
 const ASK_MS = 600;
+/** The same for a read replica, from which the leader is far away too. */
+const DISTANT_ASK_MS = 2_000;
 /** Time for which one status answers all questions. */
 const SHARE_MS = 100;
 const STALL_SAMPLE_MS = 1_000;
@@ -72,6 +74,7 @@ export class StatusCollector {
   async #collect(): Promise<ClusterStatus> {
     const { self, host, cluster, electionTimeoutMs, runtime, transport } = this.#options;
     const members = host.members();
+    const askMs = members.some(({ name, readReplica }) => name === self && readReplica) ? DISTANT_ASK_MS : ASK_MS;
     // Read together with this node's reasons, so that they explain the verdict even if the store fails while peers are asked.
     const store = this.#options.store?.();
     const known = new Map<string, KnownReport>([[self, { report: this.report(), ageMs: 0, lastContactMs: 0 }]]);
@@ -79,7 +82,7 @@ export class StatusCollector {
       members
         .filter(({ name }) => name !== self)
         .map(async ({ name }) => {
-          const report = await this.#ask(name);
+          const report = await this.#ask(name, askMs);
           const now = runtime.nowMs();
           if (report !== null) this.#last.set(name, { report, atMs: now });
           const last = this.#last.get(name);
@@ -109,10 +112,10 @@ export class StatusCollector {
     return [...new Set([...this.#options.host.groups(), ...listed])].toSorted();
   }
 
-  async #ask(node: string): Promise<NodeReport | null> {
+  async #ask(node: string, timeoutMs: number): Promise<NodeReport | null> {
     if (this.#options.transport.state(node)?.connected !== true) return null;
     try {
-      const answer = await this.#options.transport.request(node, METHOD_STATUS, packEnvelope({}), { timeoutMs: ASK_MS });
+      const answer = await this.#options.transport.request(node, METHOD_STATUS, packEnvelope({}), { timeoutMs });
       return unpackEnvelope(answer).header as NodeReport | null;
     } catch {
       return null;

@@ -12,7 +12,7 @@ import type {
   ReplicaRole,
   Verdict,
 } from '../../lib/contract/cluster.ts';
-import { keylessNodes } from '../../lib/contract/cluster-health.ts';
+import { keylessNodes, READ_REPLICA_FRESH_TIMEOUTS } from '../../lib/contract/cluster-health.ts';
 import { encryptionOffText } from '../../lib/contract/encryption-warnings.ts';
 import { DEFAULT_GROUP } from '../../lib/contract/token.ts';
 import type { PeerRefusal } from '../peers/types.ts';
@@ -85,7 +85,16 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   const writers = nodes.filter(({ id, state }) => state === 'live' && !cannotWrite.has(id)).length;
   const spare = store === undefined ? Math.min(...groups.map((group) => spareVoters(input, group, nodes))) : Math.max(0, writers - 1);
   const holders = keyHolders(nodes, reasons);
-  const canLose = Math.min(spare, Math.max(0, holders - 1));
+  const canLose = Math.min(
+    spare,
+    Math.max(
+      0,
+      keyHolders(
+        nodes.filter(({ readReplica }) => readReplica !== true),
+        reasons,
+      ) - 1,
+    ),
+  );
   const writable = holders > 0 && (store === undefined ? groups.every(({ leader }) => leader !== null) : store.reachable);
   const verdict: Verdict =
     !writable || reasons.some((reason) => stopsWrites(reason, groups)) ? 'unavailable' : reasons.length > 0 ? 'degraded' : 'healthy';
@@ -165,6 +174,7 @@ function nodeRow(input: StatusInput, member: MemberInfo): NodeRow {
     ...(build === undefined ? {} : { build }),
     ...(encryption === undefined ? {} : { encryption }),
     ...(replaced === undefined ? {} : { replaces: replaced.name }),
+    ...(member.readReplica && { readReplica: true }),
   };
 }
 
@@ -232,7 +242,7 @@ function spareVoters(input: StatusInput, group: GroupStatus, nodes: readonly Nod
   return outgoing.length === 0 ? spare(voters) : Math.min(spare(voters), spare(outgoing));
 }
 
-function joiningReasons({ id, state, replaces, version }: NodeRow, groups: readonly GroupStatus[]): readonly Reason[] {
+function joiningReasons({ id, state, replaces, version, readReplica }: NodeRow, groups: readonly GroupStatus[]): readonly Reason[] {
   if (state !== 'joining') return [];
   const behind = groups.map(({ members }) => members.find(({ node }) => node === id)?.lagEntries ?? null);
   const lag = behind.find((entries) => entries !== null) ?? null;
@@ -251,7 +261,10 @@ function joiningReasons({ id, state, replaces, version }: NodeRow, groups: reado
       code: 'member-joining',
       node: id,
       text: `Node ${id} is catching up${lag === null ? '' : `, ${lag} entries behind`}${place}.`,
-      help: 'It is promoted to voter automatically, unless there are max-voters already.',
+      help:
+        readReplica === true
+          ? 'It serves reads once it has its snapshot.'
+          : 'It is promoted to voter automatically, unless there are max-voters already.',
     },
   ];
 }
@@ -269,8 +282,9 @@ function changeReasons({ id, change }: GroupStatus): readonly Reason[] {
 }
 
 function nodeReasons(nodes: readonly NodeRow[], known: StatusInput['known']): readonly Reason[] {
+  // One late response of a distant node is no news.
   return nodes
-    .filter(({ state }) => state === 'unreachable' || state === 'suspect')
+    .filter(({ state, readReplica }) => state === 'unreachable' || (state === 'suspect' && readReplica !== true))
     .map(({ id, state }) => refusalReason(id, known.get(id)?.refused ?? null) ?? { ...silentReason(id), code: `node-${state}` });
 }
 
@@ -327,8 +341,21 @@ function cutOffReasons({ id, leader, members }: GroupStatus, electionTimeoutMs: 
     }));
 }
 
+function staleReasons({ id, members }: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
+  const freshMs = READ_REPLICA_FRESH_TIMEOUTS * electionTimeoutMs;
+  return members
+    .filter(({ role, ageMs, lastContactMs }) => role === 'read-replica' && ageMs === 0 && (lastContactMs ?? Infinity) > freshMs)
+    .map(({ node }) => ({
+      code: 'read-replica-stale',
+      node,
+      group: id,
+      text: `The read replica ${node} is behind in group ${id}, and marks its responses as stale.`,
+      help: 'It catches up automatically. If this lasts, check its link to the leader, and its disk.',
+    }));
+}
+
 function groupReasons(group: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
-  if (group.leader !== null) return cutOffReasons(group, electionTimeoutMs);
+  if (group.leader !== null) return [...cutOffReasons(group, electionTimeoutMs), ...staleReasons(group, electionTimeoutMs)];
   return [
     {
       code: 'no-leader',
@@ -343,5 +370,5 @@ function groupReasons(group: GroupStatus, electionTimeoutMs: number): readonly R
 export function replicaRole(condition: string, role: string): ReplicaRole {
   if (condition === 'quarantined') return 'quarantined';
   if (condition === 'joining') return 'learner';
-  return role === 'leader' || role === 'candidate' || role === 'learner' ? role : 'follower';
+  return role === 'leader' || role === 'candidate' || role === 'learner' || role === 'read-replica' ? role : 'follower';
 }

@@ -12,6 +12,8 @@ export interface ServiceSettings {
   readonly readCacheBytes: number;
   /** Most committed entries that a ready node may still have to apply. */
   readonly readyLagEntriesMax: number;
+  /** Longest time that a read replica serves stale data; 0 for no limit. */
+  readonly staleMsMax: number;
   readonly writeDeadlineMs: number;
   /** Most event streams that may be open at the same time. */
   readonly streamsMax: number;

@@ -4,6 +4,7 @@ import { GENESIS } from '../replica/loop/genesis.ts';
 import { Ledger } from './client.ts';
 import { History } from './history.ts';
 import type { SimMachine } from './machines.ts';
+import { ReadReplicaChecks } from './read-replica-checks.ts';
 import { Safety } from './safety.ts';
 import type { SimNode } from './sim-node.ts';
 
@@ -11,6 +12,7 @@ export class GroupWorld {
   readonly group: string;
   readonly history: History;
   readonly safety: Safety;
+  readonly readReplicas = new ReadReplicaChecks();
   readonly ledger = new Ledger();
   readonly #nodes: readonly SimNode[];
   /** Where states were last compared. */

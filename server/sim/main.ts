@@ -12,6 +12,7 @@ npm run sim -- --seeds N [--from 1]          many seeds; stops at the first alar
   --moves                                    data moves between the groups, of which there are two more unless told otherwise
   --external-log honest|losses|wrong-states  clusters whose log is kept by a store that lies; it may lose entries, or nodes may apply them wrongly
   --members                                  disks are lost and replaced, members removed and added again
+  --read-replicas                            the same, and two of five nodes are demoted and promoted
   --without pause,split                      leaves kinds of faults out (${FAULT_KINDS.join(', ')})`;
 
 function isFault(word: string): word is FaultKind {
@@ -48,6 +49,7 @@ async function main(): Promise<number> {
       groups: { type: 'string' },
       moves: { type: 'boolean' },
       members: { type: 'boolean' },
+      'read-replicas': { type: 'boolean' },
       'external-log': { type: 'string' },
       // Its name in version 0.1.0.
       'shared-log': { type: 'string' },
@@ -66,7 +68,14 @@ async function main(): Promise<number> {
   }
   if (world !== undefined) return sharedLog(world, values);
   const { moves, groups = moves === true ? '2' : '0', members } = values;
-  const overrides: ProfileOverrides = { kind, groups: Number(groups), moves, members, without: new Set(without.filter(isFault)) };
+  const overrides: ProfileOverrides = {
+    kind,
+    groups: Number(groups),
+    moves,
+    members,
+    readReplicas: values['read-replicas'],
+    without: new Set(without.filter(isFault)),
+  };
   if (kind === 'sqlite' && Number(groups) > 0 && moves !== true) {
     console.log(
       'The groups of --groups share no namespaces out, which the real database insists on: add --moves, or leave out --state sqlite.',

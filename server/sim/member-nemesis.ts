@@ -41,6 +41,13 @@ export class MemberNemesis {
     this.#begin(node, 'rejoin');
   }
 
+  /** Asks once to demote or promote a node. The first three always vote, so that one disk may be lost. */
+  changeRole(): void {
+    const { nodes, random } = this.#context;
+    const node = random.pick(nodes.slice(3));
+    this.#ask(node, { type: 'role', name: node.name, readReplica: random.chance(0.7) });
+  }
+
   /** Its data is of no more use: as after a change that was asked for twice and made twice. */
   removed(node: SimNode): void {
     this.#context.scheduler.after(0, null, () => {
@@ -63,14 +70,18 @@ export class MemberNemesis {
     return true;
   }
 
-  /** As a leader sees it that is up. */
+  /** Whether all nodes but read replicas vote, as a leader sees it that is up. */
   #allVote(): boolean {
     const { nodes } = this.#context;
     const conf = nodes
       .find((node) => node.leads && !node.paused)
       ?.node?.host?.replica(DEFAULT_GROUP)
       ?.status().confState;
-    return conf !== undefined && conf.votersOutgoing.length === 0 && nodes.every(({ id }) => conf.voters.includes(id));
+    return (
+      conf !== undefined &&
+      conf.votersOutgoing.length === 0 &&
+      nodes.every(({ id, name }) => conf.voters.includes(id) || (conf.learners.includes(id) && this.#member(name)?.readReplica === true))
+    );
   }
 
   #later(): void {

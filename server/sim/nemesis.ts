@@ -165,6 +165,7 @@ export class Nemesis {
     membership: () => this.#changeMembers(),
     replace: (node) => this.#members.replace(node),
     rejoin: (node) => this.#members.rejoin(node),
+    role: () => this.#members.changeRole(),
   };
 
   /** A restart in order; the next process may be started long after, or at once. */

@@ -29,7 +29,7 @@ const DRAWN_KINDS = [
 ] as const;
 /** Kinds of worlds in which disks are lost and members come and go. */
 const MEMBER_KINDS = ['replace', 'rejoin'] as const;
-export const FAULT_KINDS = [...DRAWN_KINDS, ...MEMBER_KINDS] as const;
+export const FAULT_KINDS = [...DRAWN_KINDS, ...MEMBER_KINDS, 'role'] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
 export interface Profile {
@@ -77,6 +77,7 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   membership: 2,
   replace: 4,
   rejoin: 4,
+  role: 6,
 };
 
 export interface ProfileOverrides {
@@ -87,6 +88,8 @@ export interface ProfileOverrides {
   readonly moves?: boolean | undefined;
   /** Nodes lose their disks and are replaced, are removed and come back as new members. Not unless told so. */
   readonly members?: boolean | undefined;
+  /** Like `members`, on five nodes of which two are demoted to read replicas and promoted again. */
+  readonly readReplicas?: boolean | undefined;
   readonly without?: ReadonlySet<FaultKind> | undefined;
   readonly chaosMs?: number | undefined;
 }
@@ -114,9 +117,12 @@ function withMembers(enabled: readonly FaultKind[]): readonly FaultKind[] {
 }
 
 export function drawProfile(random: Random, overrides: ProfileOverrides = {}): Profile {
-  const nodes = random.chance(0.75) ? 3 : 5;
+  const hasReplicas = overrides.readReplicas === true;
+  const nodes = random.chance(0.75) && !hasReplicas ? 3 : 5;
   const enabled = DRAWN_KINDS.filter((kind) => random.chance(kind === 'decay' ? 0.06 : kind === 'membership' ? 0.3 : 0.55));
-  const faults = overrides.members === true ? withMembers(enabled) : enabled.filter((kind) => mayHappen(kind, nodes, enabled));
+  const usual =
+    overrides.members === true || hasReplicas ? withMembers(enabled) : enabled.filter((kind) => mayHappen(kind, nodes, enabled));
+  const faults = hasReplicas ? [...usual, 'role' as const] : usual;
   const rough = random.chance(0.7);
   // The real database takes writes only where a group keeps the namespace, and without moves no group is given one.
   const drawn = random.chance(0.08) && (overrides.groups ?? 0) === 0 ? 'sqlite' : 'reference';

@@ -104,9 +104,9 @@ export async function shorten(options: SimulationOptions): Promise<ReadonlySet<F
 export function replayCommand(
   seed: number,
   without: ReadonlySet<FaultKind>,
-  { kind, groups = 0, moves, members }: ProfileOverrides,
+  { kind, groups = 0, moves, members, readReplicas }: ProfileOverrides,
 ): string {
-  return `npm run sim -- --seed ${seed}${kind === undefined ? '' : ` --state ${kind}`}${groups === 0 ? '' : ` --groups ${groups}`}${moves === true ? ' --moves' : ''}${members === true ? ' --members' : ''}${without.size === 0 ? '' : ` --without ${[...without].join(',')}`}`;
+  return `npm run sim -- --seed ${seed}${kind === undefined ? '' : ` --state ${kind}`}${groups === 0 ? '' : ` --groups ${groups}`}${moves === true ? ' --moves' : ''}${members === true ? ' --members' : ''}${readReplicas === true ? ' --read-replicas' : ''}${without.size === 0 ? '' : ` --without ${[...without].join(',')}`}`;
 }
 
 /** Runs many seeds; what fails is replayed and shortened. */

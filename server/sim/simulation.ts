@@ -127,7 +127,13 @@ export class Simulation {
     const created = groups.map((_, place) => CREATED_AT + place * CREATED_EVERY);
     const epoch: GroupLister['epoch'] = (main) => created.filter((index) => index <= main.applied().index).length;
     // Only roles change in these worlds: the members are those of the beginning.
-    const row = (id: string, main: StateMachine): ListedGroup => ({ id, members: null, first: main.members(), level: 1, removed: false });
+    const row = (id: string, main: StateMachine): ListedGroup => ({
+      id,
+      members: null,
+      first: main.members().map(({ readReplica: _role, ...member }) => member),
+      level: 1,
+      removed: false,
+    });
     return { epoch, list: (main) => ({ epoch: epoch(main), groups: groups.slice(0, epoch(main)).map((id) => row(id, main)) }) };
   }
 
@@ -315,7 +321,7 @@ export class Simulation {
     };
   }
 
-  #stateWatcher(node: SimNode, { group, history, safety }: GroupWorld): StateWatcher {
+  #stateWatcher(node: SimNode, { group, history, safety, readReplicas }: GroupWorld): StateWatcher {
     return {
       applying: (inputs) => {
         const term = node.node?.host?.replica(group)?.status().term ?? Number.MAX_SAFE_INTEGER;
@@ -332,6 +338,7 @@ export class Simulation {
       applied: (machine, inputs, results) => {
         this.#guarded(() => {
           for (const result of results) history.applied(node.name, result);
+          readReplicas.applied(machine, this.#scheduler.nowMs);
         });
         if (inputs.some(({ entry }) => entry.type === 'conf-change')) this.#changes += 1;
         safety.configured(machine.confState());
@@ -349,10 +356,13 @@ export class Simulation {
     return looks;
   }
 
-  #published(node: SimNode, { group, safety }: GroupWorld): void {
+  #published(node: SimNode, { group, safety, readReplicas }: GroupWorld): void {
     const live = node.stateDisk.group(group).live;
     if (live !== null) safety.configured(live.confState());
     this.#guarded(() => safety.published(node));
+    const host = node.node?.host;
+    if (host?.replica(group)?.isReadReplica === true)
+      this.#guarded(() => readReplicas.published(node.name, host.view(group), this.#scheduler.nowMs));
     const looks = this.#looksAt(node);
     if (looks.length > 0)
       this.#looks.set(

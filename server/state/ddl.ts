@@ -11,7 +11,7 @@ import { StateFormatError } from './errors.ts';
 import { missingDdl } from './tables/create.ts';
 
 /** Format that this program writes. */
-export const FORMAT = 7;
+export const FORMAT = 8;
 
 /** `application_id` that marks a SQLite file as a Confman state ("CfmS"). */
 export const APPLICATION_ID = 0x43_66_6d_53;
@@ -283,6 +283,7 @@ export const MIGRATIONS: Migrations = new Map([
   [4, []],
   [5, []],
   [6, []],
+  [7, []],
 ]);
 
 /**

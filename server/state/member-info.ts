@@ -18,6 +18,8 @@ export interface MemberInfo {
   readonly claim?: string | null | undefined;
   /** Id of the member that this one replaces when it becomes a voter. */
   readonly replaces?: string | undefined;
+  /** Set for a learner that is not promoted until an administrator asks for it. */
+  readonly readReplica?: true | undefined;
 }
 
 /** Returns the configuration with these members as voters and no change under way. */

@@ -14,6 +14,7 @@ import type {
 import type {
   AddMemberAnswer,
   AddMemberRequest,
+  MemberRole,
   ClusterStatus,
   LabRequest,
   LabState,
@@ -93,6 +94,12 @@ export class Cluster {
   /** Adds a node as a learner, which becomes a voter when it has caught up. The node itself is started with `--join`. */
   async addMember(body: AddMemberRequest, options: CallOptions = {}): Promise<Answer<AddMemberAnswer>> {
     return this.#exchange.call({ kind: 'write', method: 'POST', path: '/api/v1/cluster/members', body, options, repeatable: 'always' });
+  }
+
+  /** Demotes a member to a read replica, or lets a read replica become a voter as soon as it has caught up. */
+  async setMemberRole(id: string, role: MemberRole['role'], options: CallOptions = {}): Promise<Answer<MemberRole>> {
+    const path = `/api/v1/cluster/members/${encodeURIComponent(id)}/role`;
+    return this.#exchange.call({ kind: 'write', method: 'PUT', path, body: { role }, options, repeatable: 'always' });
   }
 
   /** Removes a member permanently. Its process stops by itself. */

@@ -27,6 +27,7 @@ export const NodeRow = z
     incarnation: z.string().optional(),
     build: z.string().optional(),
     replaces: z.string().optional(),
+    readReplica: z.boolean().optional(),
     encryption: NodeEncryption.optional(),
   })
   .meta({ id: 'Node' }) satisfies z.ZodType<cluster.NodeRow>;
@@ -35,7 +36,7 @@ export type NodeRow = cluster.NodeRow;
 export const ReplicaRow = z
   .object({
     node: z.string(),
-    role: z.enum(['leader', 'follower', 'candidate', 'learner', 'quarantined']),
+    role: z.enum(['leader', 'follower', 'candidate', 'learner', 'read-replica', 'quarantined']),
     voter: z.boolean(),
     term: count,
     lastIndex: count,
@@ -108,6 +109,11 @@ export const AddMemberRequest = z
     replaces: NodeId.optional().meta({
       description: 'The member whose place it takes. Its own name: the disk of that node was lost, and the new one begins empty',
     }),
+    readReplica: z.boolean().optional().meta({ description: 'It serves reads and forwards writes, but never votes' }),
+  })
+  .refine(({ replaces, readReplica }) => replaces === undefined || readReplica !== true, {
+    path: ['readReplica'],
+    error: 'a replacement gets the role of the member that it replaces: leave readReplica out',
   })
   .meta({ id: 'AddMemberRequest' });
 export type AddMemberRequest = z.infer<typeof AddMemberRequest>;
@@ -119,11 +125,19 @@ export const AddMemberAnswer = z
     url: z.string(),
     incarnation: z.string().meta({ description: 'Distinguishes this member from every earlier and later one with the same name' }),
     replaces: z.string().nullable(),
-    role: z.literal('learner').meta({ description: 'It becomes a voter by itself when it has caught up' }),
+    role: z.enum(['learner', 'read-replica']).meta({ description: 'A learner becomes a voter by itself when it has caught up' }),
     version: z.string(),
   })
   .meta({ id: 'AddMemberAnswer' });
 export type AddMemberAnswer = z.infer<typeof AddMemberAnswer>;
+
+export const MemberRoleRequest = z.strictObject({ role: z.enum(['voter', 'read-replica']) }).meta({ id: 'MemberRoleRequest' });
+export type MemberRoleRequest = z.infer<typeof MemberRoleRequest>;
+
+export const MemberRole = z
+  .object({ id: z.string(), role: MemberRoleRequest.shape.role, changed: z.boolean(), version: z.string() })
+  .meta({ id: 'MemberRole' });
+export type MemberRole = z.infer<typeof MemberRole>;
 
 export const RemoveMemberAnswer = z
   .object({ id: z.string(), incarnation: z.string(), version: z.string() })

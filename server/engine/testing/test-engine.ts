@@ -315,7 +315,7 @@ export class TestEngine implements Engine {
     const refused = (code: MemberRefusal, detail: string): Promise<MemberChangeOutcome> =>
       Promise.resolve({ kind: 'refused', code, detail });
     if (this.#cluster.leader === null) return Promise.resolve({ kind: 'no-leader' });
-    if (change.type === 'remove' && known === undefined) return refused('member-not-found', `there is no member ${change.name}`);
+    if (change.type !== 'add' && known === undefined) return refused('member-not-found', `there is no member ${change.name}`);
     if (change.type === 'add' && known !== undefined) return refused('member-exists', `${change.name} is a member`);
     const { peer, url } = change.type === 'add' ? change : { peer: '', url: '' };
     const member = { id: `${change.name}@2`, name: change.name, incarnation: '2', peer, url };

@@ -1,6 +1,6 @@
 /** Routes about members of the cluster. */
 import * as cluster from '../../../lib/contract/schemas/cluster.ts';
-import { addMember, removeMember, answerJoin } from './members.ts';
+import { addMember, removeMember, answerJoin, setMemberRole } from './members.ts';
 import { plainAnswer, wroteAnswer } from '../../http/response.ts';
 import { route } from '../../http/route.ts';
 
@@ -13,7 +13,7 @@ export const memberRoutes = [
     kind: 'write',
     summary: 'Add or replace a member',
     description:
-      'The node joins as a learner and becomes a voter when it has caught up. `replaces` with its own id gives it a new disk. Responds after the commit; a retry during catch-up is 200.',
+      'The node joins as a learner and becomes a voter when it has caught up, unless it is a `readReplica`. `replaces` with its own id gives it a new disk. Responds after the commit; a retry during catch-up is 200.',
     body: cluster.AddMemberRequest,
     answers: {
       201: { description: 'Added: start it with --join', schema: cluster.AddMemberAnswer },
@@ -23,6 +23,19 @@ export const memberRoutes = [
       const added = await addMember(api.services, write(), { body });
       return wroteAnswer(added, added.repeated ? 200 : 201);
     },
+  }),
+  route<Record<string, never>, cluster.MemberRoleRequest>({
+    id: 'setMemberRole',
+    method: 'PUT',
+    path: '/api/v1/cluster/members/:id/role',
+    right: 'admin',
+    kind: 'write',
+    summary: 'Promote or demote a member',
+    description: 'A demoted member no longer votes when this responds. A promoted one votes as soon as it has caught up.',
+    body: cluster.MemberRoleRequest,
+    answers: { 200: { description: 'The role is recorded', schema: cluster.MemberRole } },
+    handle: async ({ api, write, params, body }) =>
+      wroteAnswer(await setMemberRole(api.services, write(), { id: params.id, role: body.role })),
   }),
   route({
     id: 'removeMember',

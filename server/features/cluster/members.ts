@@ -1,12 +1,15 @@
-/** Adds and removes members, and tells a joining node where to find them. */
+/** Adds and removes members, changes their roles, and tells a joining node where to find them. */
 import { unreachable } from '../../../lib/kernel/assert.ts';
 import type {
   AddMemberAnswer,
   AddMemberRequest,
   JoinAnswer,
   JoinRequest,
+  MemberRole,
   RemoveMemberAnswer,
 } from '../../../lib/contract/schemas/cluster.ts';
+import { READ_REPLICAS_LEVEL } from '../../../lib/contract/command-levels.ts';
+import { requireDocuments } from '../../services/rules/documents.ts';
 import { formatVersion } from '../../../lib/contract/token.ts';
 import { answerProof, isProof, questionProof } from '../../auth/join-proof.ts';
 import type { SignInLimit } from '../../auth/sign-in-limit.ts';
@@ -30,18 +33,37 @@ export interface AddedMember extends WriteResult<AddMemberAnswer> {
 export async function addMember(services: Services, call: WriteCall, { body }: { readonly body: AddMemberRequest }): Promise<AddedMember> {
   requireCluster(call.principal);
   const { id, peer, url, replaces = null } = body;
-  const done = await changed(services, call, { type: 'add', name: id, peer, url, replaces });
-  const { incarnation } = done.member;
+  if (body.readReplica === true) await requireDocuments(services, call, READ_REPLICAS_LEVEL);
+  const done = await changed(services, call, {
+    type: 'add',
+    name: id,
+    peer,
+    url,
+    replaces,
+    readReplica: body.readReplica === true || undefined,
+  });
+  const { incarnation, readReplica } = done.member;
   const data: AddMemberAnswer = {
     id,
     peer,
     url,
     incarnation,
     replaces,
-    role: 'learner',
+    role: readReplica === true ? 'read-replica' : 'learner',
     version: formatVersion(CLUSTER_GROUP, done.position),
   };
   return { ...resultOf(done, data), repeated: done.repeated };
+}
+
+export async function setMemberRole(
+  services: Services,
+  call: WriteCall,
+  { id, role }: Pick<MemberRole, 'id' | 'role'>,
+): Promise<WriteResult<MemberRole>> {
+  requireCluster(call.principal);
+  await requireDocuments(services, call, READ_REPLICAS_LEVEL);
+  const done = await changed(services, call, { type: 'role', name: id, readReplica: role === 'read-replica' });
+  return resultOf(done, { id, role, changed: !done.repeated, version: formatVersion(CLUSTER_GROUP, done.position) });
 }
 
 export async function removeMember(

@@ -1,7 +1,9 @@
 /** Whether this node can take requests. */
 import type { Readiness } from '../../../lib/contract/schemas/cluster.ts';
+import type { GroupView } from '../../engine/types.ts';
 import type { Services } from '../../services/context.ts';
 import { missingKeyIds } from '../../encryption/keyring.ts';
+import { stalenessFault } from '../../services/routing/staleness.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
 
 export async function readiness({ engine, settings }: Services): Promise<Readiness> {
@@ -12,19 +14,29 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
       ? { name, ok: false, detail: `${lag} committed entries are not applied yet; ready at ${settings.readyLagEntriesMax}` }
       : { name, ok, detail };
   });
-  return summary(engine, checks);
+  return summary(engine, [...checks, ...currentChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
+}
+
+/** A read replica holds no elections, so it still names a leader when it is cut off. */
+function currentChecks(engine: Services['engine'], faultOf: (view: GroupView) => string | null): Readiness['checks'] {
+  const views = engine
+    .groups()
+    .map((group) => engine.view(group))
+    .filter(({ role }) => role === 'read-replica');
+  const [fault] = views.flatMap((view) => faultOf(view) ?? []);
+  return views.length === 0 ? [] : [{ name: 'staleness', ok: fault === undefined, detail: fault ?? 'within the limit' }];
 }
 
 /** Checks that reads depend on. Reads need neither a leader, nor an external log, nor free disk space. */
 const READ_CHECKS: ReadonlySet<string> = new Set(['replica', 'member', 'applied']);
 
 /** Whether this node can serve reads from its replica, which may be stale. */
-export async function readability({ engine }: Services): Promise<Readiness> {
+export async function readability({ engine, settings }: Services): Promise<Readiness> {
   const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
-  return summary(
-    engine,
-    checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
-  );
+  return summary(engine, [
+    ...checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
+    ...currentChecks(engine, (view) => (view.group === CLUSTER_GROUP ? stalenessFault(view, settings.staleMsMax) : null)),
+  ]);
 }
 
 /** In an encrypted cluster, a node needs the keys for reads and writes alike. */

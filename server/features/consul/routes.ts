@@ -85,7 +85,10 @@ async function answer(api: ApiRuntime, request: ApiRequest, reply: ApiReply): Pr
   if (target === 'txn') return transaction(asked);
   if (method === 'GET' && target === 'agent/self') return { status: 200, body: { json: selfOf(api) } };
   if (method === 'GET' && target === 'status/peers')
-    return { status: 200, body: { json: api.services.engine.members().map(({ url }) => new URL(url).host) } };
+    return {
+      status: 200,
+      body: { json: api.services.engine.members().flatMap(({ url, readReplica }) => (readReplica === true ? [] : new URL(url).host)) },
+    };
   throw new ConsulFault(404, 'Confman has the key-value part of Consul only: /v1/kv and /v1/txn');
 }
 

@@ -68,7 +68,7 @@ const WITHOUT_VALUES = `putNamespace deleteNamespace reportReader requestPermit 
   listKeys createKey recoverKey revokeKey listOwnKeys createOwnKey revokeOwnKey
   whoAmI signIn createSignInLink signOut startSignIn finishSignIn signInWithPassword checkInvitation
   listPeople endSessions listUsers inviteUser resetUser removeUser removeAccess updateUser revokeInvitation listLeftovers changePassword
-  clusterStatus transferLeader replicaJournal openapi labState setLab health readiness readability metrics addMember removeMember join
+  clusterStatus transferLeader replicaJournal openapi labState setLab health readiness readability metrics addMember setMemberRole removeMember join
   encryptionStatus activateEncryptionKey redactText
   readRegistry placement createGroup deleteGroup putRoute deleteRoute movePartitions rebalance abortMove`.split(/\s+/);
 

@@ -84,3 +84,9 @@ test('newcomers do not restart the last bake', () => {
 test('pauses without instances', () => {
   expect(new Fleet(0).run(1)).toBe('pause no-instances');
 });
+
+test('a read replica whose link keeps failing delays each stage once', () => {
+  const fleet = new Fleet(20, { bake: '1s' });
+  const outcomes = Array.from({ length: 40 }, (_, at) => fleet.run(5, { missing: at % 2 === 0 ? ['eu1'] : [], readReplicas: ['eu1'] }));
+  expect(outcomes).toContain('publish');
+});

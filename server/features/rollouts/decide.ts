@@ -36,7 +36,7 @@ function track(before: Timers | null, { instances, reports, nowMs }: Observation
 }
 
 function observe(before: Timers | null, services: readonly Service[], seen: Observation): Timers {
-  const { head, missing, nowMs } = seen;
+  const { head, nowMs } = seen;
   const { id, stageSequence } = head;
   const { active, silent } = track(before, seen);
   const all = [...active.values()];
@@ -47,6 +47,8 @@ function observe(before: Timers | null, services: readonly Service[], seen: Obse
     all.every(({ instance, report }) => silent.has(instance) || report?.status === 'accepted');
   const isSameBake = stage !== null && all.every((one) => !one.hasAccepted || stage.active.get(one.instance)?.hasAccepted === true);
   const dueMs = Math.min(isSameBake ? stage.dueMs : nowMs + planMs(head.plan.bake), head.advanced && bakes ? nowMs : Infinity);
+  // A read replica is waited for once per stage. Otherwise a link that keeps failing would stall the rollout in all regions.
+  const missing = [...new Set([...seen.missing, ...(stage?.missing.filter((node) => seen.readReplicas?.includes(node)) ?? [])])];
   const hasLostNode = missing.some((node) => before?.missing.includes(node) !== true);
   const countableMs = hasLostNode ? nowMs + SILENT_MS : (before?.countableMs ?? nowMs + (head.selected > 0 ? RECONNECT_MS : 0));
   const quotas = new Map(

@@ -28,6 +28,7 @@ export interface Observation {
   readonly reports: ReadonlyMap<string, Report>;
   /** Nodes that did not respond. */
   readonly missing: readonly string[];
+  readonly readReplicas?: readonly string[] | undefined;
   /** Consecutive failures of `healthUrl`; null before the first result. */
   readonly healthFailures: number | null;
   /** Returns the instances that have the candidates of other namespaces. */
@@ -59,6 +60,7 @@ export interface Timers {
   readonly dueMs: number;
   /** The same, but null while an instance has yet to accept. */
   readonly bakeEndMs: number | null;
+  /** Nodes whose instances have been waited for. */
   readonly missing: readonly string[];
   /** Until then, instances may be between two nodes, and their number says nothing. */
   readonly countableMs: number;

@@ -151,6 +151,7 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.transferLeader('default', { node: leader });
   await api.replicaJournal('default');
   await api.addMember({ id: 'generated', peer: '127.0.0.1:9', url: 'http://127.0.0.1:9' });
+  await refused(api.setMemberRole('nobody', { role: 'voter' }));
   await api.removeMember('generated');
   await refused(api.join({ id: 'generated', nonce: '0'.repeat(32), proof: '0'.repeat(64) }));
   await api.readRegistry();

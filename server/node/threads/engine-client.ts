@@ -2,6 +2,7 @@
  * The engine as the API sees it. Each thread has one such object: it reads the state through its own read-only connection, looks at the
  * shared status, and asks the consensus thread for everything else.
  */
+import { READ_REPLICA_FRESH_TIMEOUTS } from '../../../lib/contract/cluster-health.ts';
 import type { MessagePort } from 'node:worker_threads';
 import { NumberMap } from '../../../lib/kernel/number-map.ts';
 import {
@@ -176,7 +177,7 @@ export class EngineClient implements Engine {
       level: row.level,
       leader: leader === undefined ? null : { node: leader.node, url: leader.url },
       contactMs,
-      stale: contactMs === null || contactMs > this.#init.staleAfterMs,
+      stale: contactMs === null || contactMs > this.#init.staleAfterMs * (row.role === 'read-replica' ? READ_REPLICA_FRESH_TIMEOUTS : 1),
     };
   }
 
@@ -185,7 +186,7 @@ export class EngineClient implements Engine {
   }
 
   members(): ReturnType<Engine['members']> {
-    return this.#nodes.filter(({ member }) => member).map(({ node, url, peer }) => ({ node, url, peer }));
+    return this.#nodes.filter(({ member }) => member).map(({ member: _member, ...place }) => place);
   }
 
   waiters(): number {

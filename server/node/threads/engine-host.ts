@@ -1,4 +1,5 @@
 /** The consensus thread's side of the engine: answers other threads, writes the shared status, and wakes threads that wait. */
+import type { MemberInfo } from '../../state/member-info.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { ReplicaJournal } from '../../../lib/contract/schemas/journal.ts';
 import type { ReadIndexOutcome, RelayAnswer, RelayOutcome, RelayRequest } from '../../engine/types.ts';
@@ -126,8 +127,8 @@ export class EngineHost {
     return slot;
   }
 
-  membersChanged(members: readonly { readonly name: string; readonly url: string; readonly peer: string }[]): void {
-    const places = new Map(members.map(({ name, url, peer }) => [name, { node: name, url, peer, member: true }]));
+  membersChanged(members: readonly Pick<MemberInfo, 'name' | 'url' | 'peer' | 'readReplica'>[]): void {
+    const places = new Map(members.map(({ name, url, peer, readReplica }) => [name, { node: name, url, peer, readReplica, member: true }]));
     const known = this.#nodes.map((place) => places.get(place.node) ?? { ...place, member: false });
     const added = [...places.values()].filter(({ node }) => !known.some((place) => place.node === node));
     this.#nodes = [...known, ...added];

@@ -79,6 +79,7 @@ export interface NodePlace {
   readonly node: string;
   readonly url: string;
   readonly peer: string;
+  readonly readReplica?: true | undefined;
   readonly member: boolean;
 }
 

@@ -7,7 +7,7 @@
 import type { ReplicaCondition } from '../../engine/types.ts';
 
 const CONDITIONS: readonly ReplicaCondition[] = ['ok', 'forming', 'wiped-node', 'joining', 'removed', 'quarantined', 'stopping'];
-const ROLES = ['leader', 'follower', 'candidate', 'learner'] as const;
+const ROLES = ['leader', 'follower', 'candidate', 'learner', 'read-replica'] as const;
 export type SharedStatusRole = (typeof ROLES)[number];
 
 /** Offsets in a slot of fields that need 64 bits. */

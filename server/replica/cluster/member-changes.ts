@@ -14,13 +14,13 @@ import type { ChangeAuthor } from '../../node/node-services.ts';
 import { nameOfPeer } from '../../node/peer-name.ts';
 import type { GroupReplica } from '../group/group-replica.ts';
 import type { ReplicaHost } from '../loop/host.ts';
-import { type MembershipPlan, type MembershipView, planAdd, planPromotion, planRemove } from './membership-plan.ts';
+import { type MembershipPlan, type MembershipView, planAdd, planPromotion, planRemove, planRole } from './membership-plan.ts';
 import type { Logger, Runtime } from '../../node/runtime.ts';
 
 /** A `MemberChange` with further values, which were drawn or looked up by the node that got the request. */
 export type GroupChange =
   | { readonly type: 'add'; readonly member: MemberInfo; readonly replaces: string | null }
-  | { readonly type: 'remove'; readonly name: string };
+  | Exclude<MemberChange, { readonly type: 'add' }>;
 
 /** Outcome of a change. `not-leader`: certainly not proposed here, because another node leads. */
 export type GroupChangeOutcome = MemberChangeOutcome | { readonly kind: 'not-leader' };
@@ -49,6 +49,7 @@ interface Mark {
 /** Describes a running change to an administrator whose own change has to wait. */
 export function describeChange(change: MemberChange | GroupChange): string {
   if (change.type === 'remove') return `${change.name} is being removed`;
+  if (change.type === 'role') return `${change.name} is being ${change.readReplica ? 'demoted' : 'promoted'}`;
   return `${'member' in change ? change.member.name : change.name} is being added`;
 }
 
@@ -81,8 +82,10 @@ export class MemberChanges {
       return { kind: 'refused', code: 'member-change-pending', detail: `${other}: one change at a time, ask again when that is done` };
     this.#asked.set(group, describeChange(change));
     try {
-      const plan = (view: MembershipView): MembershipPlan =>
-        change.type === 'remove' ? planRemove(view, change.name) : planAdd(view, change.member, change.replaces);
+      const plan = (view: MembershipView): MembershipPlan => {
+        if (change.type === 'role') return planRole(view, change.name, change.readReplica, this.#options.votersMax);
+        return change.type === 'remove' ? planRemove(view, change.name) : planAdd(view, change.member, change.replaces);
+      };
       return await this.#carryOut(group, plan, by, deadlineMs);
     } finally {
       this.#asked.delete(group);

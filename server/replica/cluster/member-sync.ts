@@ -39,7 +39,11 @@ export function nextChange(main: readonly MemberInfo[], group: readonly MemberIn
     return { type: 'add', member, replaces: group.find(({ id }) => id === replaces)?.name ?? null };
   }
   const gone = group.find(({ id }) => !main.some((member) => member.id === id));
-  return gone === undefined ? null : { type: 'remove', name: gone.name };
+  if (gone !== undefined) return { type: 'remove', name: gone.name };
+  // Promotions come first, because a demotion may need their votes.
+  const changed = wanted.filter(({ id, readReplica }) => group.find((one) => one.id === id)?.readReplica !== readReplica);
+  const next = changed.find(({ readReplica }) => readReplica !== true) ?? changed[0];
+  return next === undefined ? null : { type: 'role', name: next.name, readReplica: next.readReplica === true };
 }
 
 export class MemberSync {

@@ -55,39 +55,41 @@ export class Members {
   /**
    * Makes a change in every group. It counts as done when it is done in the main group.
    *
-   * A new member enters the main group first, and groups without a leader follow later. A leaving member is removed from the other groups
-   * first: its process ends once it is out of the main group, while another group might still need its vote or its data.
+   * A new or promoted member comes to the main group first, and groups without a leader follow later. A removal or demotion is made in
+   * the other groups first, because they might still need the member's vote or its data.
    */
   async change(change: MemberChange, by: ChangeAuthor, timeoutMs: number): Promise<MemberChangeOutcome> {
     const { runtime, drawId, mainGroup, groups } = this.#options;
     const deadlineMs = runtime.nowMs() + timeoutMs;
-    if (change.type === 'remove') {
-      const fault = await this.#leaveGroups(change.name, deadlineMs);
+    if (change.type === 'remove' || (change.type === 'role' && change.readReplica)) {
+      const fault = await this.#leaveGroups(change, deadlineMs);
       return fault ?? this.#inGroup(mainGroup, change, by, deadlineMs);
     }
-    const fault = change.replaces === null || change.replaces === change.name ? null : this.#successionFault(change.replaces, change.name);
+    const replaces = change.type === 'add' ? change.replaces : null;
+    const fault = replaces === null || replaces === change.name ? null : this.#successionFault(replaces, change.name);
     if (fault !== null) return fault;
-    const wanted = { type: change.type, member: drawn(change, drawId), replaces: change.replaces };
+    const wanted: GroupChange = change.type === 'add' ? { type: change.type, member: drawn(change, drawId), replaces } : change;
     const first = await this.#inGroup(mainGroup, wanted, by, deadlineMs);
     if (first.kind !== 'done') return first;
     // The other groups add the member exactly as the main group has recorded it.
-    const same: GroupChange = { ...wanted, member: { ...wanted.member, ...first.member } };
+    const same: GroupChange = wanted.type === 'add' ? { ...wanted, member: { ...wanted.member, ...first.member } } : wanted;
     for (const { id, members, removed } of groups())
-      if (!removed && (members === null || members.includes(same.member.name))) await this.#inGroup(id, same, null, deadlineMs, members);
+      if (!removed && (members === null || members.includes(change.name))) await this.#inGroup(id, same, null, deadlineMs, members);
     return first;
   }
 
   /**
-   * Removes a node from all groups but the main one. If it stays a member after all, the groups add it again by themselves.
+   * Removes or demotes a node in all groups but the main one. If that one then refuses, the groups undo it by themselves.
    *
    * @returns the reason why the node has to stay; null if the groups can do without it
    */
-  async #leaveGroups(name: string, deadlineMs: number): Promise<MemberChangeOutcome | null> {
+  async #leaveGroups(change: Exclude<MemberChange, { type: 'add' }>, deadlineMs: number): Promise<MemberChangeOutcome | null> {
+    const { name } = change;
     for (const { id, members, removed } of this.#options.groups()) {
       if (removed || members?.includes(name) === false) continue;
-      const outcome = await this.#inGroup(id, { type: 'remove', name }, null, deadlineMs, members);
+      const outcome = await this.#inGroup(id, change, null, deadlineMs, members);
       if (outcome.kind === 'done' || (outcome.kind === 'refused' && outcome.code === 'member-not-found')) continue;
-      if (outcome.kind === 'refused' && outcome.code === 'last-voter') {
+      if (outcome.kind === 'refused' && outcome.code === 'last-voter' && change.type === 'remove') {
         const detail = `${name} has the only replica of the group ${id}: move what that keeps to another group, and end it, before ${name} goes`;
         return { ...outcome, detail };
       }
@@ -104,7 +106,7 @@ export class Members {
    */
   #successionFault(old: string, name: string): MemberChangeOutcome | null {
     const { host, groups } = this.#options;
-    const present = new Set(host.members().map((member) => member.name));
+    const present = new Set(host.members().flatMap((member) => (member.readReplica === true ? [] : member.name)));
     for (const { id, members, removed } of groups()) {
       const replicas = members?.filter((member) => present.has(member)) ?? [];
       if (removed || !replicas.includes(old) || 2 * (replicas.length - 1) > replicas.length) continue;
@@ -209,7 +211,7 @@ export class Members {
 }
 
 function drawn(change: Extract<MemberChange, { type: 'add' }>, drawId: () => string): MemberInfo {
-  const { name, peer, url } = change;
+  const { name, peer, url, readReplica } = change;
   const incarnation = drawId() + drawId();
-  return { id: peerId(name, incarnation), name, incarnation, peer, url };
+  return { id: peerId(name, incarnation), name, incarnation, peer, url, ...(readReplica && { readReplica }) };
 }

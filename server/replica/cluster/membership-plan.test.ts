@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ConfState } from '../../raft/types.ts';
 import type { MemberInfo } from '../../state/member-info.ts';
-import { type MembershipView, planAdd, planPromotion, planRemove } from './membership-plan.ts';
+import { type MembershipView, planAdd, planPromotion, planRemove, planRole } from './membership-plan.ts';
 
 function member(name: string, more: Partial<MemberInfo> = {}): MemberInfo {
   return { id: `${name}@1`, name, incarnation: '1', peer: `${name}:1`, url: `http://${name}`, ...more };
@@ -145,5 +145,35 @@ describe('making voters', () => {
 
   test('waits while it would leave too few that live', () => {
     expect(planPromotion(view({ learners: [learner], dead: ['n2', 'n3'] }), 'n4@1', 5)).toBeNull();
+  });
+});
+
+describe('read replicas', () => {
+  const eu1 = member('eu1', { readReplica: true });
+
+  test('are not promoted, however few voters there are', () => {
+    expect(planPromotion(view({ voters: ['n1'], learners: [eu1] }), eu1.id, 5)).toBeNull();
+  });
+
+  test('pass their role on to a new disk and to a successor, which takes over without a vote', () => {
+    const scene = { learners: [eu1], dead: ['eu1'] };
+    for (const name of ['eu1', 'eu2']) expect(planAdd(view(scene), fresh(name), 'eu1')).toMatchObject({ members: [{ readReplica: true }] });
+    const eu2 = member('eu2', { readReplica: true, replaces: eu1.id });
+    expect(planPromotion(view({ learners: [eu1, eu2] }), eu2.id, 5)).toMatchObject({ changes: [{ type: 'remove', id: eu1.id }] });
+  });
+
+  test.each([
+    ['n2', true, {}, { kind: 'propose', changes: [{ type: 'add-learner', id: 'n2@1' }], members: [{ readReplica: true }] }],
+    ['n1', true, {}, { kind: 'hand-over' }],
+    ['n2', true, { silent: ['n3'] }, { code: 'quorum-at-risk' }],
+    ['n1', true, { voters: ['n1'] }, { code: 'last-voter', detail: 'n1 is the only voter, and without one there is no cluster' }],
+    ['eu1', true, {}, { kind: 'done' }],
+    ['eu1', false, {}, { kind: 'propose', changes: [{ type: 'add-learner', id: 'eu1@1' }] }],
+    ['eu1', false, { silent: ['eu1'] }, { code: 'quorum-at-risk' }],
+    ['eu1', false, { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] }, { code: 'too-many-voters' }],
+    ['n2', true, { learners: [member('n4', { replaces: 'n2@1' })] }, { code: 'member-change-pending' }],
+    ['n9', true, {}, { code: 'member-not-found' }],
+  ])('%s to readReplica=%s with %j', (name, readReplica, scene, plan) => {
+    expect(planRole(view({ learners: [eu1], ...scene }), name, readReplica, 5)).toMatchObject(plan);
   });
 });

@@ -78,7 +78,11 @@ export function planAdd(view: MembershipView, wanted: MemberInfo, replaces: stri
   if (replaces !== null && old === undefined) return refused('member-not-found', `there is no member ${replaces} to replace`);
   const named = members.find(({ name }) => name === wanted.name);
   if (named !== undefined && isAwaited(view, named) && named.peer === wanted.peer && named.url === wanted.url) {
-    if (old === undefined ? named.replaces === undefined : old.id === named.id || old.id === named.replaces)
+    if (
+      old === undefined
+        ? named.replaces === undefined && named.readReplica === wanted.readReplica
+        : old.id === named.id || old.id === named.replaces
+    )
       return { kind: 'done', member: named };
   }
   if (named !== undefined && named.id !== old?.id)
@@ -89,7 +93,8 @@ export function planAdd(view: MembershipView, wanted: MemberInfo, replaces: stri
   const clash = addressClash(members, wanted, old, named);
   if (clash !== null) return clash;
   if (old === undefined) return propose([{ type: 'add-learner', id: wanted.id }], { ...wanted, claim: null });
-  return named === undefined ? planSuccessor(members, wanted, old) : planNewDisk(view, wanted, old);
+  const heir = old.readReplica === true ? { ...wanted, readReplica: old.readReplica } : wanted;
+  return named === undefined ? planSuccessor(members, heir, old) : planNewDisk(view, heir, old);
 }
 
 function addressClash(
@@ -143,17 +148,39 @@ function without(ids: readonly PeerId[], id: PeerId): readonly PeerId[] {
 }
 
 export function planRemove(view: MembershipView, name: string): MembershipPlan {
-  const { conf, members, self } = view;
-  const member = members.find((one) => one.name === name);
+  const member = view.members.find((one) => one.name === name);
   if (member === undefined) return refused('member-not-found', `there is no member ${name}`);
-  const plan: MembershipPlan = { kind: 'propose', changes: [{ type: 'remove', id: member.id }], members: [], member };
-  if (!conf.voters.includes(member.id)) return plan;
-  const rest = without(conf.voters, member.id);
+  return withoutVote(view, member, { kind: 'propose', changes: [{ type: 'remove', id: member.id }], members: [], member });
+}
+
+/** Returns a plan that takes a member's vote away, if the other voters can do without it. */
+function withoutVote(view: MembershipView, { id, name }: MemberInfo, plan: MembershipPlan): MembershipPlan {
+  const { conf, members, self } = view;
+  if (!conf.voters.includes(id)) return plan;
+  const rest = without(conf.voters, id);
   if (rest.length === 0) {
-    const waiting = conf.learners.length > 0 ? `: wait until ${names(view, conf.learners)} has caught up and votes` : '';
+    const coming = conf.learners.filter((learner) => members.find((one) => one.id === learner)?.readReplica !== true);
+    const waiting = coming.length > 0 ? `: wait until ${names(view, coming)} has caught up and votes` : '';
     return refused('last-voter', `${name} is the only voter, and without one there is no cluster${waiting}`);
   }
-  return quorumFault(view, rest, view.answers) ?? (member.id === self ? handOver(view, rest) : plan);
+  return quorumFault(view, rest, view.answers) ?? (id === self ? handOver(view, rest) : plan);
+}
+
+/** Makes a member a read replica, or a read replica an ordinary learner, which `planPromotion` takes up. */
+export function planRole(view: MembershipView, name: string, readReplica: boolean, votersMax: number): MembershipPlan {
+  const { conf, members } = view;
+  const member = members.find((one) => one.name === name);
+  if (member === undefined) return refused('member-not-found', `there is no member ${name}`);
+  const { id, readReplica: was = false, ...rest } = member;
+  if (was === readReplica) return { kind: 'done', member };
+  if (members.some((one) => one.replaces === id || one.id === member.replaces))
+    return refused('member-change-pending', `${name} takes part in a replacement: wait until that is complete`);
+  const changes = [{ type: 'add-learner', id }] as const;
+  if (readReplica) return withoutVote(view, member, propose(changes, { ...member, readReplica }));
+  if (conf.voters.length >= votersMax)
+    return refused('too-many-voters', `there are ${conf.voters.length} voters: demote or remove one first, or raise max-voters`);
+  if (!view.answers(id)) return refused('quorum-at-risk', `${name} cannot be reached, so its vote would count against the quorum`);
+  return quorumFault(view, [...conf.voters, id], view.answers) ?? propose(changes, { id, ...rest });
 }
 
 /** Transfers leadership to the voter with the longest log. */
@@ -164,7 +191,7 @@ function handOver(view: MembershipView, voters: readonly PeerId[]): MembershipPl
 }
 
 /**
- * Promotes a learner that has caught up to a voter, and removes the member that it replaces.
+ * Promotes a learner that has caught up to a voter, and removes the member that it replaces. A read replica only replaces another.
  *
  * @returns null if the change cannot be made: there would be too many voters, or too few of them are alive
  */
@@ -179,6 +206,10 @@ export function planPromotion(
   if (member === undefined || !(votes || conf.learners.includes(id))) return null;
   const { replaces, ...kept } = member;
   const old = members.find((one) => one.id === replaces)?.id;
+  if (member.readReplica === true)
+    return old === undefined || conf.voters.includes(old)
+      ? null
+      : { kind: 'propose', changes: [{ type: 'remove', id: old }], members: [kept], member: kept };
   if (votes && old === undefined) return null;
   const rest = old === undefined ? conf.voters : without(conf.voters, old);
   const voters = votes ? rest : [...rest, id];

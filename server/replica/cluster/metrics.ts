@@ -7,7 +7,7 @@ import { nameOfPeer } from '../../node/peer-name.ts';
 /** Metrics of the consensus thread. Names follow those of etcd if it has the same metric. Labels contain no keys or namespaces. */
 export function raftMetrics(host: ReplicaHost, transport: PeerTransport, loop: LoopFacts): readonly MetricSample[] {
   return [
-    ...host.groups().flatMap((group) => groupSamples(host, group)),
+    ...host.groups().flatMap((group) => [...groupSamples(host, group), ...learnerSamples(host, group)]),
     ...hostSamples(host, transport),
     ...loopSamples(host.groups(), loop),
   ];
@@ -41,7 +41,6 @@ function groupSamples(host: ReplicaHost, group: string): readonly MetricSample[]
   const status = replica.status();
   samples.push(
     { name: 'confman_raft_voters', type: 'gauge', help: 'Voters.', labels, value: status.confState.voters.length },
-    { name: 'confman_raft_learners', type: 'gauge', help: 'Members without a vote.', labels, value: status.confState.learners.length },
     {
       name: 'confman_raft_configurations_applied_total',
       type: 'counter',
@@ -111,6 +110,23 @@ function groupSamples(host: ReplicaHost, group: string): readonly MetricSample[]
     });
   }
   return samples;
+}
+
+function learnerSamples(host: ReplicaHost, group: string): readonly MetricSample[] {
+  const replica = host.replica(group);
+  if (replica === null) return [];
+  const gauge = (name: string, help: string, value: number): MetricSample => ({ name, type: 'gauge', help, labels: { group }, value });
+  const readReplicas = replica.machine.members().filter(({ readReplica }) => readReplica).length;
+  const staleness = gauge(
+    'confman_read_replica_staleness_seconds',
+    'Time since this read replica was known to be current; infinite if it has not been since its start.',
+    (replica.contactMs() ?? Infinity) / 1000,
+  );
+  return [
+    gauge('confman_raft_learners', 'Members that wait for a vote.', Math.max(0, replica.raft.confState.learners.length - readReplicas)),
+    gauge('confman_raft_read_replicas', 'Members that never vote.', readReplicas),
+    ...(replica.isReadReplica ? [staleness] : []),
+  ];
 }
 
 function hostSamples(host: ReplicaHost, transport: PeerTransport): readonly MetricSample[] {

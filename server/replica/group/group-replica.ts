@@ -24,6 +24,7 @@ import type { Applied, ApplyInput, StateMachine } from '../../state/types.ts';
 import { ApplyLoop } from './apply-loop.ts';
 import { ApplyPace } from './apply-pace.ts';
 import { type ConfContext, encodeConfContext } from './conf-context.ts';
+import { Freshness } from './freshness.ts';
 import { stampsBehind } from './log-stamps.ts';
 import { admitted } from '../../node/admission.ts';
 import { type Proposal, ProposalQueue } from '../../node/proposal-queue.ts';
@@ -111,6 +112,7 @@ export class GroupReplica {
   readonly proposals = new ProposalQueue();
   readonly reads = new ReadIndexQueue();
   readonly #acks = new RepeatedAcks();
+  readonly #freshness: Freshness;
   #state: OpenedState;
   #core: RawNode;
   #condition: ReplicaCondition = 'ok';
@@ -140,6 +142,7 @@ export class GroupReplica {
     this.#logger = options.logger;
     this.#stamper = options.stamper;
     this.#timing = options.timing;
+    this.#freshness = new Freshness(options.timing.electionTicks * options.timing.tickMs);
     this.#core = this.#startCore(options.limits ?? CORE_LIMITS);
     this.applying = new ApplyLoop({
       group: this.group,
@@ -220,6 +223,11 @@ export class GroupReplica {
     return this.#condition === 'ok';
   }
 
+  get isReadReplica(): boolean {
+    const self = this.#self;
+    return this.#core.confState.learners.includes(self) && this.machine.members().some((one) => one.id === self && one.readReplica);
+  }
+
   // ------------------------------------------------------------------------------------------------------- inputs
 
   step(messages: readonly Message[]): void {
@@ -244,10 +252,14 @@ export class GroupReplica {
     const due = Math.min(ticks, 2 * this.#timing.electionTicks);
     this.#core.tick(beats);
     for (let missed = 1; missed < due && this.#core.role === 'leader'; missed += 1) this.#core.tick();
+    const { isReadReplica } = this;
+    const question = isReadReplica ? this.#freshness.question(this.#runtime.nowMs(), this.machine.applied().index) : null;
+    if (question !== null) this.reads.push(question);
     if (this.proposals.queued + this.proposals.pending + this.reads.size === 0) return;
     const now = this.#runtime.nowMs();
     this.proposals.expire(now, (proposal) => Math.max(0, now - proposal.deadlineMs));
-    this.reads.expire(now, READ_PATIENCE_TICKS * this.#timing.tickMs, this.#core.leader !== null);
+    const patience = isReadReplica ? Math.max(READ_PATIENCE_TICKS, this.#timing.electionTicks) : READ_PATIENCE_TICKS;
+    this.reads.expire(now, patience * this.#timing.tickMs, this.#core.leader !== null);
   }
 
   propose(proposal: Proposal): void {
@@ -492,9 +504,10 @@ export class GroupReplica {
 
   // ------------------------------------------------------------------------------------------------------- views
 
-  /** Time since this replica heard from its leader; null if it never has. `viewOf` has the time for a leader. */
+  /** Time since this replica heard from its leader, or since a read replica was current; null if never. `viewOf` has it for a leader. */
   contactMs(): number | null {
     if (this.#core.role === 'leader') return 0;
+    if (this.isReadReplica) return this.#freshness.ageMs(this.#runtime.nowMs(), this.machine.applied().index);
     return this.#leaderHeardMs === null ? null : this.#runtime.nowMs() - this.#leaderHeardMs;
   }
 

@@ -29,13 +29,13 @@ export function viewOf(group: string, replica: GroupReplica | null, condition: R
       leader: null,
     };
   const { role: raftRole, leader, term, commit, confState, removed } = replica.raft;
-  const learner = confState.learners.includes(around.self);
+  const passive = replica.isReadReplica ? 'read-replica' : confState.learners.includes(around.self) ? 'learner' : 'follower';
   // A replica out of service leads nobody, whatever role its core had last.
   const rank = replica.serving ? raftRole : 'follower';
   return {
     group,
     condition: removed && replica.condition === 'ok' ? 'removed' : condition,
-    role: rank === 'leader' ? 'leader' : rank !== 'follower' ? 'candidate' : learner ? 'learner' : 'follower',
+    role: rank === 'leader' ? 'leader' : rank !== 'follower' ? 'candidate' : passive,
     term,
     commitIndex: commit,
     appliedIndex: replica.machine.applied().index,

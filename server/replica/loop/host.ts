@@ -31,7 +31,7 @@ import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import { Journal } from './journal.ts';
 import { endOfLog, openGroup } from './open-group.ts';
 import type { Proposal } from '../../node/proposal-queue.ts';
-import { SnapshotSender } from './snapshots.ts';
+import { SnapshotSender, type SnapshotSenderOptions } from './snapshots.ts';
 import { Stamper } from '../../node/stamper.ts';
 import type { OpenedState, StagedState, StateStorage } from '../../node/snapshots/state-storage.ts';
 import type { ReplicaView } from '../../node/node-services.ts';
@@ -94,7 +94,8 @@ export class ReplicaHost implements NodeGroups {
   readonly #journals = new Map<string, Journal>();
   readonly #disk: DiskQueue;
   readonly #forwarder: Forwarder;
-  readonly #snapshots: SnapshotSender;
+  /** Read replicas have a sender of their own, so that no voter waits behind a slow link. */
+  readonly #snapshots: readonly [voters: SnapshotSender, readReplicas: SnapshotSender];
   readonly #checkpointer: Checkpointer;
   readonly #cutter: LogCompactor;
   /** Number of the write, by group, that moves the start of the log to an installed snapshot. */
@@ -129,11 +130,12 @@ export class ReplicaHost implements NodeGroups {
       (group, proposal) => this.propose(group, proposal),
       (peer) => ({ node: nameOfPeer(peer), url: this.members().find(({ id }) => id === peer)?.url ?? '' }),
     );
-    this.#snapshots = new SnapshotSender({
+    const sending: SnapshotSenderOptions = {
       ...options,
       leads: (group) => this.#ledTerm(group),
       done: (group, peer, ok) => this.#replicas.get(group)?.reportSnapshot(peer, ok),
-    });
+    };
+    this.#snapshots = [new SnapshotSender(sending), new SnapshotSender(sending)];
     const { electionTicks, tickMs } = options.timing;
     const resume = (group: string, run: () => void): void => {
       this.#guard(group, run);
@@ -209,7 +211,7 @@ export class ReplicaHost implements NodeGroups {
     if (replica !== undefined) {
       replica.leaveService('removed', `group ${group} was removed from the cluster`);
       this.#disk.forget(group);
-      this.#snapshots.forget(group);
+      for (const sender of this.#snapshots) sender.forget(group);
       this.#checkpointer.forget(group);
       this.#cutter.forget(group);
       this.#installing.delete(group);
@@ -227,7 +229,12 @@ export class ReplicaHost implements NodeGroups {
     const { observer } = this.#options;
     return {
       send: (messages) => this.#send(group, messages),
-      sendSnapshot: (message) => this.#snapshots.send(group, message),
+      sendSnapshot: (message) => {
+        const receiver = this.machine(group)
+          ?.members()
+          .find(({ id }) => id === message.to);
+        this.#snapshots[receiver?.readReplica === true ? 1 : 0].send(group, message);
+      },
       write: (number, write) => {
         if (write?.snapshot !== undefined) this.#installing.set(group, number);
         if (write?.entries !== undefined) this.#journals.get(group)?.received(number, write.entries);
@@ -510,7 +517,7 @@ export class ReplicaHost implements NodeGroups {
       appends: this.#disk.counters.appends,
       loggedEntries: this.#disk.counters.entries,
       checkpoints: this.#checkpointer.completed,
-      snapshotsSent: this.#snapshots.sent,
+      snapshotsSent: this.#snapshots[0].sent + this.#snapshots[1].sent,
     };
   }
 
@@ -518,7 +525,7 @@ export class ReplicaHost implements NodeGroups {
   stop(): void {
     if (this.#stopped) return;
     for (const replica of this.#replicas.values()) replica.leaveService('stopping', 'the node stops');
-    this.#snapshots.stop();
+    for (const sender of this.#snapshots) sender.stop();
     this.#stopped = true;
     for (const [group, replica] of this.#replicas) {
       // A damaged state may be closed already, or unable to make a checkpoint.

@@ -1,5 +1,5 @@
 /**
- * Sends and receives snapshots. A leader sends the whole state to followers whose next entry is no longer in the log. Each node makes one
+ * Sends and receives snapshots. A leader sends the whole state to followers whose next entry is no longer in the log. Each sender makes one
  * copy at a time, and streams it on the bulk connection as fast as the receiver takes it. The message that comes with the data describes
  * the copy, which may be newer than the one that the core asked for (rule R12).
  */

@@ -24,7 +24,7 @@ function accessWith(settings: Partial<ServiceSettings> = {}, engine = follower):
   const tickMs = (): number => performance.now();
   return createRouting(
     engine,
-    { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, ...settings },
+    { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: 0, ...settings },
     tickMs,
     valueGate(new ReadAudit(engine, tickMs)),
   );

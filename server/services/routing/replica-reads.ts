@@ -20,6 +20,8 @@ import type { Registration } from './commit-index-poller.ts';
 import type { RequestPlacement } from './placement.ts';
 import { type CachedAnswer, ReadCache } from './read-cache.ts';
 import { afterTimeout, movedNotReached, notReached, notReady, quorumNotReached, refusalError, stoppingError } from './read-errors.ts';
+import { requireFreshEnough } from './staleness.ts';
+import type { ServiceSettings } from '../settings.ts';
 import { TermCache } from './term-cache.ts';
 import type { Waits } from './waits.ts';
 
@@ -40,14 +42,16 @@ export class ReplicaReads {
   readonly #inquiries = new Map<string, CommitIndexPoller>();
   readonly #proofs: TermCache;
   readonly #cache: ReadCache;
+  readonly #staleMsMax: number;
   #belowFloor = 0;
 
-  constructor(engine: Engine, waits: Waits, defaultMode: ConsistencyMode, cacheBytes: number) {
+  constructor(engine: Engine, waits: Waits, settings: Pick<ServiceSettings, 'defaultConsistency' | 'readCacheBytes' | 'staleMsMax'>) {
     this.#engine = engine;
     this.#waits = waits;
-    this.#defaultMode = defaultMode;
+    this.#defaultMode = settings.defaultConsistency;
+    this.#staleMsMax = settings.staleMsMax;
     this.#proofs = new TermCache(engine);
-    this.#cache = new ReadCache(engine, cacheBytes);
+    this.#cache = new ReadCache(engine, settings.readCacheBytes);
   }
 
   cacheUsage(): ReadCacheUsage {
@@ -150,6 +154,7 @@ export class ReplicaReads {
   #plan(place: RequestPlacement, call: Call): Plan {
     const view = this.#engine.view(place.group);
     if (view.condition !== 'ok') throw notReady(place.group, view);
+    requireFreshEnough(view, this.#staleMsMax);
     const constrained = place.elements.length > 0 || place.appliedMin > 0;
     const mode = selectMode({ asked: call.consistency.mode, constrained, defaultMode: this.#defaultMode });
     checkWait(mode, maxWaitOf(call));

@@ -38,15 +38,15 @@ export interface Routing {
  */
 export function createRouting(
   engine: Engine,
-  { waitersMax, defaultConsistency, readCacheBytes }: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency' | 'readCacheBytes'>,
+  settings: Pick<ServiceSettings, 'waitersMax' | 'defaultConsistency' | 'readCacheBytes' | 'staleMsMax'>,
   tickMs: () => number,
   createGate: GateFactory,
 ): Routing {
-  const waits = new Waits(waitersMax, tickMs);
+  const waits = new Waits(settings.waitersMax, tickMs);
   const map = new ShardMap(engine, tickMs);
   const remote = new RemoteGroups(engine, map, tickMs);
   const places = new PlacementResolver(engine, map, waits, remote);
-  const replicas = new ReplicaReads(engine, waits, defaultConsistency, readCacheBytes);
+  const replicas = new ReplicaReads(engine, waits, settings);
   const rules = new Rules(engine, tickMs);
   const gate = createGate(rules, waits);
   const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });

@@ -29,7 +29,7 @@ export class Gateway {
     this.engine = new SimEngine(node, life);
     const access = createRouting(
       this.engine.whole,
-      { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20 },
+      { defaultConsistency: 'eventual', waitersMax: 100, readCacheBytes: 2 ** 20, staleMsMax: 0 },
       tickMs,
       valueGate(new ReadAudit(this.engine.whole, tickMs)),
     );

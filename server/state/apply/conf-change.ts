@@ -11,7 +11,7 @@ function byId(members: readonly MemberInfo[]): readonly MemberInfo[] {
 }
 
 function memberLabel(member: MemberInfo): string {
-  return `${member.id} (${member.peer}, ${member.url})`;
+  return `${member.id} (${member.peer}, ${member.url})${member.readReplica === true ? ', a read replica' : ''}`;
 }
 
 /**
@@ -41,6 +41,12 @@ export function applyConfChange(
   for (const member of after) {
     if (confBefore.learners.includes(member.id) && confState.voters.includes(member.id))
       context.audit({ action: 'member.promoted', message: memberLabel(member) });
+    const was = before.find((one) => one.id === member.id);
+    if (was !== undefined && was.readReplica !== member.readReplica)
+      context.audit({
+        action: 'member.role-changed',
+        message: memberLabel(member) + (was.readReplica === true ? ', no longer a read replica' : ''),
+      });
   }
   return after;
 }

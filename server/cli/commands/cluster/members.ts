@@ -9,7 +9,7 @@ import { confirm, print } from '../../print.ts';
 import { age, readStatusWithOptions, readStatus } from './status.ts';
 import { withClient } from '../../with-client.ts';
 import type { ClusterStatus, NodeRow } from '../../../../lib/contract/cluster.ts';
-import type { AddMemberRequest } from '../../../../lib/contract/schemas/cluster.ts';
+import type { AddMemberRequest, MemberRole } from '../../../../lib/contract/schemas/cluster.ts';
 import type { Connection } from '../../connect.ts';
 import type { Table } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
@@ -38,7 +38,7 @@ function memberTable(data: ClusterStatus): Table {
 }
 
 /** Returns the role of a node: one for all groups, or one per group if they differ. */
-function roleOf({ groups }: ClusterStatus, { id, replaces, state }: NodeRow): string {
+function roleOf({ groups }: ClusterStatus, { id, replaces, state, readReplica }: NodeRow): string {
   const roles = groups.flatMap((group) => {
     const replica = group.members.find(({ node }) => node === id);
     if (replica === undefined) return [];
@@ -47,14 +47,8 @@ function roleOf({ groups }: ClusterStatus, { id, replaces, state }: NodeRow): st
   });
   const [first] = roles;
   const same = roles.every(({ role }) => role === first?.role);
-  const told =
-    first === undefined
-      ? state === 'joining'
-        ? 'learner'
-        : '-'
-      : same
-        ? first.role
-        : roles.map(({ group, role }) => `${role} of ${group}`).join(', ');
+  const unheard = readReplica === true ? 'read-replica' : state === 'joining' ? 'learner' : '-';
+  const told = first === undefined ? unheard : same ? first.role : roles.map(({ group, role }) => `${role} of ${group}`).join(', ');
   return replaces === undefined ? told : `${told}, to replace ${replaces}`;
 }
 
@@ -66,7 +60,8 @@ function behindOf({ groups }: ClusterStatus, { id }: NodeRow): string {
 export async function addMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
   const [peer = '', url = ''] = [textOption(run, 'peer'), textOption(run, 'url')];
   await withClient(run, async (connection) => {
-    await add(run, connection, { id: nodeArgument(id), peer, url: plainUrl(url), replaces: textOption(run, 'replaces') });
+    const readReplica = flagOption(run, 'readReplica') || undefined;
+    await add(run, connection, { id: nodeArgument(id), peer, url: plainUrl(url), replaces: textOption(run, 'replaces'), readReplica });
   });
 }
 
@@ -95,19 +90,20 @@ async function add(run: Run, connection: Connection, body: AddMemberRequest): Pr
   const status = await readStatus({ ...connection, read: { ...write, minVersion: undefined } });
   const { data } = await client.cluster.addMember(body, write);
   await print(run.io, output, data, () => {
+    const role = data.role === 'learner' ? 'a learner' : 'a read replica';
     const done =
       data.replaces === null
-        ? `${data.id} is added as a learner, version ${data.version}.`
+        ? `${data.id} is added as ${role}, version ${data.version}.`
         : data.replaces === data.id
-          ? `${data.id} has a new member in its place, a learner, version ${data.version}.`
-          : `${data.id} is added as a learner, version ${data.version}; it takes the place of ${data.replaces} when it has caught up.`;
+          ? `${data.id} has a new member in its place, ${role}, version ${data.version}.`
+          : `${data.id} is added as ${role}, version ${data.version}; it takes the place of ${data.replaces} when it has caught up.`;
     return [
       done,
       'Start it with an empty data directory and the secret of the other nodes (CONFMAN_CLUSTER_SECRET or --cluster-secret-file):',
       '',
       `  ${joinCommand(body, endpoints[0] ?? '', COMMAND, status.cluster.peerTls, needsKeyFile(status))}`,
       '',
-      `It becomes a voter by itself. To see how far it is: ${COMMAND} members`,
+      `${data.role === 'learner' ? 'It becomes a voter by itself' : 'It never votes'}. To see how far it is: ${COMMAND} members`,
       '',
     ].join('\n');
   });
@@ -120,6 +116,24 @@ export async function removeMember(run: Run, [id = '']: readonly string[]): Prom
   await withClient(run, async ({ client, write, output }) => {
     const { data } = await client.cluster.removeMember(name, write);
     await print(run.io, output, data, () => `${data.id}: removed, version ${data.version}; its process stops by itself\n`);
+  });
+}
+
+export async function promoteMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
+  await setRole(run, id, 'voter', 'promoted; it votes as soon as it has caught up', 'is no read replica');
+}
+
+export async function demoteMember(run: Run, [id = '']: readonly string[]): Promise<undefined> {
+  await setRole(run, id, 'read-replica', 'demoted to a read replica; it no longer votes', 'is a read replica already');
+}
+
+async function setRole(run: Run, id: string, role: MemberRole['role'], done: string, unchanged: string): Promise<void> {
+  const name = nodeArgument(id);
+  await withClient(run, async ({ client, write, output }) => {
+    const { data } = await client.cluster.setMemberRole(name, role, write);
+    await print(run.io, output, data, () =>
+      data.changed ? `${name}: ${done}, version ${data.version}\n` : `${name} ${unchanged}: nothing was changed\n`,
+    );
   });
 }
 
