@@ -83,6 +83,7 @@ test('is stale while it cannot apply, although it hears its leader', async () =>
   await until('the status says so', async () =>
     (await cluster.status(n1)).cluster.reasons.some(({ code }) => code === 'read-replica-stale'),
   );
+  expect((await clientOf(n1).changeRequests.previewRollout('shop')).data.coverage?.missing).toEqual([replica.id]);
   await cluster.lab(replica, { holdApply: false });
   await until('it is current', async () => (await freshness('shop')).includes('lag=0'));
   expect((await cluster.get(replica, 'shop', 'k')).json['value']).toBe('held');
@@ -107,6 +108,10 @@ test('serves stale reads while it is cut off, never older than a token, and catc
     return json['value'] ?? json['code'];
   };
   expect([await readAt(before.meta.token ?? ''), await readAt(missed.token)]).toEqual(['before', 'version-not-reached']);
+  const run = ['run', '-n', 'shop', '--once', '--no-state', '--endpoint', `${replica.url},${n1.url}`, '--', 'printenv', 'K'];
+  expect((await confman(run, { CONFMAN_KEY: cluster.adminKey })).out).toBe('after\n');
+  const got = await confman(['get', 'shop', 'k', '--consistency', 'eventual', '--endpoint', replica.url], { CONFMAN_KEY: key.secret });
+  expect([got.out.trim(), got.err]).toEqual(['before', expect.stringContaining('is stale')]);
   const statuses = async (): Promise<number[]> =>
     Promise.all(
       ['/health/ready', '/health/readable', '/metrics', '/namespaces/shop/config/k', '/session'].map(
@@ -122,6 +127,7 @@ test('serves stale reads while it is cut off, never older than a token, and catc
   replica.start({ '--read-replica-max-stale': '1m' });
   await until('the limit applies', async () => (await cluster.get(replica, 'shop', 'k')).text.includes('read-replica-max-stale'));
   expect(await statuses()).toEqual([503, 503, 200, 503, 503]);
+  expect((await cluster.api(replica, '/session', { method: 'POST', body: { key: key.secret } })).status).toBe(503);
 
   cutOff(false);
   expect((await cluster.getAt(missed.token, replica, 'shop', 'k')).json['value']).toBe('after');

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startTestApis } from '../../server/features/testing/test-api.ts';
 import { createClient } from './create-client.ts';
+import { Endpoints } from './endpoints.ts';
 import { systemEnvironment } from './environment.ts';
 import type { Fetch } from './fetch.ts';
 
@@ -34,4 +35,18 @@ test('calls and streams return to the first endpoint once it is ready, and no ca
   expect(await endpoint()).toBe(near);
   await client.config.put('shop', 'k', { value: '2' });
   expect(view.get('k')).toBe('2');
+});
+
+test('returns less often to an endpoint that is ready, but fails at once', async () => {
+  let nowMs = 0;
+  const returns: number[] = [];
+  const endpoints = new Endpoints(['http://a', 'http://b'], { now: () => nowMs, random: () => 0 }, async () => true);
+  for (endpoints.failed('http://a'); returns.length < 3; nowMs += 1000) {
+    endpoints.recheck();
+    await new Promise(setImmediate);
+    if (endpoints.current() !== 'http://a') continue;
+    returns.push(nowMs / 1000);
+    endpoints.failed('http://a');
+  }
+  expect(returns).toEqual([15, 45, 105]);
 });

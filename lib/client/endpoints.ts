@@ -6,6 +6,9 @@ const coolDownMs = 5000;
 /** Shortest time between two checks of the first endpoint. Jitter adds as much, so that clients do not return together. */
 const recheckMs = 15_000;
 
+/** How often that time doubles while returns fail. */
+const doublingsMax = 6;
+
 export class Endpoints {
   readonly #urls: readonly string[];
   readonly #failedAtMs = new Map<string, number>();
@@ -15,6 +18,8 @@ export class Endpoints {
   #current = 0;
   /** When the first endpoint is checked next; null until that is drawn. */
   #recheckAtMs: number | null = null;
+  /** When the client last returned to the first endpoint, and how many returns in a row have failed soon. */
+  #returned = { atMs: -Infinity, failures: 0 };
 
   /**
    * @param urls base URLs, at least one, with or without a trailing slash
@@ -44,7 +49,7 @@ export class Endpoints {
   failed(url: string, pick = 0): void {
     const now = this.#now();
     this.#failedAtMs.set(url, now);
-    if (url === this.#urls[0]) this.#recheckAtMs = null;
+    if (url === this.#urls[0]) this.#failedFirst(now);
     // Another call may have chosen the next endpoint already.
     if (url !== this.current()) return;
     const order = this.#urls.map((_, step) => (this.#current + 1 + step) % this.#urls.length);
@@ -52,6 +57,13 @@ export class Endpoints {
     this.#current =
       healthy[Math.floor(pick * healthy.length)] ??
       order.reduce((best, at) => (this.#failedAt(at) < this.#failedAt(best) ? at : best), this.#current);
+  }
+
+  /** A node can be ready and still refuse this client, as when it has no room for a stream. */
+  #failedFirst(now: number): void {
+    const { atMs, failures } = this.#returned;
+    this.#recheckAtMs = null;
+    if (atMs > -Infinity) this.#returned = { atMs: -Infinity, failures: now - atMs < recheckMs ? Math.min(failures + 1, doublingsMax) : 0 };
   }
 
   succeeded(url: string): void {
@@ -63,7 +75,7 @@ export class Endpoints {
     const [first = '', now] = [this.#urls[0], this.#now()];
     const failedAtMs = this.#failedAt(0);
     if ((this.#current === 0 && failedAtMs === -Infinity) || this.count === 1 || now < failedAtMs + recheckMs) return;
-    this.#recheckAtMs ??= failedAtMs + recheckMs * (1 + this.#random());
+    this.#recheckAtMs ??= failedAtMs + recheckMs * 2 ** this.#returned.failures * (1 + this.#random());
     if (now < this.#recheckAtMs) return;
     this.#recheckAtMs = now + recheckMs * (1 + this.#random());
     void this.#returnTo(first);
@@ -71,7 +83,7 @@ export class Endpoints {
 
   async #returnTo(first: string): Promise<void> {
     if (!(await this.#isReady(first))) return;
-    this.#current = 0;
+    [this.#current, this.#returned.atMs] = [0, this.#now()];
     this.succeeded(first);
   }
 

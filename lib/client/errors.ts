@@ -58,8 +58,8 @@ export function isConfmanError(error: unknown, code?: ProblemCode | ClientCode):
   return error instanceof ConfmanError && (code === undefined || error.code === code);
 }
 
-export function staleReplicaError(): ConfmanError {
-  return new ConfmanError('no-leader', 'the node is out of contact with the leader, or lags behind it', { retryable: true });
+export function staleReplicaError(endpoint?: string): ConfmanError {
+  return new ConfmanError('no-leader', 'the node is out of contact with the leader, or lags behind it', { retryable: true, endpoint });
 }
 
 /** Whether the cluster has responded that an entry or its namespace does not exist. */

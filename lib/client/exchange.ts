@@ -257,7 +257,11 @@ export class Exchange {
   }
 
   async #attempts(request: Request, deadline: Deadline): Promise<RawAnswer> {
-    return this.#attemptsOf(request, deadline, async (attempt) => attemptOnce(this.#parts, attempt));
+    const answer = await this.#attemptsOf(request, deadline, async (attempt) => attemptOnce(this.#parts, attempt));
+    const behind = answer.meta.replicas.find(({ role, stale }) => stale && role === 'read-replica');
+    if (behind !== undefined && request.kind === 'read')
+      this.notify({ type: 'stale-replica', message: `the read replica ${behind.node} is stale: what it returns may be out of date` });
+    return answer;
   }
 
   /** @param isLast whether no attempt is made after this failure, whatever its reason */

@@ -120,6 +120,8 @@ export type Notice =
    * it.
    */
   | { readonly type: 'version-conflict'; readonly message: string }
+  /** A read was served by a read replica that is cut off or far behind. */
+  | { readonly type: 'stale-replica'; readonly message: string }
   /** An attempt failed and will be repeated. */
   | { readonly type: 'retry'; readonly endpoint: string; readonly attempt: number; readonly delayMs: number; readonly code: string }
   /** The cluster could not be reached, and a kept answer was returned. */

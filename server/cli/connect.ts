@@ -74,6 +74,7 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
   const met = new Map<string, string>();
   const lost = new Set<string>();
   let isReplaced = false;
+  let wasStale = false;
   const { fetch, close } = httpFetch({ ca: values.ca === null ? undefined : readFileSync(values.ca, 'utf8') });
   const options: ClientOptions = {
     source: 'cli',
@@ -87,7 +88,8 @@ export async function connect(flags: Flags, io: Io, reader: Reader | null = null
         if (notice.code === 'version-of-another-cluster') isReplaced = true;
         else if (notice.history !== null) lost.add(notice.history);
       }
-      void report(notice, io);
+      if (notice.type !== 'stale-replica' || !wasStale) void report(notice, io);
+      wasStale ||= notice.type === 'stale-replica';
     },
     retry: { attemptsMax: 8 },
     timeouts: { totalMs: values.timeout },
@@ -148,7 +150,8 @@ function noting(fetch: Fetch, endpoints: readonly string[], met: Map<string, str
 }
 
 async function report(notice: Notice, io: Io): Promise<void> {
-  if (notice.type === 'version-dropped' || notice.type === 'version-conflict') await io.stderr.write(`confman: ${notice.message}\n`);
+  if (notice.type === 'version-dropped' || notice.type === 'version-conflict' || notice.type === 'stale-replica')
+    await io.stderr.write(`confman: ${notice.message}\n`);
   if (notice.type === 'retry' && notice.attempt === 2 && io.stderr.isTerminal)
     await io.stderr.write(`confman: still trying (${notice.code})\n`);
 }

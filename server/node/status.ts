@@ -69,8 +69,8 @@ export function assembleStatus(input: StatusInput): ClusterStatus {
   const groups = input.groups.map((group) => groupStatus(input, group));
   const reasons = [
     ...freshReports(input).flatMap(({ reasons: own }) => own),
-    ...nodeReasons(nodes, input.known),
-    ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input.electionTimeoutMs)) : []),
+    ...nodeReasons(nodes, input),
+    ...(store === undefined ? groups.flatMap((group) => groupReasons(group, input)) : []),
   ];
   // Reasons that only inform do not change the verdict.
   const news = [
@@ -281,10 +281,12 @@ function changeReasons({ id, change }: GroupStatus): readonly Reason[] {
   ];
 }
 
-function nodeReasons(nodes: readonly NodeRow[], known: StatusInput['known']): readonly Reason[] {
+function nodeReasons(nodes: readonly NodeRow[], { known, electionTimeoutMs }: StatusInput): readonly Reason[] {
   // One late response of a distant node is no news.
+  const isLate = ({ readReplica, ageMs }: NodeRow): boolean =>
+    readReplica === true && ageMs > 0 && ageMs <= READ_REPLICA_FRESH_TIMEOUTS * electionTimeoutMs;
   return nodes
-    .filter(({ state, readReplica }) => state === 'unreachable' || (state === 'suspect' && readReplica !== true))
+    .filter((node) => node.state === 'unreachable' || (node.state === 'suspect' && !isLate(node)))
     .map(({ id, state }) => refusalReason(id, known.get(id)?.refused ?? null) ?? { ...silentReason(id), code: `node-${state}` });
 }
 
@@ -354,14 +356,16 @@ function staleReasons({ id, members }: GroupStatus, electionTimeoutMs: number): 
     }));
 }
 
-function groupReasons(group: GroupStatus, electionTimeoutMs: number): readonly Reason[] {
+function groupReasons(group: GroupStatus, { electionTimeoutMs, members, self }: StatusInput): readonly Reason[] {
   if (group.leader !== null) return [...cutOffReasons(group, electionTimeoutMs), ...staleReasons(group, electionTimeoutMs)];
   return [
     {
       code: 'no-leader',
       group: group.id,
       text: `Group ${group.id} has no leader: writes and linearizable reads wait.`,
-      help: 'An election takes one to two seconds. If it takes longer, a majority of the nodes is down or partitioned: bring one of them back.',
+      help: members.some(({ name, readReplica }) => name === self && readReplica === true)
+        ? `This is the view of the read replica ${self}, which may only be cut off. Ask a voter before you recover anything.`
+        : 'An election takes one to two seconds. If it takes longer, a majority of the nodes is down or partitioned: bring one of them back.',
     },
   ];
 }

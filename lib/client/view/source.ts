@@ -72,12 +72,12 @@ export class SnapshotSource {
   /** Reads the first snapshot. The last known good state stands in for an unavailable cluster, unless `options` demand freshness. */
   async first(options: ReadOptions): Promise<Loaded> {
     const snapshot = acceptsCached(options) && this.#options.maxAgeMs !== 0 ? await this.#load() : null;
-    if (snapshot === null) return this.list(options);
+    if (snapshot === null) return this.#freshest(options);
     const { timeouts, environment } = this.#exchange;
     if (environment.now() - snapshot.confirmedAtMs <= (this.#options.maxAgeMs ?? Infinity)) this.#loaded = snapshot;
     const timeoutMs = Math.min(timeouts.beforeCacheMs + (options.maxWaitMs ?? 0), options.timeoutMs ?? timeouts.totalMs);
     try {
-      return await this.list({ ...options, timeoutMs });
+      return await this.#freshest({ ...options, timeoutMs });
     } catch (error) {
       if (!isConfmanError(error) || !error.retryable) throw error;
       const ageMs = Math.max(0, environment.now() - snapshot.confirmedAtMs);
@@ -85,6 +85,16 @@ export class SnapshotSource {
       this.#exchange.notify({ type: 'from-cache', path: this.#listPath(undefined), ageMs, code: error.code });
       return { snapshot, error };
     }
+  }
+
+  /** A stale node's snapshot is used only if another endpoint has no better one soon. */
+  async #freshest(options: ReadOptions): Promise<Loaded> {
+    const loaded = await this.list(options);
+    const endpoint = loaded.error?.endpoint ?? null;
+    if (endpoint === null || !this.#exchange.canFailOver) return loaded;
+    this.#exchange.streamFailed(endpoint);
+    const other = await this.list({ ...options, timeoutMs: this.#exchange.timeouts.beforeCacheMs }).catch(() => loaded);
+    return other.error === null ? other : loaded;
   }
 
   /** Reads a snapshot from the cluster. */
@@ -112,7 +122,7 @@ export class SnapshotSource {
     if (isolated === undefined) return { snapshot, error: null };
     const lastWriteMs = [...snapshot.entries.values()].reduce((last, { updatedAt }) => Math.max(last, Date.parse(updatedAt)), 0);
     const confirmedAtMs = isolated.contactMs === null ? lastWriteMs : nowMs - isolated.contactMs;
-    return { snapshot: { ...snapshot, confirmedAtMs }, error: staleReplicaError() };
+    return { snapshot: { ...snapshot, confirmedAtMs }, error: staleReplicaError(meta.endpoint ?? undefined) };
   }
 
   /** Reads a later snapshot, which is empty if the namespace has been deleted. */

@@ -17,7 +17,7 @@ export async function readiness({ engine, settings }: Services): Promise<Readine
   return summary(engine, [...checks, ...currentChecks(engine, ({ group, stale }) => (stale ? `stale in group ${group}` : null))]);
 }
 
-/** A read replica holds no elections, so it still names a leader when it is cut off. */
+/** A read replica that hears its leader can still be far behind. */
 function currentChecks(engine: Services['engine'], faultOf: (view: GroupView) => string | null): Readiness['checks'] {
   const views = engine
     .groups()
@@ -35,7 +35,7 @@ export async function readability({ engine, settings }: Services): Promise<Readi
   const checks = (await engine.health()).filter(({ name }) => READ_CHECKS.has(name));
   return summary(engine, [
     ...checks.map(({ name, ok, okForReads = ok, detail }) => ({ name, ok: okForReads, detail })),
-    ...currentChecks(engine, (view) => (view.group === CLUSTER_GROUP ? stalenessFault(view, settings.staleMsMax) : null)),
+    ...currentChecks(engine, (view) => stalenessFault(view, settings.staleMsMax)),
   ]);
 }
 

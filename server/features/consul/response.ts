@@ -30,12 +30,16 @@ export interface ConsulAnswer {
   readonly wrote?: WroteFacts | undefined;
 }
 
+/** Age of a replica that has not been current since its start. It exceeds every `max_stale`, and fits a duration in Go. */
+const UNKNOWN_AGE_MS = 2 ** 42;
+
 export function sendConsul(api: ApiRuntime, request: ApiRequest, reply: ApiReply, { status, body, facts, wrote }: ConsulAnswer): void {
   const headers = ['cache-control', 'private, no-store'];
   if (facts !== undefined) {
-    const { leader, contactMs } = api.services.engine.view(facts.read?.group ?? CLUSTER_GROUP);
+    const { leader, contactMs, stale } = api.services.engine.view(facts.read?.group ?? CLUSTER_GROUP);
     headers.push('x-consul-index', String(facts.index), 'x-consul-knownleader', String(leader !== null));
-    headers.push('x-consul-lastcontact', String(Math.round(contactMs ?? 0)), 'x-consul-effective-consistency', facts.effective);
+    headers.push('x-consul-lastcontact', String(Math.round(contactMs ?? (stale ? UNKNOWN_AGE_MS : 0))));
+    headers.push('x-consul-effective-consistency', facts.effective);
     headers.push('x-consul-default-acl-policy', 'deny');
   }
   const text = body === null ? '' : 'text' in body ? body.text : JSON.stringify(body.json);

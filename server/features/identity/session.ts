@@ -9,6 +9,7 @@ import type { SignInLimit } from '../../auth/sign-in-limit.ts';
 import type { LogPosition } from '../../../lib/contract/model.ts';
 import type { Services } from '../../services/context.ts';
 import { CLUSTER_GROUP } from '../../services/routing/placement.ts';
+import { requireFreshEnough } from '../../services/routing/staleness.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { timeOf } from '../../services/rows.ts';
 import { copyOf } from './access-rules.ts';
@@ -73,6 +74,7 @@ export function signIn(services: Services, tools: SessionTools, secret: string, 
   if (waitMs > 0) throw new ServiceError('rate-limited', 'too many failed sign-ins: wait before the next one', { retryAfterMs: waitMs });
   const clusterId = clusterIdOf(services);
   if (clusterId === null) throw new ServiceError('node-not-ready', 'this node is not part of a cluster yet', { retryAfterMs: 1000 });
+  requireFreshEnough(services.engine.view(CLUSTER_GROUP), services.staleMsMax);
   const linked = tools.links.redeem(secret, nowMs);
   const holder = linked === null ? null : services.refresh(linked);
   const found =

@@ -183,6 +183,12 @@ export class Instances {
   /** Responds to the census of another node. */
   respond(body: Uint8Array | null): RelayAnswer {
     const question = JSON.parse(Buffer.from(body ?? []).toString()) as Question;
+    // A stale read replica can neither deliver a candidate nor take reports, so it counts as missing.
+    const isStale = this.#engine.groups().some((group) => {
+      const { role, stale } = this.#engine.view(group);
+      return role === 'read-replica' && stale;
+    });
+    if (isStale) return { status: 503, headers: {}, body: new Uint8Array() };
     return { status: 200, headers: {}, body: new TextEncoder().encode(JSON.stringify(this.#local(question))) };
   }
 

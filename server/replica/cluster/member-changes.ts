@@ -5,6 +5,7 @@
  * A learner has caught up if it acknowledges within an election timeout everything that was committed at the start of it (Raft
  * dissertation, 4.2.1), and still does so. As a voter, a learner that is far behind would delay every commit.
  */
+import { DEFAULT_GROUP } from '../../../lib/contract/token.ts';
 import type { MemberChange, MemberChangeOutcome } from '../../engine/types.ts';
 import type { PeerTransport } from '../../peers/types.ts';
 import { isJoint } from '../../raft/confchange.ts';
@@ -83,7 +84,9 @@ export class MemberChanges {
     this.#asked.set(group, describeChange(change));
     try {
       const plan = (view: MembershipView): MembershipPlan => {
-        if (change.type === 'role') return planRole(view, change.name, change.readReplica, this.#options.votersMax);
+        // Another group only follows the main one, which has checked the limit.
+        const votersMax = group === DEFAULT_GROUP ? this.#options.votersMax : Infinity;
+        if (change.type === 'role') return planRole(view, change.name, change.readReplica, votersMax);
         return change.type === 'remove' ? planRemove(view, change.name) : planAdd(view, change.member, change.replaces);
       };
       return await this.#carryOut(group, plan, by, deadlineMs);

@@ -5,6 +5,7 @@
 import { parseToken } from '../../../lib/contract/token.ts';
 import { decodePrincipal } from '../../auth/principal.ts';
 import type { RelayAnswer, RelayRequest } from '../../engine/types.ts';
+import { stalenessFault } from './staleness.ts';
 import type { Call } from '../call.ts';
 import type { Services } from '../context.ts';
 import { GroupMoved, LeaderRedirect, asServiceError } from '../errors.ts';
@@ -34,8 +35,8 @@ async function toldOf(
   principal: string,
   describe: (group: string, waitedMs: number, readIndex: number) => string,
 ): Promise<RemoteResponse> {
-  const { remote, replicas } = services;
-  if (!remote.isHere(target.group)) return { kind: 'not-here' };
+  const { engine, remote, replicas, staleMsMax } = services;
+  if (!remote.isHere(target.group) || stalenessFault(engine.view(target.group), staleMsMax) !== null) return { kind: 'not-here' };
   const token = parseToken(consistency.token).filter(({ index }) => index > 0n);
   const call: Call = {
     principal: decodePrincipal(principal),

@@ -125,15 +125,15 @@ export class RemoteGroups {
     throw this.#unreachable(group);
   }
 
-  /** Nodes that should have a replica of the group: live ones first, and among those the leader first or last. */
+  /** Nodes that should have a replica of the group: live ones first, among those read replicas last, and the leader first or last. */
   async #candidates(group: string, leaderFirst: boolean): Promise<readonly string[]> {
     const status = await this.#cluster();
     const row = this.#map.registry.groups.find(({ id }) => id === group);
     const leader = status.groups.find(({ id }) => id === group)?.leader ?? null;
     const nodes = row?.members ?? this.#engine.members().map(({ node }) => node);
     const rank = (node: string): number => {
-      const state = status.nodes.find(({ id }) => id === node)?.state;
-      return (state === 'live' ? 0 : 2) + ((node === leader) === leaderFirst ? 0 : 1);
+      const { state, readReplica = false } = status.nodes.find(({ id }) => id === node) ?? {};
+      return (state === 'live' ? 0 : 4) + (readReplica ? 2 : 0) + ((node === leader) === leaderFirst ? 0 : 1);
     };
     return nodes.filter((node) => node !== this.#engine.nodeId).toSorted((a, b) => rank(a) - rank(b));
   }

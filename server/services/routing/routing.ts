@@ -29,6 +29,8 @@ export interface Routing {
   readonly rules: Rules;
   /** Enforces restricted values. Only values that do not come from `reads` have to be passed through it. */
   readonly gate: ReadGate;
+  /** As `ServiceSettings.staleMsMax`. */
+  readonly staleMsMax: number;
 }
 
 /**
@@ -51,5 +53,5 @@ export function createRouting(
   const gate = createGate(rules, waits);
   const reads = new Reads({ engine, map, places, replicas, remote, waits, gate });
   const groupClient = (stopping: AbortSignal): GroupClient => new EngineGroupClient({ engine, remote, tickMs, stopping });
-  return { engine, groupClient, waits, map, places, reads, replicas, remote, rules, gate };
+  return { engine, groupClient, waits, map, places, reads, replicas, remote, rules, gate, staleMsMax: settings.staleMsMax };
 }

@@ -12,6 +12,7 @@ import { ReplicaUnavailableError } from '../../engine/types.ts';
 import type { WatchCommand } from '../../state/watch-types.ts';
 import type { Call } from '../call.ts';
 import type { Routing } from '../routing/routing.ts';
+import { requireFreshEnough } from '../routing/staleness.ts';
 import { type Audience, Audiences, type Filter } from './audiences.ts';
 import { BOOKMARK_MS, Bookmarks } from './bookmarks.ts';
 import { ChangeFeed, type FeedQuery, readPage, startPositions } from './change-feed.ts';
@@ -186,8 +187,10 @@ export class Dispatcher {
     try {
       while (!this.#stopping.aborted && this.#isWanted()) {
         // A replica that is out of service applies nothing, so no read would notice it.
-        const { condition } = engine.view(DEFAULT_GROUP);
-        if (condition !== 'ok') throw new ReplicaUnavailableError(condition);
+        const view = engine.view(DEFAULT_GROUP);
+        if (view.condition !== 'ok') throw new ReplicaUnavailableError(view.condition);
+        // Other groups may still get changes, while withdrawals of access no longer arrive.
+        requireFreshEnough(view, this.#routing.staleMsMax);
         this.bookmarks.backlogSinceMs ??= waits.nowMs();
         map.refresh();
         const here = map.groups.filter((group) => remote.isHere(group));
