@@ -52,7 +52,7 @@ export function LiveUpdates(): null {
       void queries.invalidateQueries({ queryKey: ['entry', namespace] });
     }
     if (action.startsWith('policy.'))
-      for (const queryKey of [keys.policies(), ['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
+      for (const queryKey of [keys.policies(), keys.inherited(), ['matrix'], ['requests']]) void queries.invalidateQueries({ queryKey });
     if (action.startsWith('key.')) void queries.invalidateQueries({ queryKey: keys.apiKeys() });
     if (!/^(?:group|routes|move|range)\./.test(action)) return;
     for (const queryKey of [keys.registry(), keys.moveTimes(), ['placement']]) void queries.invalidateQueries({ queryKey });

@@ -13,6 +13,7 @@ const PROTECTIONS = 'e2e/faults/protections.test.ts';
 export const ON_PROCESSES = {
   entries: [API, 'e2e/faults/tokens.test.ts'],
   policies: [API, PROTECTIONS],
+  inheritance: [PROTECTIONS],
   schemas: [PROTECTIONS],
   'change-requests': [API, PROTECTIONS],
   rollouts: ['e2e/faults/rollout.test.ts'],

@@ -31,6 +31,7 @@ import { useCommentDraft } from './use-comment-draft.ts';
 import { LinkedText } from '../ui/linked-text.tsx';
 import type { RequestProps } from './use-request-step.ts';
 import { useRequestStep } from './use-request-step.ts';
+import { ReachNotice } from '../inheritance/reach.tsx';
 
 /** Page of one change request. */
 export function RequestPage(name: RequestName): ReactElement {
@@ -111,6 +112,9 @@ function LoadedRequest({ request, notices }: { readonly request: ChangeRequest; 
               </p>
             </Panel>
           )}
+          {request.state === 'open' || request.state === 'draft' ? (
+            <ReachNotice namespace={request.namespace} changes={request.changes} />
+          ) : null}
           <RequestChanges {...props} />
           <EarlierRollouts {...props} />
           <Panel title="Activity">

@@ -28,6 +28,8 @@ const FULL: Required<Policy> = {
     paceWrites: true,
   },
   emergency: false,
+  inherits: ['shared/prod', 'shop/base'],
+  sharedWith: ['*/prod'],
 };
 
 test('the form can write every field of a policy', () => {

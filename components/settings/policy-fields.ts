@@ -40,7 +40,7 @@ function wholeNumber(text: string): number {
   return Number(text);
 }
 
-function keyList(name: 'own' | 'secret' | 'restricted' | 'required', label: string): PolicyField {
+function keyList(name: 'own' | 'secret' | 'restricted' | 'required' | 'inherits' | 'sharedWith', label: string): PolicyField {
   return {
     label,
     pointer: `/${name}`,
@@ -135,6 +135,8 @@ export const FIELDS = {
   restricted: keyList('restricted', 'Restricted keys'),
   secret: keyList('secret', 'Secret keys'),
   own: keyList('own', 'Environment-specific keys'),
+  inherits: keyList('inherits', 'Inherits from'),
+  sharedWith: keyList('sharedWith', 'Shared with'),
   protected: {
     label: 'Protect against deletions',
     pointer: '/protected',

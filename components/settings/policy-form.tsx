@@ -17,6 +17,7 @@ import { type FieldName, FIELDS, type LabelRule, ON } from './policy-fields.ts';
 import type { PolicyDrafts } from './use-policy-drafts.ts';
 import type { Preview } from './use-policy-save.ts';
 import { useSchemaHelp } from './use-schema-help.ts';
+import { useNamespaceNames } from '../shell/queries/use-namespace-names.ts';
 
 const HINTS: Partial<Record<FieldName, string>> = {
   approvers: 'Access rules, separated by commas. By default, all editors and administrators.',
@@ -31,6 +32,8 @@ const HINTS: Partial<Record<FieldName, string>> = {
   restricted: 'Only users and API keys with the reveal permission can read their values. Grant it to your services first.',
   secret: 'Masked in addition to detected passwords, tokens and API keys. Start a pattern with ! to unmask keys.',
   own: 'Their values may differ between environments.',
+  inherits: 'Up to four namespaces, one per line. Later ones win, and own entries last.',
+  sharedWith: 'Namespaces that may inherit from this one, such as */prod. Their readers can then see its current values.',
   protected: 'To delete anything, users have to type the name of the namespace.',
   except: 'Paths without approval, schemas, required keys, required rollouts and deletion protection. Restricted keys stay restricted.',
   label: 'For example production. Shown wherever something is read or changed here.',
@@ -154,6 +157,7 @@ export function PolicyForm({
   const texts = (names: readonly FieldName[], lines = false): ReactNode =>
     names.map((name) => <Text key={name} {...props} name={name} lines={lines} />);
   const checks = (names: readonly FieldName[]): ReactNode => names.map((name) => <Check key={name} {...props} name={name} />);
+  const isNamespace = useNamespaceNames()?.includes(path) === true;
   const ownPlans = environments.filter((one) => drafts.storedOf(one)?.rollout !== undefined);
   const reviewHint =
     requiredBy.length === 0
@@ -184,6 +188,9 @@ export function PolicyForm({
         </p>
         {texts(['required', 'restricted', 'secret', 'own'], true)}
       </Section>
+      {environments.length > 0 && drafts.textOf(path, 'inherits') + drafts.textOf(path, 'sharedWith') === '' && !isNamespace ? null : (
+        <Section title="Shared values">{texts(['inherits', 'sharedWith'], true)}</Section>
+      )}
       <Section title="Labels, deletions and exemptions">
         {texts(['label'])}
         <Field label={FIELDS.colour.label}>

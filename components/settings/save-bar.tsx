@@ -8,6 +8,7 @@ import { Notice } from '../ui/notice.tsx';
 import { FIELD_NAMES, type FieldName, FIELDS } from './policy-fields.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
 import type { PolicySave } from './use-policy-save.ts';
+import { Field, TextInput } from '../ui/field.tsx';
 
 const TEXT_CHARS_MAX = 200;
 
@@ -42,7 +43,7 @@ function Conflict({
 /** Lists the unsaved settings with their conflicts, errors and effects, and saves them. */
 export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; readonly saving: PolicySave }): ReactElement {
   const { edited } = drafts;
-  const { previews, findings, error, isPending, isBlocked, save } = saving;
+  const { previews, findings, error, isPending, isBlocked, emergency, save } = saving;
   const { status } = useLive();
   const hasNoLeader = status !== null && firstGroup(status)?.leader === null;
   const errors = [
@@ -71,6 +72,16 @@ export function SaveBar({ drafts, saving }: { readonly drafts: PolicyDrafts; rea
           </Notice>
         )}
       </div>
+      {emergency === null ? null : (
+        <Field
+          label="Reason for the emergency change"
+          hint="It is audited. Without an emergency, first propose own entries with these values."
+        >
+          {(control) => (
+            <TextInput {...control} maxLength={200} value={emergency.reason} onChange={({ target }) => emergency.set(target.value)} />
+          )}
+        </Field>
+      )}
       <div className="flex flex-wrap items-center gap-2">
         <Button look="primary" aria-disabled={isBlocked || hasNoLeader} onClick={hasNoLeader ? undefined : save}>
           {isPending ? 'Saving' : findings.length === 0 ? 'Save' : 'Confirm and save'}

@@ -9,6 +9,7 @@ import { keys } from '../shell/queries/keys.ts';
 import { pluralize } from '../ui/format.ts';
 import { toast } from '../ui/toast.ts';
 import type { EditedPolicy, PolicyDrafts } from './use-policy-drafts.ts';
+import { truncateList } from '../../lib/kernel/truncate.ts';
 
 /** Pause in typing before a dry run. */
 const REST_MS = 400;
@@ -27,13 +28,19 @@ export interface PolicySave {
   readonly isPending: boolean;
   readonly isBlocked: boolean;
   readonly error: Error | null;
+  /** The reason for a change of links that bypasses a review; null if none is needed. */
+  readonly emergency: { readonly reason: string; readonly set: (reason: string) => void } | null;
   readonly save: () => void;
 }
 
 function findingsOf({ edited, change }: Preview): readonly string[] {
   if (change === undefined) return [];
-  const { weaker, warnings = [], approvers, mismatches } = change;
+  const { weaker, warnings = [], approvers, mismatches, links } = change;
   const findings = [...weaker.map((what) => `Weaker: ${what}`), ...warnings];
+  if (links !== undefined && links.count > 0)
+    findings.push(
+      `Resolved values of ${edited.path} change${links.emergency ? ' without review' : ''}: ${truncateList(links.altered, 10, links.count).join(', ')}`,
+    );
   if (approvers !== undefined && JSON.stringify(edited.policy.review) !== JSON.stringify(edited.stored.review))
     findings.push(`${pluralize(approvers, 'user', 'users')} could approve in ${edited.path}. The author of a request does not count`);
   if (mismatches === undefined || (mismatches.count === 0 && mismatches.complete)) return findings;
@@ -76,6 +83,9 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
   const dryRuns = { queryKey: ['policy-preview', content], queryFn: async () => Promise.all(edited.map(dryRun)), gcTime: 0 };
   const { data } = useQuery({ ...dryRuns, enabled: isValid && rested === content, staleTime: Infinity });
   const previews = isValid ? (data ?? []) : [];
+  const [reason, setReason] = useState('');
+  const isEmergency = previews.some(({ change }) => change?.links?.emergency === true);
+  const emergency = isEmergency ? reason.trim() : undefined;
   const mutation = useMutation({
     mutationFn: async () => {
       // Entries and other policies may have changed since the preview. Counts alone do not matter: scans have a time limit.
@@ -87,11 +97,14 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
       const lagging = new Set<string>();
       // A rule that moves between paths is added before it is removed.
       for (const { edited: one } of all.toSorted((a, b) => (a.change?.weaker.length ?? 0) - (b.change?.weaker.length ?? 0))) {
-        for (const group of (await policies.put(one.path, one.policy, { ...conditionOf(one), confirm: shown.size > 0 })).data.pending)
+        for (const group of (await policies.put(one.path, one.policy, { ...conditionOf(one), confirm: shown.size > 0, emergency })).data
+          .pending)
           lagging.add(group);
         await reload();
         discard(one.path);
       }
+      setReason('');
+      await queries.invalidateQueries({ queryKey: keys.inherited() });
       toast({ title: lagging.size === 0 ? 'Settings saved' : `Settings saved, but not in force yet in ${[...lagging].join(', ')}` });
     },
     onError: reload,
@@ -101,10 +114,11 @@ export function usePolicySave({ edited, isComplete, discard }: PolicyDrafts): Po
     previews,
     findings: previews.flatMap(findingsOf),
     isPending: mutation.isPending,
-    isBlocked: !isValid || mutation.isPending,
+    isBlocked: !isValid || mutation.isPending || emergency === '',
+    emergency: isEmergency ? { reason, set: setReason } : null,
     error: isConflict
       ? new Error('Somebody else has just saved. Their changes are now shown with yours: check them, then save again.')
       : mutation.error,
-    save: () => (isValid && !mutation.isPending ? mutation.mutate() : undefined),
+    save: () => (isValid && !mutation.isPending && emergency !== '' ? mutation.mutate() : undefined),
   };
 }

@@ -189,6 +189,32 @@ describe.each(Object.entries(WAYS))('through %s', (_, way) => {
   });
 });
 
+describe('through inheritance', () => {
+  test.each(protections)('%s holds', async (protection) => {
+    const [{ service, namespace }] = (await prepare(protection)) as [Place];
+    const source = `${service}-shared`;
+    const { policy, refusal } = PROTECTIONS[protection];
+    const link = async (): Promise<string> => send('PUT', `${at(namespace)}/policy?confirm=true`, { ...policy, inherits: [source] });
+    const share = async (more = {}): Promise<string> =>
+      send('PUT', `${at(source)}/policy?confirm=true`, { sharedWith: [service], ...more });
+    await batch(source, put('db/pin', '5'));
+    await share();
+    if (protection === 'review' || protection === 'rollout') {
+      expect(await link()).toMatch(/^refused .*has to require at least/);
+      await share(policy);
+    }
+    expect(await link()).toMatch(/^ok/);
+    const written = await batch(source, put('db/pin', PIN));
+    if (protection === 'protected') expect(await send('DELETE', at(source))).toMatch(/^refused .*is inherited by/);
+    else if (protection !== 'restricted') expect(written).toMatch(new RegExp(`^refused .*${refusal}`));
+    else {
+      await batch(namespace, { op: 'delete', key: 'db/pin' });
+      for (const route of ['resolved', 'inherited'])
+        expect(await send('GET', `${at(namespace)}/${route}`, undefined, viewerKey)).toMatch(/^refused .*reveal permission/);
+    }
+  });
+});
+
 describe.each([
   [
     'a move to another group',

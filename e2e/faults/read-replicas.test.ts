@@ -110,7 +110,9 @@ test('serves stale reads while it is cut off, never older than a token, and catc
   expect([await readAt(before.meta.token ?? ''), await readAt(missed.token)]).toEqual(['before', 'version-not-reached']);
   const run = ['run', '-n', 'shop', '--once', '--no-state', '--endpoint', `${replica.url},${n1.url}`, '--', 'printenv', 'K'];
   expect((await confman(run, { CONFMAN_KEY: cluster.adminKey })).out).toBe('after\n');
-  const got = await confman(['get', 'shop', 'k', '--consistency', 'eventual', '--endpoint', replica.url], { CONFMAN_KEY: key.secret });
+  const got = await confman(['get', 'shop', 'k', '--consistency', 'eventual', '--endpoint', replica.url], {
+    CONFMAN_KEY: key.secret ?? '',
+  });
   expect([got.out.trim(), got.err]).toEqual(['before', expect.stringContaining('is stale')]);
   const statuses = async (): Promise<number[]> =>
     Promise.all(

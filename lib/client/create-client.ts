@@ -15,6 +15,7 @@ import { Readers } from './resources/readers.ts';
 import { Restarts } from './resources/restarts.ts';
 import type { PermitOptions, Permits } from './permits.ts';
 import { AccessRules, OwnKeys, People } from './resources/people.ts';
+import { Inheritance } from './resources/inheritance.ts';
 import { Policies } from './resources/policies.ts';
 import { Shards } from './resources/shards.ts';
 import type { Session } from './session.ts';
@@ -60,6 +61,7 @@ export class ConfmanClient {
   readonly config: Config;
   readonly changeRequests: ChangeRequests;
   readonly policies: Policies;
+  readonly inheritance: Inheritance;
   readonly cluster: Cluster;
   readonly shards: Shards;
   readonly keys: Keys;
@@ -80,6 +82,7 @@ export class ConfmanClient {
     this.config = new Config(exchange);
     this.changeRequests = new ChangeRequests(exchange);
     this.policies = new Policies(exchange);
+    this.inheritance = new Inheritance(exchange);
     this.cluster = new Cluster(exchange);
     this.shards = new Shards(exchange);
     this.keys = new Keys(exchange);

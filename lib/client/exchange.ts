@@ -33,8 +33,8 @@ const readinessMs = 3000;
 /** An open view or follower of a namespace. */
 export interface Subscription {
   readonly namespace: string;
-  /** Called after a write to the namespace, which resolves when this has. Never rejects. */
-  readonly afterWrite?: (token: string) => Promise<void>;
+  /** Called after a write to any namespace, which resolves when this has. Never rejects. */
+  readonly afterWrite?: (token: string, namespace: string) => Promise<void>;
   /** Resolves when the last reports on rollouts are delivered. */
   readonly leave?: () => Promise<void>;
   readonly close: (options?: CloseOptions) => void;
@@ -194,8 +194,8 @@ export class Exchange {
       if (changes !== undefined && this.cache !== null) await dropWritten(this.cache, changes, answer !== null);
     }
     const { token } = answer.meta;
-    const views = [...this.subscriptions].filter(({ namespace }) => namespace === changes?.namespace);
-    if (token !== null) await Promise.all(views.map(async ({ afterWrite }) => afterWrite?.(token)));
+    if (token !== null && changes !== undefined)
+      await Promise.all([...this.subscriptions].map(async ({ afterWrite }) => afterWrite?.(token, changes.namespace)));
     return answer;
   }
 
@@ -344,7 +344,7 @@ export class Exchange {
         ...(key === undefined ? {} : { authorization: `Bearer ${key}` }),
         ...headersOf(request, this.session, idempotencyKey),
       },
-      body: request.kind === 'write' && request.body !== undefined ? JSON.stringify(request.body) : null,
+      body: request.body === undefined ? null : JSON.stringify(request.body),
       timeoutMs: (attemptMsOf(request) ?? this.timeouts.attemptMs) + (request.options.maxWaitMs ?? holdMsDefault),
       lasting: request.kind === 'write' && request.lasting === true,
       deadline,

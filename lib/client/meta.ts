@@ -1,4 +1,5 @@
 /** Reads the metadata of an answer from its headers. */
+import { INHERITS_HEADER } from '../contract/inheritance.ts';
 import { CONSISTENCY_MODES } from '../contract/model.ts';
 import type { FetchAnswer } from './fetch.ts';
 import type { KeptAnswer } from './cache.ts';
@@ -7,6 +8,7 @@ import type { AnswerMeta, ReplicaReport } from './types.ts';
 export function metaOfAnswer(answer: FetchAnswer, endpoint: string, attempts: number): AnswerMeta {
   const header = (name: string): string | null => answer.headers.get(name);
   const mode = header('x-confman-consistency');
+  const inherits = header(INHERITS_HEADER);
   return {
     status: answer.status,
     version: header('x-confman-version'),
@@ -20,6 +22,7 @@ export function metaOfAnswer(answer: FetchAnswer, endpoint: string, attempts: nu
     replayed: header('idempotent-replayed') === 'true',
     fromCache: false,
     ageMs: 0,
+    ...(inherits === null ? {} : { inherits: inherits.split(',') }),
   };
 }
 

@@ -6,11 +6,12 @@ import type { CallOptions, ConditionalWriteOptions, ReadOptions } from './types.
 
 export interface ReadRequest {
   readonly kind: 'read';
-  /** HTTP method. Only the backup uses POST, and it changes nothing. */
+  /** HTTP method. A POST changes nothing either. */
   readonly method: 'GET' | 'HEAD' | 'POST';
   /** Path and query. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly body?: unknown;
   readonly options: ReadOptions;
   /** Whether a kept answer may be returned while the cluster is down. */
   readonly cacheable: boolean;
@@ -74,6 +75,7 @@ export function demandedToken(options: ReadOptions, session: Session): string | 
 /** Returns the headers of one attempt, with the session's token at the time of the call. */
 export function headersOf(request: Request, session: Session, idempotencyKey: string | null): Record<string, string> {
   const headers: Record<string, string> = { accept: 'application/json', ...request.headers, ...commonHeaders(request.options) };
+  if (request.body !== undefined) headers['content-type'] = 'application/json';
   if (request.kind === 'read') {
     const { consistency, onTimeout, restricted } = request.options;
     const token = demandedToken(request.options, session);
@@ -83,7 +85,6 @@ export function headersOf(request: Request, session: Session, idempotencyKey: st
     if (onTimeout !== undefined) headers['x-confman-on-timeout'] = onTimeout;
     return headers;
   }
-  if (request.body !== undefined) headers['content-type'] = 'application/json';
   if (idempotencyKey !== null) headers['idempotency-key'] = idempotencyKey;
   const { ifMatch, ifNoneMatch, minVersion } = request.options;
   if (minVersion !== undefined) headers['x-confman-min-version'] = minVersion;

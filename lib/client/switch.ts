@@ -41,12 +41,30 @@ function switchOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): Namespace
   };
 }
 
+/** Each layer is paced by its own namespace, as far as its changes show. A change of the links counts as a write to the consumer. */
+function switchesOf(from: Snapshot, to: Snapshot, uses: Switch['uses']): readonly NamespaceSwitch[] {
+  if (from.layers === undefined && to.layers === undefined) return [switchOf(from, to, uses) ?? []].flat();
+  const shows = (_: string, key: string): boolean => differs(from, to, key) && (uses?.(to.namespace, key) ?? true);
+  const layersOf = (snapshot: Snapshot): readonly Snapshot[] => snapshot.layers ?? [snapshot];
+  const namesOf = (snapshot: Snapshot): string =>
+    layersOf(snapshot)
+      .map(({ namespace }) => namespace)
+      .join();
+  const relinked =
+    namesOf(from) === namesOf(to) ? null : switchOf({ ...publishedOf(from), pacedChanges: undefined }, publishedOf(to), uses);
+  const parts = layersOf(to).map((layer) =>
+    switchOf(layersOf(from).find(({ namespace }) => namespace === layer.namespace) ?? publishedOf(layer), layer, shows),
+  );
+  return [relinked, ...parts].flatMap((part) => part ?? []);
+}
+
 /** The namespaces in which the switch may need a permit. */
 export function pacedParts({ from, to, uses }: Switch): readonly NamespaceSwitch[] {
-  return [...new Map(to.map((snapshot) => [snapshot.namespace, snapshot])).values()].flatMap((next) => {
+  const parts = to.flatMap((next) => {
     const running = from.find(({ namespace }) => namespace === next.namespace);
-    return (running === undefined ? null : switchOf(running, next, uses)) ?? [];
+    return running === undefined ? [] : switchesOf(running, next, uses);
   });
+  return [...new Map(parts.map((part) => [part.namespace, part])).values()];
 }
 
 function hashOf(text: string, factor: number): number {
@@ -64,7 +82,7 @@ export function digestOf({ to, uses }: Switch): string {
     ...(rollout === undefined ? [] : [`${namespace}\n${rollout.id}`]),
     ...[...entries.values()]
       .filter(({ key }) => uses?.(namespace, key) ?? true)
-      .map(({ key, revision }) => `${revision}\n${namespace}\n${key}`),
+      .map(({ key, revision, namespace: origin }) => `${revision}\n${origin}\n${key}`),
   ]);
   return [0x9e_37_79_b1, 0x85_eb_ca_6b]
     .map((factor) => names.reduce((sum, name) => (sum + hashOf(name, factor)) >>> 0, 0).toString(36))

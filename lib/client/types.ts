@@ -78,6 +78,8 @@ export interface ReplicaReport {
 
 /** Metadata of an answer, from its headers. */
 export interface AnswerMeta {
+  /** With a namespace or its list of entries: the sources from which it inherits values, if it has any. */
+  readonly inherits?: readonly string[] | undefined;
   /** HTTP status; 304 for `getIfChanged` without a change. */
   readonly status: number;
   /** Version of the state that was read, or of the entry that was written. */

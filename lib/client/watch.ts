@@ -27,8 +27,16 @@ export interface WatchOptions extends NamespaceFilter, Pick<ReadOptions, 'consis
 }
 
 interface LiveOptions extends WatchOptions {
-  /** Headers with which the watcher takes part in rollouts. */
-  readonly instanceHeaders?: Readonly<Record<string, string>> | undefined;
+  /** Headers with which the watcher takes part in rollouts, and follows links. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** The consumer through whose link a source is watched. */
+  readonly via?: string | undefined;
+}
+
+/** The sources of a consumer, and a version that has them. */
+export interface Links {
+  readonly inherits: readonly string[];
+  readonly token: string;
 }
 
 export type WatchItem =
@@ -49,6 +57,8 @@ export type LiveItem =
   /** The stream has caught up with its node. `stale`: that node may lack changes. */
   | { readonly type: 'heartbeat'; readonly token: string; readonly stale: boolean }
   | { readonly type: 'rollout'; readonly token: string; readonly rollout: RolloutEvent }
+  /** The last item: the links are others, or a source cannot be resumed without its history. List the layer again. */
+  | ({ readonly type: 'relinked' } & Links)
   | { readonly type: 'disconnected'; readonly error: ConfmanError };
 
 /**
@@ -58,7 +68,7 @@ export type LiveItem =
  */
 export async function* watch(exchange: Exchange, options: WatchOptions): AsyncGenerator<WatchItem, void, undefined> {
   for await (const item of reconnecting(exchange, options, false))
-    if (item.type !== 'heartbeat' && item.type !== 'disconnected' && item.type !== 'rollout') yield item;
+    if (item.type === 'change' || item.type === 'bookmark' || item.type === 'compacted') yield item;
 }
 
 /** Like `watch` with values. It yields heartbeats in place of bookmarks, reports lost connections, and leaves a stale node. */
@@ -129,11 +139,11 @@ async function* watchOnce(
 ): AsyncGenerator<LiveItem, void, undefined> {
   const resume = position.resumeText();
   const since = resume === null ? options.since : undefined;
-  const headers = { accept: 'text/event-stream', ...options.instanceHeaders, ...(resume === null ? {} : { 'last-event-id': resume }) };
-  const { namespace, prefix, values, consistency, minVersion, maxWaitMs } = options;
+  const headers = { accept: 'text/event-stream', ...options.headers, ...(resume === null ? {} : { 'last-event-id': resume }) };
+  const { namespace, prefix, values, via, consistency, minVersion, maxWaitMs } = options;
   const read = { session: false, consistency, restricted: options.restricted, minVersion, maxWaitMs };
   const { answer, close, endpoint } = await askingFor(options, async (subtree) => {
-    const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since })}`;
+    const path = `/api/v1/watch${query({ namespace, subtree, prefix, values, since, via })}`;
     return exchange.stream({ kind: 'read', method: 'GET', path, headers, options: read, cacheable: false }, lifetime);
   });
   // This token is the start of the watch. Without it, changes would be lost if the connection broke before the first event.
@@ -158,6 +168,8 @@ async function* watchOnce(
         yield { type: 'rollout', token: position.text(), rollout: parseData(event) as RolloutEvent };
         continue;
       }
+      const links = linksOf(event);
+      if (links !== null) return yield { type: 'relinked', ...links };
       const item = meant(toItem(event, position, exchange), options);
       if (item === null) continue;
       yield item;
@@ -183,6 +195,12 @@ async function* untilReturn(exchange: Exchange, endpoint: string, events: AsyncI
     yield event;
     if (event.event === 'bookmark' && ++bookmarks > 2 && exchange.streamShouldMove(endpoint)) return;
   }
+}
+
+function linksOf(event: ServerEvent): Links | null {
+  if (event.event !== 'compacted') return null;
+  const { inherits, token } = parseData(event) as WatchCompacted;
+  return inherits === undefined ? null : { inherits, token };
 }
 
 /** Returns the item without the changes of other namespaces; null if none are left. */

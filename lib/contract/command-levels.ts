@@ -8,7 +8,7 @@
  *     5  encrypted values, rewrites, purges and scrubs
  *     6  removals of users, required keys, superseded and ordered requests, redactions, encrypted webhooks
  *     7  services, limits and causes in rollouts; paced writes
- *     8  read replicas
+ *     8  read replicas, inherited values
  *
  * The cluster has one level, which its state contains. It begins at the lowest, and a `raise-level` entry raises it once every member runs
  * a program that knows the next one. Until then nobody proposes at that level, so that members of two versions understand each other.
@@ -62,3 +62,5 @@ export const SERVICES_LEVEL = 7;
 
 /** No leader promotes a read replica. */
 export const READ_REPLICAS_LEVEL = 8;
+/** Every node resolves inherited values, and enforces the rules of links. */
+export const INHERITANCE_LEVEL = 8;

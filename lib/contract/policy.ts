@@ -70,6 +70,10 @@ export interface PolicyContent {
   readonly rollout?: RolloutRule | undefined;
   /** Whether administrators may publish without approvals; true by default. */
   readonly emergency?: boolean | undefined;
+  /** Sources of inherited values, of which later ones win. It applies to exactly the namespace of the policy, as does `sharedWith`. */
+  readonly inherits?: string[] | undefined;
+  /** Scope patterns of the namespaces that may inherit from this one. */
+  readonly sharedWith?: string[] | undefined;
 }
 
 export type PolicyOf = (path: string) => PolicyContent | undefined;

@@ -10,6 +10,7 @@ export const FEATURE_NAMES: readonly string[] = [
   'entries',
   'identity',
   'import-export',
+  'inheritance',
   'lab',
   'local-tools',
   'policies',

@@ -8,6 +8,7 @@ import { changeRequestRoutes, type ChangeRequestRuntime, requestLifecycleRoutes 
 import { clusterRoutes, probeRoutes } from './cluster/routes.ts';
 import { compareRoutes } from './entries/compare-routes.ts';
 import { entryRoutes } from './entries/routes.ts';
+import { inheritanceRoutes } from './inheritance/routes.ts';
 import { memberRoutes } from './cluster/member-routes.ts';
 import { namespaceRoutes } from './entries/namespace-routes.ts';
 import { peopleRoutes } from './identity/people-routes.ts';
@@ -33,6 +34,7 @@ export function routeTable(lab: boolean): readonly ApiRoute<FeatureRuntime>[] {
   return [
     ...namespaceRoutes,
     ...entryRoutes,
+    ...inheritanceRoutes,
     ...compareRoutes,
     ...policyRoutes,
     ...changeRequestRoutes,

@@ -17,10 +17,11 @@ import {
   requireApprovals,
   withApprovals,
 } from './change-requests/validate.ts';
+import { requireUnlinked } from './inheritance/link-rules.ts';
 import { checkProtection } from './policies/protection.ts';
 import { blindPuts, checkRestrictedWrite } from './restricted/writes.ts';
 import { checkAdvance, checkDirectRollout, planOf, requirePlan } from './rollouts/policy.ts';
-import { keepRequiredKeys } from './schemas/required-keys.ts';
+import { keepResolvedKeys } from './schemas/required-keys.ts';
 import { validateCommand } from './schemas/validate-command.ts';
 
 export async function checkWrite(services: Services, call: WriteCall, write: WriteToCheck): Promise<CheckedWrite> {
@@ -30,7 +31,9 @@ export async function checkWrite(services: Services, call: WriteCall, write: Wri
   if (body.type === 'step-change' || body.type === 'publish-change')
     return { epoch, body: await checkRequestCommand(services, call, body) };
 
-  if (body.type === 'write') keepRequiredKeys(services, namespace, body.operations);
+  if (body.type === 'write' && body.operations.some(({ op }) => op === 'delete'))
+    await keepResolvedKeys(services, call, namespace, body.operations);
+  if (body.type === 'delete-namespace') requireUnlinked(services, call, namespace);
   const keys = await changedKeys(services, call, namespace, body);
   const isWhole = body.type === 'delete-namespace';
   checkProtection(services, call, namespace, isWhole ? keys : deletedKeys(body.type === 'write' ? body.operations : []), isWhole);
@@ -52,7 +55,7 @@ async function checkRequestCommand(services: Services, call: WriteCall, body: St
   const { namespace } = body;
   if (body.type === 'step-change' && !isPublishing(body.step)) {
     await checkAdvance(services, call, body);
-    if ('changes' in body.step) await checkSchemas(services, namespace, body.step.changes, 'operations');
+    if ('changes' in body.step) await checkSchemas(services, call, namespace, body.step.changes, 'operations');
     return body;
   }
   const read = await readPublishable(services, call, body);

@@ -23,6 +23,8 @@ export interface Call {
    * - `unchecked`: they are always returned. The service must send nothing of them.
    */
   readonly restricted?: 'omit' | 'compare' | 'unchecked' | undefined;
+  /** In a read through a link, the layers above the source, the consumer last. Their restrictions apply too. */
+  readonly via?: readonly string[] | undefined;
 }
 
 /** A request that changes something. */

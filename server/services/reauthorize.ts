@@ -6,6 +6,7 @@ import type { Services } from './context.ts';
 import { ServiceError } from './errors.ts';
 import type { CommandBody } from '../state/types.ts';
 import { requireNamespace } from './guards.ts';
+import { requireSubscriber } from './rules/links.ts';
 import type { WriteToCheck } from './write/stages.ts';
 
 /**
@@ -84,7 +85,9 @@ export function reauthorizeWrite({ rules, refresh }: Services, { principal, rela
   if (right === 'open' || !rules.changedLately() || (relayed && attempt === 1)) return;
   const now = refresh(principal);
   if (now === null) throw goneOf(principal);
-  requireNamespace(now, right, namespace);
+  if (right === 'read' && body.type === 'step-change' && body.step.kind === 'rollout-report')
+    requireSubscriber({ rules }, { principal: now }, namespace);
+  else requireNamespace(now, right, namespace);
 }
 
 const usualRight = ({ type }: CommandBody): Right => (type === 'put-namespace' || type === 'delete-namespace' ? 'admin' : 'write');

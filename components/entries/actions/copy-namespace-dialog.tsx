@@ -11,7 +11,7 @@ import { updatePolicy } from '../../policies/policy-writes.ts';
 import { useMayIn } from '../../shell/permissions.ts';
 import type { Edit } from '../../../lib/changes/edit.ts';
 import { storedOf } from '../../../lib/changes/edit.ts';
-import { useNeedsApproval, useNeedsRollout, usePolicyOf } from '../../policies/environment.tsx';
+import { useNeedsApproval, useNeedsRollout, usePolicies, usePolicyOf } from '../../policies/environment.tsx';
 import { paths } from '../../shell/paths.ts';
 import { CheckField, NameField } from '../../ui/form-fields.tsx';
 import { toast } from '../../ui/toast.ts';
@@ -21,7 +21,11 @@ import { isSecretKey, masksAmong } from '../../../lib/contract/secrets.ts';
 import { unlessMissing } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import { NAMESPACE_EXISTS, UNMASKED_WARNING, UNRESTRICTED_COPY_WARNING } from './strings.ts';
-import { LATEST } from '../../shell/queries/reader.ts';
+import { reachText } from '../../../lib/contract/reach-text.ts';
+import { LATEST, type Reader } from '../../shell/queries/reader.ts';
+
+const IS_SOURCE = 'Other namespaces inherit from this one, so it cannot be renamed. Duplicate it, and link them to the copy.';
+const UNDER_REVIEW = 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.';
 
 export interface CopyNamespaceProps {
   readonly rename: boolean;
@@ -41,9 +45,11 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const [withSecrets, setWithSecrets] = useState(true);
   const may = useMayIn();
   const administers = may('admin', target);
+  const isShared = usePolicies().get(namespace)?.sharedWith !== undefined;
   const { data, notice } = useSnapshot(async ({ client }) => ({
     about: (await namespaces.get(namespace, LATEST)).data,
     policy: (await policies.get(namespace, LATEST)).data,
+    isSource: rename && isShared && reachText((await client.inheritance.reach(namespace, { ...LATEST, keys: [] })).data) !== null,
     taken: (await namespaces.list({ limit: 1000 }).all()).map((each) => each.namespace),
     entries: await client.config.list(namespace, { limit: 1000, restricted: 'omit' }).all(),
   }));
@@ -51,10 +57,10 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
   const underReview =
     [useNeedsApproval(), useNeedsRollout()].some((needs) => [namespace, target].some((one) => needs(one) || needs(one, data?.entries))) &&
     rename;
+  const obstacle = data?.isSource === true ? IS_SOURCE : underReview ? UNDER_REVIEW : null;
   const fault =
-    (underReview
-      ? 'A namespace cannot be renamed from or to a path that requires approval or rollouts. Duplicate it instead.'
-      : namespaceFault(target)) ??
+    obstacle ??
+    namespaceFault(target) ??
     (data?.taken.includes(target) === true
       ? NAMESPACE_EXISTS
       : may(rename ? 'admin' : 'editor', target)
@@ -102,16 +108,10 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
     }));
     await queries.invalidateQueries({ queryKey: keys.policies() });
   };
-  const deleteSource = async (): Promise<void> => {
-    const left = await unlessMissing(namespaces.get(namespace, LATEST));
-    if (left === null) return;
-    if (left.entries === 0) await namespaces.delete(namespace, { confirm: namespace });
-    else toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
-  };
   return (
     <Review
       {...(rename ? renameTexts(namespace, target) : duplicateTexts(namespace, target))}
-      {...(rename ? { deletes: namespace, finish: deleteSource } : {})}
+      {...(rename ? { deletes: namespace, finish: async () => deleteSource(reader, namespace) } : {})}
       edits={edits}
       ready={data !== undefined && fault === null && (administers || edits.length > 0)}
       indivisible
@@ -120,7 +120,7 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       onDone={() => router.push(paths.namespace(target))}
       onClose={onClose}
     >
-      <NameField first label="New path" value={target} error={target === start && !underReview ? null : fault} onChange={setTarget} />
+      <NameField first label="New path" value={target} error={target === start && obstacle === null ? null : fault} onChange={setTarget} />
       {rename ? null : (
         <CheckField checked={withSecrets} onChange={setWithSecrets}>
           Include secrets
@@ -129,6 +129,17 @@ export function CopyNamespace({ rename, namespace, onClose }: CopyNamespaceProps
       {notice}
     </Review>
   );
+}
+
+async function deleteSource(reader: Reader, namespace: string): Promise<void> {
+  const { namespaces, policies } = reader.client;
+  const left = await unlessMissing(namespaces.get(namespace, LATEST));
+  if (left !== null && left.entries > 0)
+    return toast({ look: 'bad', title: `${namespace} was not deleted, because it got new keys during the rename` });
+  if (left !== null) await namespaces.delete(namespace, { confirm: namespace });
+  // A link of the old name would keep its sources from being deleted.
+  if ((await policies.get(namespace, LATEST)).data.own?.policy?.inherits !== undefined)
+    await updatePolicy(reader, namespace, (policy) => ({ ...policy, inherits: undefined }));
 }
 
 function renameTexts(from: string, to: string): Record<'title' | 'lead' | 'message' | 'submit' | 'done', string> {

@@ -15,7 +15,7 @@ const FIRST_PAGE = 100;
 const PAGE = 1000;
 
 /** An entry in a list, which shows one line of each value. A `truncated` value must never be written back. */
-export type ListedEntry = Entry & { readonly truncated?: true };
+export type ListedEntry = Entry & { readonly truncated?: true; readonly inherited?: true };
 
 /** Shortens the value of an entry for a list. */
 export function listed(entry: Entry): ListedEntry {

@@ -11,13 +11,15 @@ export interface MatrixView {
   readonly search: string;
   readonly differences: boolean;
   readonly offset: number;
+  /** Set if one of the namespaces has sources. */
+  readonly inherited?: true | undefined;
 }
 
 export type Matrix = Answer<Comparison> & { readonly offset: number };
 
 /** Query for a window of keys across namespaces, with the start of each value. */
 export function matrixQuery(reader: Reader, namespaces: readonly string[], view: MatrixView): UseQueryOptions<Matrix> {
-  const { search, differences, offset } = view;
+  const { search, differences, offset, inherited } = view;
   return {
     queryKey: ['matrix', namespaces, view],
     queryFn: async ({ client, queryKey, signal }) => ({
@@ -29,6 +31,7 @@ export function matrixQuery(reader: Reader, namespaces: readonly string[], view:
         only: differences ? 'differences' : undefined,
         limit: 2 * MATRIX_STEP,
         previews: true,
+        inherited,
         signal,
       })),
     }),
@@ -38,6 +41,6 @@ export function matrixQuery(reader: Reader, namespaces: readonly string[], view:
 export function invalidateMatrices(queries: QueryClient, namespace: string): void {
   void queries.invalidateQueries({
     queryKey: ['matrix'],
-    predicate: ({ queryKey }) => (queryKey[1] as readonly string[]).includes(namespace),
+    predicate: ({ queryKey }) => (queryKey[1] as readonly string[]).includes(namespace) || (queryKey[2] as MatrixView).inherited === true,
   });
 }

@@ -28,7 +28,7 @@ export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): 
     if (revision.deleted || view.differences || !isInWindow || !key.toLowerCase().includes(view.search.toLowerCase())) return matrix;
   } else if ((known.cells[column]?.revision ?? 0) >= revision.revision) return matrix;
   const cells = (known?.cells ?? namespaces.map(() => MISSING)).with(column, cellOf(revision));
-  const rows = cells.every(({ state }) => state === 'missing') ? [] : [{ key, own: known?.own ?? false, state: stateOf(cells), cells }];
+  const rows = rowsOf(key, cells, known, view);
   const removed = known === undefined ? [] : [known];
   const next = { ...counts };
   for (const row of removed) next[countedAs(row)] = (next[countedAs(row)] ?? 0) - 1;
@@ -50,6 +50,12 @@ export function withCell(matrix: Matrix, view: MatrixView, revision: Revision): 
     const { description } = known?.cells[column] ?? MISSING;
     return { ...change, state: 'present', type, description, restricted, preview, truncated: preview !== value };
   }
+}
+
+function rowsOf(key: string, cells: ComparedCell[], known: ComparedRow | undefined, { inherited }: MatrixView): readonly ComparedRow[] {
+  // Only the next read knows how inherited values compare.
+  if (inherited === true && known !== undefined) return [{ ...known, cells }];
+  return cells.every(({ state }) => state === 'missing') ? [] : [{ key, own: known?.own ?? false, state: stateOf(cells), cells }];
 }
 
 function countedAs({ own, state }: ComparedRow): keyof Matrix['data']['counts'] {

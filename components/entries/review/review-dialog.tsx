@@ -20,6 +20,7 @@ import type { Edit, EditBatch } from '../../../lib/changes/edit.ts';
 import { batchesOf, byNamespace } from '../../../lib/changes/edit.ts';
 import { RolloutNotices, type RolloutPreviews } from '../../rollouts/rollout-notice.tsx';
 import { confirmDeletionLabel } from './strings.ts';
+import { ReachNotice } from '../../inheritance/reach.tsx';
 
 /** What the user has chosen in a review, besides the message. */
 export interface ReviewChoices {
@@ -105,6 +106,9 @@ export function ReviewDialog(props: ReviewDialogProps): ReactElement {
           {props.notices}
           <RolloutNotices previews={props.rollouts} entries={edits} />
           {locked ? null : <OverlapNotice edits={edits} />}
+          {groups.map((group) => (
+            <ReachNotice key={group.namespace} namespace={group.namespace} changes={group.edits} />
+          ))}
         </div>
         <ReviewBody groups={groups} split={split} locked={locked} onSkip={props.onSkip}>
           {children}

@@ -129,6 +129,6 @@ export function refreshAfterWrite(queries: QueryClient, namespaces: readonly str
     void queries.invalidateQueries({ queryKey: keys.entries(namespace), refetchType: 'all' });
     invalidateMatrices(queries, namespace);
   }
-  void queries.invalidateQueries({ queryKey: keys.namespaces() });
+  for (const queryKey of [keys.namespaces(), keys.inherited()]) void queries.invalidateQueries({ queryKey });
   void queries.invalidateQueries({ queryKey: ['requests'] });
 }

@@ -43,7 +43,9 @@ export function useValidation(edits: readonly Edit[], enabled: boolean): Readonl
   const policies = usePolicies();
   return useMemo(() => {
     const required = edits.flatMap((edit) => {
-      const path = edit.after === null ? requiredBy(edit.namespace, (from) => policies.get(from), edit.key) : null;
+      // The server knows whether a source has the key.
+      const isLost = edit.after === null && policies.get(edit.namespace)?.inherits === undefined;
+      const path = isLost ? requiredBy(edit.namespace, (from) => policies.get(from), edit.key) : null;
       return path === null
         ? []
         : [[editId(edit), `The settings of ${path || 'the cluster'} require this key, so it cannot be deleted or renamed.`] as const];

@@ -240,7 +240,7 @@ function MatrixRow({
       >
         <span className="flex items-center gap-1.5">
           <Link
-            href={paths.entry(cells.find(({ stored }) => stored !== null)?.namespace ?? '', key)}
+            href={paths.entry(cells.find(({ stored }) => stored !== null)?.namespace ?? cells.at(-1)?.namespace ?? '', key)}
             tabIndex={tabIndex}
             title={[key, description ?? []].flat().join('\n')}
             className="min-w-0 flex-1 py-1 lg:py-0.5 hover:text-accent"

@@ -29,6 +29,8 @@ import { RowMenu } from '../table/row-menu.tsx';
 import { useCellEditing } from '../table/use-cell-editing.tsx';
 import { VersionLine } from '../version-line.tsx';
 import type { EntryAction } from '../actions/action-dialog.tsx';
+import { InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
+import { usePolicies } from '../../policies/environment.tsx';
 
 /** Limit of the compare endpoint. */
 const COLUMNS_MAX = 6;
@@ -69,7 +71,10 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
     const timer = setTimeout(() => setOffset(wanted), SCROLL_REST_MS);
     return () => clearTimeout(timer);
   }, [wanted]);
-  const options = matrixQuery(reader, columns, { search, differences, offset });
+  const inherited = useInheritedIn(columns);
+  const policies = usePolicies();
+  const isLinked = columns.some((namespace) => policies.get(namespace)?.inherits !== undefined);
+  const options = matrixQuery(reader, columns, { search, differences, offset, inherited: isLinked || undefined });
   // `keepPreviousData` would keep a copy of the previous rows, which lacks later saves.
   const query = useQuery({ ...options, placeholderData: (previous) => previous });
   const matrix = query.data;
@@ -84,7 +89,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
     else if (writable.length > 0) newKey();
   });
   return (
-    <>
+    <InheritedProvider value={inherited}>
       <div className="flex min-h-13 shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2">
         <TextInput
           ref={filterField}
@@ -140,7 +145,7 @@ export function ServiceMatrix({ service, environments, RequestsBar, onAction }: 
           ))}
         </span>
       </VersionLine>
-    </>
+    </InheritedProvider>
   );
 }
 

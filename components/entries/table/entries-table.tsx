@@ -252,7 +252,7 @@ const EntryLine = memo(function EntryLine({
     namespace: entry.namespace,
     key: entry.key,
     type: entry.type,
-    stored: storedOf(entry),
+    stored: entry.inherited === true ? null : storedOf(entry),
     truncated: entry.truncated === true,
   };
   const leafAt = entry.key.lastIndexOf('/') + 1;
@@ -262,7 +262,11 @@ const EntryLine = memo(function EntryLine({
       aria-rowindex={index + 2}
       className={cx('relative', chosen === true ? 'bg-accent-wash' : 'focus-within:bg-ink/5 hover:bg-ink/4')}
     >
-      {chosen === null ? null : (
+      {chosen === null ? null : entry.inherited === true ? (
+        <td className={cell}>
+          <span className="sr-only">Inherited</span>
+        </td>
+      ) : (
         <SelectCell
           label={`Select ${entry.key}`}
           checked={chosen}

@@ -5,7 +5,7 @@ import type { UseInfiniteQueryResult } from '@tanstack/react-query';
 import { Columns3, Plus } from 'lucide-react';
 import { useRouter } from 'next/navigation';
 import type { ReactElement, ReactNode, RefObject } from 'react';
-import { useCallback, useDeferredValue, useEffect, useMemo, useRef } from 'react';
+import { Suspense, useCallback, useDeferredValue, useEffect, useMemo, useRef } from 'react';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { ReadNotices } from '../../shell/reads/read-notices.tsx';
 import type { FirstFailure } from '../../shell/reads/read-state.ts';
@@ -27,7 +27,7 @@ import { Link } from '../../ui/link.tsx';
 import { Menu } from '../../ui/menu.tsx';
 import { isForPage, usePageKeys } from '../../ui/page-keys.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
-import { entriesQuery } from '../queries/entries.ts';
+import { type ListedEntry, entriesQuery, listed } from '../queries/entries.ts';
 import { namespaceQuery } from '../../shell/queries/namespaces.ts';
 import { NamespaceHeader } from '../namespace-header.tsx';
 import { RowMenu } from './row-menu.tsx';
@@ -37,6 +37,12 @@ import { VersionLine } from '../version-line.tsx';
 import { SelectedEntries } from './selected-entries.tsx';
 import { useSelection } from './use-selection.ts';
 import { useTableView } from './use-table-view.ts';
+import { inKeyOrder } from '../../../lib/contract/inheritance.ts';
+import { type Inherited, InheritedProvider, useInheritedIn } from '../../inheritance/inherited.tsx';
+import { usePolicies } from '../../policies/environment.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
+
+const LinksBar = lazyPart(async () => (await import('../../inheritance/reach.tsx')).LinksBar);
 
 export interface NamespacePageProps {
   readonly namespace: string;
@@ -55,17 +61,21 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   const deferredFilter = useDeferredValue(filter.trim().toLowerCase());
 
   const loaded = useMemo(() => list.data?.pages.flatMap(({ data }) => data.items) ?? [], [list.data]);
+  const inherited = useInheritedIn([namespace]);
+  const isWhole = list.data !== undefined && !list.hasNextPage;
+  const all = useMemo(() => (isWhole ? withInherited(namespace, loaded, inherited) : loaded), [namespace, loaded, inherited, isWhole]);
   const entries = useMemo(
-    () => (deferredFilter === '' ? loaded : loaded.filter(({ key }) => key.toLowerCase().includes(deferredFilter))),
-    [loaded, deferredFilter],
+    () => (deferredFilter === '' ? all : all.filter(({ key }) => key.toLowerCase().includes(deferredFilter))),
+    [all, deferredFilter],
   );
+  const { inherits, sharedWith } = usePolicies().get(namespace) ?? {};
   const state = readState(list, entriesFailure);
   const aboutState = readState(about, aboutFailure);
   const missing = aboutState.failure?.code === 'namespace-not-found';
   const writes = useMay('editor', namespace);
 
-  // Filtering and sorting need every key, so the whole list is loaded for them.
-  const more = useNextPage(list, deferredFilter !== '' || view.sorting !== null);
+  // Filtering, sorting and resolving need every key, so the whole list is loaded for them.
+  const more = useNextPage(list, deferredFilter !== '' || view.sorting !== null || inherited.size > 0);
 
   const filterInput = useShortcuts(namespace, writes);
 
@@ -81,10 +91,11 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
   );
   const first = chosen[0];
 
-  const total = Math.max(about.data?.data.entries ?? 0, loaded.length);
+  const total = Math.max(about.data?.data.entries ?? 0, all.length);
   return (
-    <>
+    <InheritedProvider value={inherited}>
       <NamespaceHeader namespace={namespace} current="entries" />
+      <Suspense>{(inherits ?? sharedWith) === undefined ? null : <LinksBar namespace={namespace} />}</Suspense>
       <div className="flex min-h-13 flex-wrap items-center gap-2 border-b px-4 py-2">
         <TextInput
           ref={filterInput}
@@ -144,8 +155,14 @@ export function NamespacePage({ namespace, aboutFailure, entriesFailure, request
       {controls}
       {dialog}
       <VersionLine read={list.data?.pages[0]?.meta} namespaces={[namespace]} />
-    </>
+    </InheritedProvider>
   );
+}
+
+function withInherited(namespace: string, own: readonly ListedEntry[], inherited: Inherited): readonly ListedEntry[] {
+  if (inherited.size === 0) return own;
+  const offered = Array.from(inherited.values(), (entry): ListedEntry => ({ ...listed(entry), namespace, inherited: true }));
+  return inKeyOrder(new Map([...offered, ...own].map((entry) => [entry.key, entry])).values());
 }
 
 interface CountedProps {

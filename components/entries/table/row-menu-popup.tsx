@@ -3,14 +3,14 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useRouter } from 'next/navigation';
 import type { LucideIcon } from 'lucide-react';
-import { Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Trash2 } from 'lucide-react';
+import { Clipboard, Copy, Eye, EyeOff, Link2, Lock, PencilLine, Pin, Trash2, Undo2 } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { DELETE_LEAD, deleteLabel, deleteTitle } from '../actions/strings.ts';
 import { openReview } from '../review/proposal.ts';
 import { useConsole } from '../../shell/console-provider.tsx';
 import { addPattern, updatePolicy } from '../../policies/policy-writes.ts';
 import { useMayIn } from '../../shell/permissions.ts';
-import { storedOf } from '../../../lib/changes/edit.ts';
+import { type Edit, editId, storedOf } from '../../../lib/changes/edit.ts';
 import { usePolicyOf } from '../../policies/environment.tsx';
 import { leafOf } from '../../../lib/changes/stages.ts';
 import { paths } from '../../shell/paths.ts';
@@ -27,6 +27,7 @@ import { currentEntries } from '../queries/change.ts';
 import { keys } from '../../shell/queries/keys.ts';
 import type { CellValue } from './value-cell.tsx';
 import type { RowMenuProps } from './row-menu.tsx';
+import { useInherited } from '../../inheritance/inherited.tsx';
 
 function action(label: string, Icon: LucideIcon, run: () => Promise<void> | void): MenuPart {
   const attempt = async (): Promise<void> => {
@@ -46,12 +47,30 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
   const marks = useMarks(row);
   const single = cells.find(({ namespace }) => namespace === path);
   const writable = cells.filter(({ namespace, stored }) => stored !== null && may('editor', namespace));
+  const inherited = useInherited();
+  const overriding = writable.filter((cell) => inherited.has(editId(cell)));
+  const plain = writable.filter((cell) => !overriding.includes(cell));
   const link = single === undefined ? `${paths.service(path)}?filter=${encodeURIComponent(key)}` : paths.entry(path, key);
-  const remove = async (): Promise<void> => {
-    const edits = (await currentEntries(reader, writable)).flatMap((entry) =>
+  const deletions = async (chosen: readonly CellValue[]): Promise<readonly Edit[]> =>
+    (await currentEntries(reader, chosen)).flatMap((entry) =>
       entry === null ? [] : [{ namespace: entry.namespace, key, before: storedOf(entry), after: null }],
     );
+  const remove = async (): Promise<void> => {
+    const edits = await deletions(plain);
     openReview({ edits, title: deleteTitle([key]), lead: DELETE_LEAD, submit: deleteLabel(edits.length) });
+  };
+  const reset = async (cell: CellValue): Promise<void> => {
+    const { namespace: origin, value, type } = inherited.get(editId(cell)) ?? {};
+    const edits = await deletions([cell]);
+    const isSame = value !== undefined && edits.every(({ before }) => before?.value === value && before.type === type);
+    const lead = `Deletes the own entry. The value of ${origin} then applies, which ${isSame ? 'is the same' : value === undefined ? 'is restricted' : 'is different'}.`;
+    openReview({
+      edits,
+      title: `Reset ${key} to inherited`,
+      lead,
+      submit: 'Reset to inherited',
+      done: `${key} is inherited from ${origin}`,
+    });
   };
   const parts: MenuPart[] = [
     action('Copy key', Clipboard, async () => copyText(key)),
@@ -72,13 +91,12 @@ export function Popup({ trigger, ...row }: RowMenuProps & PopupProps): ReactElem
         action('Duplicate', Copy, () => onAction({ kind: 'copy', key })),
         action('Rename', PencilLine, () => onAction({ kind: 'rename', key })),
       );
-    parts.push(
-      action(
-        single === undefined ? `Delete in ${writable.map(({ namespace }) => leafOf(namespace)).join(', ')}` : 'Delete',
-        Trash2,
-        remove,
-      ),
-    );
+    for (const cell of overriding)
+      parts.push(action(`Reset ${single === undefined ? `${leafOf(cell.namespace)} ` : ''}to inherited`, Undo2, async () => reset(cell)));
+    if (plain.length > 0)
+      parts.push(
+        action(single === undefined ? `Delete in ${plain.map(({ namespace }) => leafOf(namespace)).join(', ')}` : 'Delete', Trash2, remove),
+      );
   }
   return <MenuPopup trigger={trigger} parts={parts} />;
 }

@@ -1,9 +1,10 @@
 'use client';
 
 import type { ReactElement } from 'react';
-import { useRef, useState } from 'react';
+import { useRouter } from 'next/navigation';
+import { Suspense, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
-import type { EntryType } from '../../../lib/contract/model.ts';
+import type { Entry, EntryType } from '../../../lib/contract/model.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import { previewOf } from '../../../lib/contract/preview.ts';
 import type { Edit, StoredContent } from '../../../lib/changes/edit.ts';
@@ -18,6 +19,10 @@ import { SecretLine, useMasks } from '../../policies/secret-masking.tsx';
 import { RestrictedTag } from '../../restricted/restricted-tag.tsx';
 import { paths } from '../../shell/paths.ts';
 import { Link } from '../../ui/link.tsx';
+import { useInherited } from '../../inheritance/inherited.tsx';
+import { lazyPart } from '../../ui/lazy-part.ts';
+
+const InheritedValue = lazyPart(async () => (await import('../../inheritance/inherited-value.tsx')).InheritedValue);
 
 const NUMBER = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?$/;
 
@@ -55,17 +60,22 @@ export interface ValueCellProps {
 }
 
 /** A value on one line that is edited in place. Secrets are shown on request. */
-export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): ReactElement {
+export function ValueCell({ cell: given, name, tabIndex, editing }: ValueCellProps): ReactElement {
+  const inherited = useInherited().get(editId(given));
+  const cell = given.stored === null && inherited !== undefined ? { ...given, type: inherited.type } : given;
   const place = useRef<HTMLSpanElement>(null);
   const [typing, setTyping] = useState(false);
   const unsaved = editing?.pending.get(editId(cell))?.after?.value;
   const value = unsaved ?? cell.stored?.value;
-  const secret = isSecretKey(useMasks(cell.namespace), cell.key, value);
+  const masks = [useMasks(cell.namespace), useMasks(inherited?.namespace ?? cell.namespace)];
+  const secret = masks.some((one) => isSecretKey(one, cell.key, value ?? inherited?.value));
   const leave = (refocus: boolean): void => {
     if (!refocus) return setTyping(false);
     flushSync(() => setTyping(false));
     place.current?.querySelector('button')?.focus();
   };
+  if (inherited !== undefined && value === undefined)
+    return <InheritedCell {...{ cell, name, tabIndex, editing, inherited }} onType={() => setTyping(!secret)} />;
   if (cell.stored?.restricted === true && unsaved === undefined)
     return (
       <Link href={paths.entry(cell.namespace, cell.key)} tabIndex={tabIndex} className="relative z-1 flex h-7 flex-1 items-center">
@@ -90,8 +100,37 @@ export function ValueCell({ cell, name, tabIndex, editing }: ValueCellProps): Re
       ) : (
         shown
       )}
+      {inherited === undefined || typing ? null : (
+        <span title={`Overrides ${inherited.namespace}`} className="relative z-1 ml-2 flex">
+          <Badge>Overridden</Badge>
+        </span>
+      )}
       {unsaved === undefined ? null : <SchemaMark cell={cell} value={unsaved} />}
     </span>
+  );
+}
+
+/** Overriding starts from the inherited value. */
+function InheritedCell({
+  cell,
+  editing,
+  inherited,
+  onType,
+  ...named
+}: ValueCellProps & { readonly inherited: Entry; readonly onType: () => void }): ReactElement {
+  const router = useRouter();
+  const { type, value = '', restricted } = inherited;
+  const override = (): void => {
+    if (restricted === true) return router.push(paths.newEntry(cell.namespace, cell.key));
+    editing?.onChange(cell, value);
+    if ((type === 'text' || type === 'number') && value === previewOf(value)) onType();
+  };
+  return (
+    <Suspense>
+      <InheritedValue {...named} consumer={cell.namespace} entry={inherited} onOverride={editing && override}>
+        <PlainValue value={previewOf(value)} type={type} />
+      </InheritedValue>
+    </Suspense>
   );
 }
 

@@ -21,6 +21,8 @@ export const keys = {
   whole: (namespace: string) => ['whole', namespace] as const,
   past: (namespace: string, at: string) => ['past', namespace, at] as const,
   policies: () => ['policies'] as const,
+  /** Inherited entries and the reach of changes, which depend on several namespaces. */
+  inherited: () => ['inherited'] as const,
   latest: () => ['latest'] as const,
   find: (typed: string, count: number) => ['find', typed, count] as const,
   search: (search: string, where: string, limit: number) => ['search', search, where, limit] as const,

@@ -15,6 +15,8 @@ export interface CompareOptions extends ReadOptions, PageOptions {
   readonly offset?: number | undefined;
   /** Whether to include the start of each value. */
   readonly previews?: boolean | undefined;
+  /** Whether keys and their states include inherited values. */
+  readonly inherited?: boolean | undefined;
 }
 
 /** Methods of `/namespaces`. All of them throw `ConfmanError`. */
@@ -46,8 +48,8 @@ export class Namespaces {
 
   /** Compares up to six namespaces key by key, and returns one page of rows. */
   async compare(namespaces: readonly string[], options: CompareOptions = {}): Promise<Answer<Comparison>> {
-    const { only, search, offset, previews, limit, cursor } = options;
-    const fields = new URLSearchParams(query({ only, search, offset, previews, limit, cursor }));
+    const { only, search, offset, previews, inherited, limit, cursor } = options;
+    const fields = new URLSearchParams(query({ only, search, offset, previews, inherited, limit, cursor }));
     for (const namespace of namespaces) fields.append('namespace', namespace);
     return this.#exchange.call({ kind: 'read', method: 'GET', path: `/api/v1/compare?${fields.toString()}`, options, cacheable: false });
   }

@@ -17,6 +17,8 @@ export interface PolicyWriteOptions extends ConditionalWriteOptions {
   readonly dryRun?: boolean | undefined;
   /** Saves a review policy even if too few users could approve. */
   readonly confirm?: boolean | undefined;
+  /** Reason for a change of `inherits` that alters values without review. */
+  readonly emergency?: string | undefined;
 }
 
 /** The empty path stands for the whole cluster. */
@@ -58,11 +60,15 @@ export class Policies {
   }
 
   /** Replaces the policy of a path. `ifMatch` takes the revision that the policy must have. */
-  async put(path: string, body: PutPolicyRequest, { dryRun, confirm, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
+  async put(
+    path: string,
+    body: PutPolicyRequest,
+    { dryRun, confirm, emergency, ...options }: PolicyWriteOptions = {},
+  ): Promise<Answer<PolicyChange>> {
     return this.#exchange.call({
       kind: 'write',
       method: 'PUT',
-      path: policyPath(path) + query({ dryRun, confirm }),
+      path: policyPath(path) + query({ dryRun, confirm, emergency }),
       body,
       options,
       repeatable: 'always',
@@ -70,11 +76,11 @@ export class Policies {
   }
 
   /** Deletes the policy of a path. Its history is kept. */
-  async delete(path: string, { dryRun, confirm, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
+  async delete(path: string, { dryRun, confirm, emergency, ...options }: PolicyWriteOptions = {}): Promise<Answer<PolicyChange>> {
     return this.#exchange.call({
       kind: 'write',
       method: 'DELETE',
-      path: policyPath(path) + query({ dryRun, confirm }),
+      path: policyPath(path) + query({ dryRun, confirm, emergency }),
       options,
       repeatable: 'always',
     });

@@ -4,20 +4,23 @@ import { REPORT_MS, type RejectionReason } from '../../contract/rollouts.ts';
 import { linkedSignal } from '../../kernel/on-abort.ts';
 import { pause } from '../environment.ts';
 import { Applier } from './applier.ts';
-import type { Candidate } from './candidate.ts';
+import type { Exchange } from '../exchange.ts';
 import type { Fallback } from './fallback.ts';
 import type { Health } from './health.ts';
 import { HealthMonitor } from './health-monitor.ts';
 import type { SubscribeOptions } from './options.ts';
 import { Pacing } from './pacing.ts';
-import { Reporter, type ReporterParts, type UsageReport } from './reporter.ts';
+import type { Layers } from './layers.ts';
+import type { UsageReport } from './reporter.ts';
 import type { SnapshotSource } from './source.ts';
 import type { Snapshot } from './state.ts';
 import { Throttle } from './throttle.ts';
 
-export interface AcceptanceParts extends ReporterParts {
+export interface AcceptanceParts {
+  readonly exchange: Exchange;
+  readonly closed: AbortSignal;
   readonly source: SnapshotSource;
-  readonly candidate: Candidate;
+  readonly layers: Layers;
   readonly fallback: Fallback;
   readonly onFallback: (failure: Failure) => void;
   readonly onError: (error: unknown) => void;
@@ -31,7 +34,6 @@ function isPublished({ rollout, fallback }: Snapshot): boolean {
 }
 
 export class Acceptance {
-  readonly reporter: Reporter;
   readonly #parts: AcceptanceParts;
   readonly #options: SubscribeOptions;
   readonly #throttle: Throttle;
@@ -52,14 +54,13 @@ export class Acceptance {
   #probation: { readonly snapshot: Snapshot; readonly previous: Snapshot | null; readonly endMs: number } | null = null;
 
   constructor(parts: AcceptanceParts, options: SubscribeOptions) {
-    const { exchange, state, closed, fallback } = parts;
+    const { exchange, layers, closed, fallback } = parts;
     const { environment } = exchange;
     const { apply, applyTimeoutMs = applyTimeoutMsDefault } = options;
     this.#parts = parts;
     this.#options = options;
-    this.reporter = new Reporter(parts);
     this.#throttle = new Throttle(environment);
-    this.#pacing = new Pacing(exchange, state.head.namespace, options);
+    this.#pacing = new Pacing(exchange, layers.namespace, options);
     this.#monitor = new HealthMonitor({
       environment,
       check: async (signal) => this.#check(signal),
@@ -103,14 +104,14 @@ export class Acceptance {
 
   /** Offers the current state to the program. */
   offer(): void {
-    const { state, candidate, fallback, source } = this.#parts;
+    const { layers, fallback, source } = this.#parts;
     if (this.#applier !== null) {
-      this.#applier.withdraw(candidate.id);
+      this.#applier.withdraw(layers.id);
       return this.#applier.offer();
     }
     this.#stopChecks();
-    const needsSnapshot = source.isPersistent || this.#options.healthy !== undefined;
-    this.#soon(() => (needsSnapshot ? this.accept(fallback.snapshot()) : this.reporter.report({ version: state.changeToken ?? '0:0' })));
+    const needsSnapshot = source.isPersistent || this.#options.healthy !== undefined || layers.isLinked;
+    this.#soon(() => (needsSnapshot ? this.accept(fallback.snapshot()) : layers.report({ version: layers.changeToken ?? '0:0' })));
   }
 
   /** The program uses `snapshot`. With `healthy`, it counts as working once that has passed. */
@@ -119,7 +120,10 @@ export class Acceptance {
     if (rollout !== undefined && !this.#isGiven(snapshot)) return;
     if (this.#options.healthy === undefined) this.#works(snapshot);
     else if (this.#given === null || this.#isGiven(snapshot)) this.#startChecks(snapshot);
-    this.reporter.report({ version: token ?? '0:0', ...(fallback === undefined ? {} : { fallback: fallback.failure }), ...usage });
+    this.#parts.layers.report(
+      { version: token ?? '0:0', ...(fallback === undefined ? {} : { fallback: fallback.failure }), ...usage },
+      snapshot,
+    );
   }
 
   /** Records the result of a check of the state that `apply` got last. */
@@ -138,7 +142,7 @@ export class Acceptance {
       this.#checkFailure ??= failure ?? { source: 'program' };
       this.#pacing.fail(snapshot, this.#checkFailure);
     }
-    this.#parts.candidate.decline(snapshot.rollout.id, why, failure);
+    this.#parts.layers.decline(snapshot.rollout.id, why, failure);
   }
 
   /** The program ends because it has failed. */
@@ -152,18 +156,17 @@ export class Acceptance {
 
   /** Takes no further part in rollouts. A candidate is rejected if the program is failing with it. */
   async leave(): Promise<void> {
-    const { candidate, closed } = this.#parts;
+    const { layers, closed } = this.#parts;
     const checked = this.#checked;
     // Whatever ends the program may have noticed a failure since the latest check.
     if (checked?.snapshot.rollout !== undefined && this.#failure === null && !closed.aborted) {
       const failure = await this.#check(closed);
       if (failure !== null && this.#checked === checked) this.setFailing(failure);
     }
-    await Promise.all([this.#pacing.close(this.#failure), candidate.leave()]);
+    await Promise.all([this.#pacing.close(this.#failure), layers.leave()]);
   }
 
   close(): void {
-    this.reporter.stop();
     this.#applier?.close();
     this.#throttle.flush();
     this.#stopChecks();
@@ -172,16 +175,17 @@ export class Acceptance {
   }
 
   /** Whether `apply` got this state last. A candidate stays the same one when other keys change beneath it. */
-  #isGiven({ rollout, token }: Snapshot): boolean {
-    return rollout?.id === this.#given?.rollout?.id && (rollout !== undefined || token === this.#given?.token);
+  #isGiven({ rollout, token, layers }: Snapshot): boolean {
+    const given = this.#given;
+    return rollout?.id === given?.rollout?.id && (rollout !== undefined || (token === given?.token && layers === given.layers));
   }
 
   #tellTrial(): void {
-    this.#parts.candidate.trial(this.#given)?.setFailing(this.#failure);
+    for (const trial of this.#parts.layers.trials(this.#given)) trial.setFailing(this.#failure);
   }
 
   #soon(work: () => void): void {
-    if (this.#options.autoAccept !== false && !this.#parts.closed.aborted) this.#throttle.schedule(this.#parts.state.entries.size, work);
+    if (this.#options.autoAccept !== false && !this.#parts.closed.aborted) this.#throttle.schedule(this.#parts.layers.size, work);
   }
 
   #onStart(snapshot: Snapshot): void {
@@ -271,9 +275,10 @@ export class Acceptance {
   }
 
   #works(snapshot: Snapshot): void {
-    const { candidate, source, exchange } = this.#parts;
+    const { layers, source, exchange } = this.#parts;
     if (this.#applyFailure === null && this.#isGiven(snapshot)) this.#pacing.release(snapshot);
-    if (snapshot.rollout !== undefined) return candidate.trial(snapshot)?.accept();
+    for (const trial of layers.trials(snapshot)) trial.accept();
+    if (snapshot.rollout !== undefined) return;
     const previous = source.lastKnownGood;
     if (snapshot.fallback !== undefined || previous === snapshot) return;
     const endMs = exchange.environment.now() + (this.#options.startupTimeoutMs ?? startupTimeoutMsDefault);
@@ -290,10 +295,9 @@ export class Acceptance {
   }
 
   #failed(snapshot: Snapshot, failure: Failure): void {
-    const { candidate, fallback, source, onFallback } = this.#parts;
+    const { layers, fallback, source, onFallback } = this.#parts;
     this.#pacing.fail(snapshot, failure);
-    if (snapshot.rollout !== undefined)
-      candidate.decline(snapshot.rollout.id, failure.source === 'apply' ? 'invalid' : 'unhealthy', failure);
+    if (snapshot.rollout !== undefined) layers.decline(snapshot.rollout.id, failure.source === 'apply' ? 'invalid' : 'unhealthy', failure);
     else if (this.#options.fallback === true) {
       this.#throttle.flush();
       if (source.lastKnownGood !== null && fallback.begin(snapshot, source.lastKnownGood, failure)) onFallback(failure);

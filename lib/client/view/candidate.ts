@@ -40,6 +40,11 @@ export class Candidate {
     return this.#current?.trial.id ?? null;
   }
 
+  /** The keys that the candidate changes. */
+  get keys(): readonly string[] {
+    return [...(this.#current?.entries.keys() ?? [])];
+  }
+
   entry(key: string): FullEntry | undefined {
     return (this.#current?.entries.has(key) === true ? this.#current : this.#parts.state).entries.get(key);
   }

@@ -6,10 +6,10 @@ import { pause } from '../environment.ts';
 import { ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
 import type { Exchange } from '../exchange.ts';
 import type { CallOptions } from '../types.ts';
-import { type LiveItem, watchLive } from '../watch.ts';
+import { type Links, type LiveItem, watchLive } from '../watch.ts';
 import type { Candidate } from './candidate.ts';
 import { type Demand, Freshness } from './freshness.ts';
-import type { SnapshotSource } from './source.ts';
+import type { Loaded, SnapshotSource } from './source.ts';
 import type { EntryChange, NamespaceState } from './state.ts';
 
 export interface FeedParts {
@@ -22,6 +22,8 @@ export interface FeedParts {
   readonly instanceHeaders: Readonly<Record<string, string>> | undefined;
   readonly closed: AbortSignal;
   readonly onChange: (changes: readonly EntryChange[]) => void;
+  /** Called with a new list, just before it replaces the entries. */
+  readonly onList: (loaded: Loaded) => void;
   /** Called when `error` or `stale` may have changed. */
   readonly onStatus: () => void;
 }
@@ -80,7 +82,7 @@ export class Feed {
     let failure: unknown = null;
     try {
       await pause(environment, streamGraceMs, deadline.signal);
-      this.#freshness.resolve(demand, await this.#parts.source.resolve(token, deadline.signal));
+      this.#freshness.resolve(demand, await this.#parts.source.resolve(token, { signal: deadline.signal }));
       this.#reopenIfRequested();
       await new Promise<void>((resolve) => void onAbort(deadline.signal, resolve));
     } catch (error) {
@@ -90,6 +92,12 @@ export class Feed {
     deadline.close();
     waiting.release();
     if (!(reached as boolean)) throw deadline.signal.aborted ? deadline.error(failure) : failure;
+  }
+
+  /** Waits until the state has every write that is acknowledged by now. */
+  async catchUp(limits: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
+    const { source, closed } = this.#parts;
+    await this.atLeast(await source.resolve('0:0', { signal: closed, ...limits }, 'linearizable'), limits);
   }
 
   /** Waits until a write of this client is visible. If it cannot become so in time, the view is stale until it is. */
@@ -119,19 +127,30 @@ export class Feed {
     const { exchange, state, source, prefix, instanceHeaders, closed: signal } = this.#parts;
     const { environment, retry } = exchange;
     let mustList = state.head.fromCache;
-    for (let failures = 0; !signal.aborted;) {
+    let links: Links | undefined;
+    // `futile` counts the lists in a row after which no stream could resume.
+    for (let [failures, futile] = [0, 0]; !signal.aborted;) {
       const stream = linkedSignal(signal);
       try {
-        if (mustList) await this.#relist();
-        mustList = false;
+        if (mustList && futile++ > 1)
+          await pause(
+            environment,
+            pauseBefore(futile, retry, null, () => environment.random()),
+            signal,
+          );
+        if (mustList) await this.#relist(links);
+        [mustList, links] = [false, undefined];
         const { namespace, token } = state.head;
         const options = { namespace, prefix, restricted: source.restricted, since: token ?? undefined, minVersion: this.#streamVersion };
-        for await (const item of watchLive(exchange, { ...options, instanceHeaders, signal: stream.signal })) {
+        const headers = { ...instanceHeaders, ...source.linkHeaders };
+        for await (const item of watchLive(exchange, { ...options, via: source.via, headers, signal: stream.signal })) {
           if (stream.signal.aborted) break;
           failures = 0;
+          if (item.type === 'heartbeat') futile = 0;
+          if (item.type === 'relinked') links = item;
           this.#receive(item, stream);
           // A missed write that the stream has not delivered by now changed nothing, or the node lags. A list settles both.
-          mustList = item.type === 'compacted' || (item.type === 'heartbeat' && this.#missedWrites.size > 0);
+          mustList = item.type === 'compacted' || item.type === 'relinked' || (item.type === 'heartbeat' && this.#missedWrites.size > 0);
           if (mustList) break;
         }
       } catch (cause) {
@@ -147,12 +166,15 @@ export class Feed {
     }
   }
 
-  async #relist(): Promise<void> {
+  async #relist(links: Links | undefined): Promise<void> {
     // The list demands the session's token, which includes these.
     const included = [...this.#missedWrites];
-    const { snapshot, error } = await this.#parts.source.relist(this.#parts.closed);
+    const loaded = await this.#parts.source.relist(this.#parts.closed, links);
+    const { snapshot, error } = loaded;
+    this.#parts.source.adopt(loaded);
+    this.#parts.onList(loaded);
     const changes = this.#parts.candidate.rebase(this.#parts.state.replace(snapshot));
-    [this.#error, this.#streamVersion] = [error, undefined];
+    [this.#error, this.#streamVersion] = [error, links?.token];
     for (const demand of included) this.#freshness.release(demand);
     this.#parts.onChange(changes);
     this.#parts.onStatus();
@@ -181,6 +203,7 @@ export class Feed {
       case 'compacted':
         this.#error = new ConfmanError('unreachable', `the stream cannot resume: ${item.message}`, { retryable: true });
         break;
+      case 'relinked':
       case 'bookmark':
     }
     this.#parts.onStatus();

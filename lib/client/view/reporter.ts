@@ -4,7 +4,7 @@ import type { Exchange } from '../exchange.ts';
 import { type ReaderUsage, Readers } from '../resources/readers.ts';
 import type { NamespaceState } from './state.ts';
 
-export interface ReporterParts {
+interface ReporterParts {
   readonly exchange: Exchange;
   readonly state: NamespaceState;
   readonly prefix: string | undefined;

@@ -1,5 +1,7 @@
 /** Reads the snapshot of a namespace from the cluster or from the last known good state, and saves that state. */
 import { namespacePath } from '../../contract/api-paths.ts';
+import { INHERITS_HEADER, formatSources } from '../../contract/inheritance.ts';
+import type { ConsistencyMode } from '../../contract/model.ts';
 import { type ConfmanError, isConfmanError, staleReplicaError } from '../errors.ts';
 import { acceptsCached, query } from '../request.ts';
 import type { AnswerCache, KeptAnswer } from '../cache.ts';
@@ -7,6 +9,7 @@ import type { Exchange } from '../exchange.ts';
 import type { Page } from '../listing.ts';
 import type { FullEntry } from '../resources/config.ts';
 import type { Answer, ReadOptions } from '../types.ts';
+import type { Links } from '../watch.ts';
 import type { Snapshot } from './state.ts';
 
 export interface SourceOptions extends Pick<ReadOptions, 'restricted'> {
@@ -16,12 +19,21 @@ export interface SourceOptions extends Pick<ReadOptions, 'restricted'> {
   readonly cache?: AnswerCache | null | undefined;
   /** Greatest age of a last known good state to start from. */
   readonly maxAgeMs?: number | undefined;
+  /** With `false`, only the namespace's own entries. */
+  readonly inherit?: boolean | undefined;
 }
 
 export interface Loaded {
   readonly snapshot: Snapshot;
   /** Why the snapshot may be out of date; null if it is current. */
   readonly error: ConfmanError | null;
+  /** The sources of a consumer, in their order. Those that its view follows already are only named. */
+  readonly sources?: readonly (Listed | string)[] | undefined;
+}
+
+export interface Listed {
+  readonly source: SnapshotSource;
+  readonly loaded: Loaded;
 }
 
 /** How often a list starts again when its cursor has expired. */
@@ -30,14 +42,14 @@ const restartsMax = 3;
 const refreshMs = 60_000;
 
 /** Returns a snapshot in the form in which caches store it. */
-export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Snapshot, prefix?: string, restricted?: 'omit'): KeptAnswer {
+export function storedSnapshot({ namespace, token, entries, confirmedAtMs }: Snapshot, options: SourceOptions = {}): KeptAnswer {
   const body = JSON.stringify({ items: [...entries.values()], nextCursor: null });
-  return { path: snapshotPath(namespace, prefix, restricted), body, token, version: null, etag: null, atMs: confirmedAtMs };
+  return { path: snapshotPath(namespace, options), body, token, version: null, etag: null, atMs: confirmedAtMs };
 }
 
 /** It is no path of the API, so neither reads nor writes replace a snapshot. */
-function snapshotPath(namespace: string, prefix: string | undefined, restricted: 'omit' | undefined): string {
-  return `snapshot:${namespace}${query({ prefix, restricted })}`;
+function snapshotPath(namespace: string, { prefix, restricted, inherit }: SourceOptions): string {
+  return `snapshot:${namespace}${query({ prefix, restricted, own: inherit === false || undefined })}`;
 }
 
 export class SnapshotSource {
@@ -48,8 +60,13 @@ export class SnapshotSource {
   #saved: { readonly snapshot: Snapshot; readonly atMs: number } | null = null;
   /** The state that an earlier process has saved, until this one saves its own. */
   #loaded: Snapshot | null = null;
+  /** The consumer, if this is the layer of a source. */
+  readonly via: string | undefined;
+  /** The sources that the view follows. */
+  #inherits: readonly string[] = [];
 
-  constructor(exchange: Exchange, namespace: string, options: SourceOptions) {
+  constructor(exchange: Exchange, namespace: string, options: SourceOptions, via?: string) {
+    this.via = via;
     this.#exchange = exchange;
     this.#namespace = namespace;
     this.#options = options;
@@ -58,6 +75,16 @@ export class SnapshotSource {
 
   get restricted(): ReadOptions['restricted'] {
     return this.#options.restricted;
+  }
+
+  /** The header with which a node tells when the sources are others; undefined for a layer that follows none. */
+  get linkHeaders(): Readonly<Record<string, string>> | undefined {
+    return this.via !== undefined || this.#options.inherit === false ? undefined : { [INHERITS_HEADER]: formatSources(this.#inherits) };
+  }
+
+  /** Records that the view now follows the sources of a list. */
+  adopt({ sources = [] }: Loaded): void {
+    this.#inherits = sources.map((one) => (typeof one === 'string' ? one : one.loaded.snapshot.namespace));
   }
 
   get isPersistent(): boolean {
@@ -104,6 +131,7 @@ export class SnapshotSource {
         kind: 'read',
         method: 'GET',
         path: this.#listPath(cursor),
+        headers: cursor === undefined ? this.linkHeaders : undefined,
         options: { ...options, restricted: this.restricted },
         cacheable: false,
       });
@@ -111,36 +139,62 @@ export class SnapshotSource {
     const { data, meta } = await page();
     const nowMs = this.#exchange.environment.now();
     const pages = [data];
+    let sources: Loaded['sources'];
     try {
       for (let cursor = data.nextCursor; cursor !== null; cursor = pages.at(-1)?.nextCursor ?? null) pages.push((await page(cursor)).data);
+      sources = await this.#listSources(meta.inherits ?? [], meta.token, options);
     } catch (error) {
-      if (restarts < restartsMax && isConfmanError(error, 'cursor-expired')) return this.list(options, restarts + 1);
+      const isOvertaken = isConfmanError(error, 'cursor-expired') || isConfmanError(error, 'not-linked');
+      if (restarts < restartsMax && isOvertaken) return this.list(options, restarts + 1);
       throw error;
     }
     const snapshot = this.#snapshotOf(pages, meta.token, nowMs);
     const isolated = meta.replicas.find(({ stale }) => stale);
-    if (isolated === undefined) return { snapshot, error: null };
+    if (isolated === undefined) return { snapshot, error: null, sources };
     const lastWriteMs = [...snapshot.entries.values()].reduce((last, { updatedAt }) => Math.max(last, Date.parse(updatedAt)), 0);
     const confirmedAtMs = isolated.contactMs === null ? lastWriteMs : nowMs - isolated.contactMs;
-    return { snapshot: { ...snapshot, confirmedAtMs }, error: staleReplicaError(meta.endpoint ?? undefined) };
+    return { snapshot: { ...snapshot, confirmedAtMs }, error: staleReplicaError(meta.endpoint ?? undefined), sources };
   }
 
-  /** Reads a later snapshot, which is empty if the namespace has been deleted. */
-  async relist(signal: AbortSignal): Promise<Loaded> {
+  /** Lists new sources after the layers above them, so that a key which moves down is found. @param token one that covers the links */
+  async #listSources(names: readonly string[], token: string | null, options: ReadOptions): Promise<Loaded['sources']> {
+    if (this.linkHeaders === undefined) return undefined;
+    const minVersion = [options.minVersion ?? [], token ?? []].flat().join() || undefined;
+    const sources: (Listed | string)[] = [];
+    for (const name of names.toReversed()) {
+      const source = new SnapshotSource(this.#exchange, name, { ...this.#options, cache: null }, this.#namespace);
+      sources.unshift(this.#inherits.includes(name) ? name : { source, loaded: await source.list({ ...options, minVersion }) });
+    }
+    return sources;
+  }
+
+  /** Reads a later snapshot, which is empty if the namespace has been deleted. @param links what the stream has said of other sources */
+  async relist(signal: AbortSignal, links?: Links): Promise<Loaded> {
     try {
-      return await this.list({ signal });
+      return await this.list({ signal, minVersion: links?.token });
     } catch (error) {
       if (!isConfmanError(error, 'namespace-not-found') || error.token === null) throw error;
-      return { snapshot: { ...this.#snapshotOf([], error.token, this.#exchange.environment.now()), deleted: true }, error: null };
+      const sources = await this.#listSources(links?.inherits ?? this.#inherits, links?.token ?? null, { signal });
+      return { snapshot: { ...this.#snapshotOf([], error.token, this.#exchange.environment.now()), deleted: true }, error: null, sources };
     }
   }
 
-  /** Returns a version of the namespace that satisfies `token`. Only the cluster can tell, because namespaces move between groups. */
-  async resolve(token: string, signal: AbortSignal): Promise<string> {
-    const options = { minVersion: token, consistency: 'read-your-writes', signal } as const;
-    const path = namespacePath(this.#namespace);
+  /**
+   * Returns a version of the namespace that satisfies `token`. Only the cluster can tell, because namespaces move between groups.
+   *
+   * @param consistency `linearizable` for the latest version
+   */
+  async resolve(
+    token: string,
+    limits: Pick<ReadOptions, 'signal' | 'timeoutMs'>,
+    consistency: ConsistencyMode = 'read-your-writes',
+  ): Promise<string> {
+    const options = { minVersion: token, consistency, ...limits };
+    // Of a source, the cheapest read is that of any one key.
+    const path = this.via === undefined ? namespacePath(this.#namespace) : this.#inheritedPath({ key: '_', values: false });
+    const headers = this.linkHeaders;
     try {
-      return (await this.#exchange.raw({ kind: 'read', method: 'GET', path, options, cacheable: false })).meta.token ?? token;
+      return (await this.#exchange.raw({ kind: 'read', method: 'GET', path, headers, options, cacheable: false })).meta.token ?? token;
     } catch (error) {
       if (isConfmanError(error, 'namespace-not-found') && error.token !== null) return error.token;
       throw error;
@@ -152,7 +206,7 @@ export class SnapshotSource {
     // A state that was only loaded must not replace what another process has saved since.
     const isNews = !snapshot.fromCache || (this.#saved?.snapshot === snapshot && this.#saved.atMs < snapshot.confirmedAtMs);
     [this.#saved, this.#loaded] = [{ snapshot, atMs: snapshot.confirmedAtMs }, null];
-    if (isNews) void this.#cache?.store(storedSnapshot(snapshot, this.#options.prefix, this.restricted));
+    if (isNews) void this.#cache?.store(storedSnapshot(snapshot, this.#options));
   }
 
   /** Updates the age of the saved state, if the cluster has confirmed it more than `afterMs` later. */
@@ -164,9 +218,7 @@ export class SnapshotSource {
   async #load(): Promise<Snapshot | null> {
     const cache = this.#cache;
     if (cache === null) return null;
-    const first =
-      (await cache.load(snapshotPath(this.#namespace, this.#options.prefix, this.restricted))) ??
-      (await cache.load(this.#listPath(undefined)));
+    const first = (await cache.load(snapshotPath(this.#namespace, this.#options))) ?? (await cache.load(this.#listPath(undefined)));
     if (first === null) return null;
     const pages: Page<FullEntry>[] = [];
     for (let kept: KeptAnswer | null = first; kept !== null;) {
@@ -178,7 +230,12 @@ export class SnapshotSource {
     return null;
   }
 
+  #inheritedPath(parameters: Parameters<typeof query>[0]): string {
+    return `${namespacePath(this.via ?? '')}/inherited${query({ from: this.#namespace, ...parameters })}`;
+  }
+
   #listPath(cursor: string | undefined): string {
+    if (this.via !== undefined) return this.#inheritedPath({ prefix: this.#options.prefix });
     return `${namespacePath(this.#namespace)}/config${query({ prefix: this.#options.prefix, limit: 1000, cursor })}`;
   }
 

@@ -18,6 +18,8 @@ export interface Snapshot {
   readonly pacedChanges?: number | undefined;
   /** Set if `entries` include the candidate of a rollout. `published` is the same state without it. */
   readonly rollout?: { readonly id: string; readonly published: Snapshot } | undefined;
+  /** Set if the namespace inherits values: the sources in their order, then its own entries. An entry's `namespace` is its origin. */
+  readonly layers?: readonly Snapshot[] | undefined;
   /** Set if these are last known good entries that stand in for `published`, with which the program has failed. */
   readonly fallback?: { readonly failure: Failure; readonly published: Snapshot } | undefined;
 }

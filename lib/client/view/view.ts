@@ -1,4 +1,4 @@
-/** A live view: a namespace in memory, which a stream keeps current. */
+/** A live view: a namespace with its inherited values in memory, which streams keep current. */
 import { type Failure, failureText } from '../../contract/instances.ts';
 import type { RejectionReason } from '../../contract/rollouts.ts';
 import { type LinkedSignal, linkedSignal, onAbort } from '../../kernel/on-abort.ts';
@@ -8,15 +8,13 @@ import type { FullEntry } from '../resources/config.ts';
 import type { Conversion, ValueSchema } from '../typed-value.ts';
 import type { CallOptions, CloseOptions } from '../types.ts';
 import { Acceptance } from './acceptance.ts';
-import { Candidate } from './candidate.ts';
 import { Fallback } from './fallback.ts';
-import { Feed } from './feed.ts';
 import { includes } from './freshness.ts';
-import { instanceHeaders, instanceId } from './identity.ts';
-import { type SubscribeOptions, checkOptions, isInstance } from './options.ts';
+import { Layers } from './layers.ts';
+import { type SubscribeOptions, checkOptions } from './options.ts';
 import type { UsageReport } from './reporter.ts';
 import { type Loaded, SnapshotSource } from './source.ts';
-import { type EntryChange, NamespaceState, type Snapshot } from './state.ts';
+import type { EntryChange, Snapshot } from './state.ts';
 import { cachedValue } from './values.ts';
 
 export type { SubscribeOptions };
@@ -27,8 +25,7 @@ export class View {
   readonly namespace: string;
   readonly #exchange: Exchange;
   readonly #source: SnapshotSource;
-  readonly #state: NamespaceState;
-  readonly #feed: Feed;
+  readonly #layers: Layers;
   readonly #fallback: Fallback;
   readonly #acceptance: Acceptance;
   readonly #lifetime: LinkedSignal;
@@ -40,13 +37,13 @@ export class View {
   static async open(exchange: Exchange, namespace: string, options: SubscribeOptions): Promise<View> {
     checkOptions(options);
     const lifetime = linkedSignal(...(options.signal === undefined ? [] : [options.signal]));
-    const earlyWrites: string[] = [];
+    const earlyWrites: [token: string, namespace: string][] = [];
     let view: View | null = null;
     const subscription: Subscription = {
       namespace,
       close: (how) => (view === null ? lifetime.abort() : view.close(how)),
       leave: async () => view?.leave(),
-      afterWrite: async (token) => (view === null ? void earlyWrites.push(token) : view.#feed.afterWrite(token)),
+      afterWrite: async (...write) => (view === null ? void earlyWrites.push(write) : view.#layers.afterWrite(...write)),
     };
     exchange.subscriptions.add(subscription);
     onAbort(lifetime.signal, () => exchange.subscriptions.delete(subscription));
@@ -54,8 +51,8 @@ export class View {
       const source = new SnapshotSource(exchange, namespace, options);
       const opened = new View(exchange, source, await source.first({ ...options, signal: lifetime.signal }), lifetime, options);
       view = opened;
-      void opened.#feed.run();
-      await Promise.all([opened.#acceptance.open(), ...earlyWrites.map(async (token) => opened.#feed.afterWrite(token))]);
+      opened.#layers.run();
+      await Promise.all([opened.#acceptance.open(), ...earlyWrites.map(async (write) => opened.#layers.afterWrite(...write))]);
       return opened;
     } catch (error) {
       lifetime.abort();
@@ -64,31 +61,30 @@ export class View {
   }
 
   private constructor(exchange: Exchange, source: SnapshotSource, first: Loaded, lifetime: LinkedSignal, options: SubscribeOptions) {
-    const { namespace } = first.snapshot;
-    const state = new NamespaceState(first.snapshot);
-    const instance = isInstance(options) ? instanceId(exchange, namespace) : '';
-    const checked = options.healthy !== undefined || options.checked;
-    const onChange = (changes: readonly EntryChange[]): void => this.#changed(changes);
-    const candidate = new Candidate({
-      exchange,
-      state,
-      instance,
-      onReject: (reason) => void this.#call(() => options.onReject?.(reason)),
-      onChange,
-      onUnavailable: () => this.#feed.reopen(),
-    });
-    const parts = { exchange, source, state, candidate, prefix: options.prefix, closed: lifetime.signal };
-    const headers = instance === '' ? undefined : instanceHeaders(instance, { ...options, checked });
-    this.namespace = namespace;
+    const closed = lifetime.signal;
+    const layers = new Layers(
+      {
+        exchange,
+        options,
+        closed,
+        onChange: (changes) => this.#changed(changes),
+        onStatus: () => this.#publishStatus(),
+        onReject: (reason) => void this.#call(() => options.onReject?.(reason)),
+      },
+      { source, loaded: first },
+    );
+    this.namespace = layers.namespace;
     this.#exchange = exchange;
     this.#source = source;
-    this.#state = state;
+    this.#layers = layers;
     this.#lifetime = lifetime;
-    this.#feed = new Feed({ ...parts, instanceHeaders: headers, onChange, onStatus: () => this.#publishStatus() }, first.error);
-    this.#fallback = new Fallback(state, candidate);
+    this.#fallback = new Fallback(layers);
     this.#acceptance = new Acceptance(
       {
-        ...parts,
+        exchange,
+        source,
+        layers,
+        closed,
         fallback: this.#fallback,
         onFallback: (failure) => this.#fellBack(failure),
         onError: (error) => this.#callbackFailed(error),
@@ -125,22 +121,22 @@ export class View {
 
   /** Version up to which the view has every change. */
   get token(): string | null {
-    return (this.#fallback.inUse ?? this.#state.head).token;
+    return (this.#fallback.inUse ?? this.#layers.head).token;
   }
 
   /** Time since the cluster last confirmed the view. A healthy stream does that every 5 s. */
   get ageMs(): number {
-    return Math.max(0, this.#exchange.environment.now() - (this.#fallback.inUse ?? this.#state.head).confirmedAtMs);
+    return Math.max(0, this.#exchange.environment.now() - (this.#fallback.inUse ?? this.#layers.head).confirmedAtMs);
   }
 
   /** Whether the view is not being updated, lacks a write of this client, or is on fallback. */
   get stale(): boolean {
-    return this.#feed.stale || this.#fallback.inUse !== null;
+    return this.#layers.stale || this.#fallback.inUse !== null;
   }
 
   /** Why the view is not being updated; null if it is. */
   get error(): ConfmanError | null {
-    return this.#feed.error;
+    return this.#layers.error;
   }
 
   /** What has failed with the published entries, while the view shows the last known good ones instead; otherwise null. */
@@ -171,10 +167,15 @@ export class View {
    * @throws ConfmanError as a read with `minVersion` does, or `on-fallback` if the last known good entries in use may be older
    */
   async atLeast(token: string, options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
-    await this.#feed.atLeast(token, options);
+    await this.#layers.atLeast(token, options);
     if (this.fallback === null || includes(this.token, token)) return;
     const message = `the view of ${this.namespace} shows last known good values, because ${failureText(this.fallback)} with the published ones`;
     throw new ConfmanError('on-fallback', message);
+  }
+
+  /** Resolves once the published state has every write that was acknowledged before, in all layers. @throws as a linearizable read does */
+  async catchUp(options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
+    await this.#layers.atLeast(null, options);
   }
 
   /** Saves a snapshot as last known good or accepts its candidate, and reports it as in use. For views with `autoAccept: false`. */
@@ -184,7 +185,7 @@ export class View {
 
   /** Reports what the program uses, without saving anything. */
   report(usage: UsageReport): void {
-    this.#acceptance.reporter.report(usage);
+    this.#layers.report(usage);
   }
 
   /** Reports that the program's own check fails with the state that `apply` got last, or with null that it passes again. */
@@ -214,7 +215,6 @@ export class View {
 
   #changed(underlying: readonly EntryChange[]): void {
     const changes = this.#fallback.update(underlying);
-    this.#feed.advance();
     if (changes.length > 0) for (const listener of this.#changeListeners) void this.#call(() => listener(changes));
     this.#acceptance.offer();
     if (this.#status.startsWith('fallback') !== (this.fallback !== null)) this.#publishStatus();

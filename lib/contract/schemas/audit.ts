@@ -82,6 +82,7 @@ export const WatchCompacted = z
     oldest: Version,
     token: z.string(),
     restricted: z.boolean().optional().meta({ description: 'The next change has a value that the caller may not reveal' }),
+    inherits: z.array(z.string()).optional().meta({ description: 'The sources, which are no longer those of `X-Confman-Inherits`' }),
   })
   .meta({ id: 'WatchCompacted' });
 export type WatchCompacted = z.infer<typeof WatchCompacted>;

@@ -19,6 +19,11 @@ export const CompareQuery = PrefixQuery.extend({
     .meta({ description: 'Rows to skip' })
     .transform(Number)
     .prefault('0'),
+  inherited: z
+    .enum(['true', 'false'])
+    .optional()
+    .meta({ description: '`true`: keys and their states include inherited values. Cells still describe own entries' })
+    .transform((text) => text === 'true'),
   previews: z
     .enum(['true', 'false'], { error: 'it must be true or false' })
     .meta({ description: '`true`: include the first 200 characters of each value' })

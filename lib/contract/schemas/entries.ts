@@ -70,10 +70,25 @@ export type Entry = model.Entry;
 export const EntryList = pageOf(Entry).meta({ id: 'EntryList' });
 export type EntryList = { readonly items: readonly Entry[]; readonly nextCursor: string | null };
 
+const Overrides = z.array(NamespaceName).optional().meta({ description: 'Sources that have the key too, the nearest first' });
+
+export const InheritedList = z
+  .object({ items: z.array(Entry.extend({ overrides: Overrides })), nextCursor: z.null() })
+  .meta({ id: 'InheritedList' });
+export interface InheritedList {
+  readonly items: (model.Entry & { readonly overrides?: string[] | undefined })[];
+  readonly nextCursor: null;
+}
+
 export const Resolved = z
   .object({
     namespace: Entry.shape.namespace,
-    entries: z.array(Entry.pick({ key: true, type: true, revision: true, value: true, restricted: true })),
+    entries: z.array(
+      Entry.pick({ key: true, type: true, revision: true, value: true, restricted: true }).extend({
+        origin: NamespaceName.optional().meta({ description: 'The source of an inherited value' }),
+        overrides: Overrides,
+      }),
+    ),
   })
   .meta({ id: 'Resolved', description: 'The format `entries`' });
 export type Resolved = z.infer<typeof Resolved>;

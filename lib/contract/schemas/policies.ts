@@ -1,6 +1,7 @@
 /** Schemas of policies, whose settings apply to a path and everything below it. */
 import * as z from 'zod';
 import { POLICY_COLOURS } from '../policy.ts';
+import { SOURCES_MAX } from '../inheritance.ts';
 import { KEY_CHARS_MAX, keyFault, labelFault } from '../names.ts';
 import { Message, NamespaceName, NextCursor, Time, Version } from './common.ts';
 import { ScopePattern } from './people.ts';
@@ -83,6 +84,13 @@ const fields = {
   review: ReviewRule.optional().meta({ description: 'Entries change only through approved change requests' }),
   rollout: RolloutRule.optional().meta({ description: 'Default plan of staged rollouts' }),
   emergency: z.boolean().optional().meta({ description: '`false`: not even administrators can publish without approvals' }),
+  inherits: z
+    .array(NamespaceName)
+    .max(SOURCES_MAX)
+    .refine((sources) => new Set(sources).size === sources.length, { error: 'name each namespace once' })
+    .optional()
+    .meta({ description: 'Namespaces whose values exactly this namespace inherits. Later ones win, and its own entries last' }),
+  sharedWith: z.array(ScopePattern).max(PATTERNS_MAX).optional().meta({ description: 'Namespaces that may inherit from exactly this one' }),
 };
 
 export const Policy = z.object(fields).meta({ id: 'Policy' });
@@ -144,7 +152,9 @@ export const SchemaError = z
     line: z.int(),
     column: z.int(),
     offset: z.int(),
-    policy: z.string().meta({ description: 'Path of the policy with the schema; empty for the cluster' }),
+    policy: z.string().meta({
+      description: 'Path of the policy with the schema; empty for the cluster, `*` for that of a consumer that the caller may not read',
+    }),
   })
   .meta({ id: 'SchemaError' });
 export type SchemaError = z.infer<typeof SchemaError>;
@@ -175,6 +185,13 @@ const PatternMatch = z.object({
 });
 export type PatternMatch = z.infer<typeof PatternMatch>;
 
+const LinkChange = z.object({
+  altered: z.array(z.string()).meta({ description: 'The first 100 keys whose resolved values change' }),
+  count: z.int(),
+  emergency: z.boolean().meta({ description: 'Whether that bypasses a review or a required rollout, and needs the parameter `emergency`' }),
+});
+export type LinkChange = z.infer<typeof LinkChange>;
+
 export const PolicyChange = z
   .object({
     path: z.string(),
@@ -195,6 +212,7 @@ export const PolicyChange = z
       })
       .optional()
       .meta({ description: 'What the patterns of the changed fields match; all patterns if nothing changes' }),
+    links: LinkChange.optional().meta({ description: 'Present if `inherits` changes' }),
     mismatches: SchemaImpact.optional().meta({ description: 'With `dryRun` or changed schemas: stored entries that they do not accept' }),
   })
   .meta({ id: 'PolicyChange' });

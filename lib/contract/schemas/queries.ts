@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { REQUEST_STATES } from '../change-requests.ts';
 import { AUDIT_ACTIONS } from '../model.ts';
-import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from './common.ts';
+import { KeyName, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX, NamespaceName } from './common.ts';
 
 const LIMIT = /^[1-9][0-9]{0,3}$/;
 
@@ -113,6 +113,14 @@ export const ResolvedQuery = z
   });
 export type ResolvedQuery = z.infer<typeof ResolvedQuery>;
 
+export const InheritedQuery = z.strictObject({
+  from: orNull(NamespaceName.meta({ description: 'Only this source' })),
+  key: orNull(KeyName.meta({ description: 'Only this key' })),
+  prefix: Prefix,
+  values: flag(true, '`false`: without the values'),
+});
+export type InheritedQuery = z.infer<typeof InheritedQuery>;
+
 export const SearchQuery = PrefixQuery.extend({ search: SearchText.default(''), in: SearchIn, values: Values });
 export type SearchQuery = z.infer<typeof SearchQuery>;
 
@@ -133,7 +141,12 @@ export const ConfirmQuery = z.strictObject({
 });
 export type ConfirmQuery = z.infer<typeof ConfirmQuery>;
 
-export const PolicyQuery = DryRunQuery.extend({ confirm: flag(false, 'Saves a review rule although too few users could approve') });
+export const PolicyQuery = DryRunQuery.extend({
+  confirm: flag(false, 'Saves a review rule although too few users could approve'),
+  emergency: orNull(
+    z.string().trim().min(1).max(200).meta({ description: 'Reason for a change of `inherits` that alters values without review' }),
+  ),
+});
 export type PolicyQuery = z.infer<typeof PolicyQuery>;
 
 export const RedactionQuery = DryRunQuery.extend({ confirm: flag(false, '`true`: required, because a redaction cannot be undone') });
@@ -183,6 +196,7 @@ export const WatchQuery = z.strictObject({
   prefix: Prefix,
   since: orNull(z.string()),
   values: Values,
+  via: orNull(NamespaceName.meta({ description: 'A consumer of `namespace`, whose read access the caller uses' })),
 });
 export type WatchQuery = z.infer<typeof WatchQuery>;
 

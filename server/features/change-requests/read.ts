@@ -65,10 +65,11 @@ export async function findRequest(
 /** Returns the errors that keep a request from being published, and its status if there are any. */
 async function violationsOf(
   services: Services,
+  call: Call,
   { namespace, state, changes }: FoundRequest,
 ): Promise<Pick<ChangeRequest, 'schemaErrors'> & { readonly status?: string }> {
   try {
-    if (state === 'open' || state === 'draft') await checkSchemas(services, namespace, changes, 'changes');
+    if (state === 'open' || state === 'draft') await checkSchemas(services, call, namespace, changes, 'changes');
     return { schemaErrors: [] };
   } catch (error) {
     if (error instanceof ServiceError && error.code === 'required-key')
@@ -114,7 +115,7 @@ export async function getRequest(services: Services, call: Call, name: RequestNa
   if (asOf !== undefined) requireReadable(row, asOf);
   const summary = summaryOf(services, approvals, call.principal, row);
   const requirements = await withEligible(services, call, approvals, row, summary);
-  const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, row) : null;
+  const violations = (asOf ?? row.iteration) === row.iteration ? await violationsOf(services, call, row) : null;
   const { schemaErrors = [], status = summary.status } = violations ?? {};
   const steps = row.steps.map(({ step, kind, iteration, actorId, actor, timeMs, subject, text }) => ({
     step,

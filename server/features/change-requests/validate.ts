@@ -5,7 +5,7 @@ import { linearizable } from '../../services/routing/linearizable.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { keepRequiredKeys } from '../schemas/required-keys.ts';
+import { keepResolvedKeys } from '../schemas/required-keys.ts';
 import { requireSchemas } from '../schemas/match.ts';
 import { Approvals } from './approvals.ts';
 import { notFound, outOfDate } from './errors.ts';
@@ -34,10 +34,16 @@ export function checkDirectReview(
  *
  * @param list name of the list that the pointers of errors refer to
  */
-export async function checkSchemas(services: Services, namespace: string, changes: readonly ProposedChange[], list: string): Promise<void> {
-  keepRequiredKeys(services, namespace, changes);
+export async function checkSchemas(
+  services: Services,
+  call: Call,
+  namespace: string,
+  changes: readonly ProposedChange[],
+  list: string,
+): Promise<void> {
+  await keepResolvedKeys(services, call, namespace, changes);
   const puts = changes.flatMap(({ key, type, value }) => (type === null || value === null ? [] : [{ key, type, value }]));
-  await requireSchemas(services, namespace, puts, (key) => `/${list}/${changes.findIndex((change) => change.key === key)}/value`);
+  await requireSchemas(services, call, namespace, puts, (key) => `/${list}/${changes.findIndex((change) => change.key === key)}/value`);
 }
 
 /** Whether a step leads to a publication, and is checked like one. */
@@ -59,9 +65,9 @@ export async function checkStoredChanges(
 ): Promise<void> {
   const hidden = canReveal(call, namespace) ? [] : changes.filter(({ key }) => isRestricted(services.rules.restrictions, namespace, key));
   const visible = changes.map((change) => (hidden.includes(change) ? { ...change, value: null } : change));
-  await checkSchemas(services, namespace, visible, 'changes');
+  await checkSchemas(services, call, namespace, visible, 'changes');
   for (const change of hidden) {
-    await checkSchemas(services, namespace, [change], 'changes').catch((error: unknown) => {
+    await checkSchemas(services, call, namespace, [change], 'changes').catch((error: unknown) => {
       if (!(error instanceof ServiceError) || error.code !== 'schema-mismatch') throw error;
       throw new ServiceError('schema-mismatch', `the restricted value of ${change.key} does not match its schema: edit the request`);
     });

@@ -39,7 +39,7 @@ export async function blockingRead(
   const { sources, map } = services;
   const deadlineMs = sources.tickMs() + waitMs + waitMs * SPREAD * Math.random();
   const subject = question.kind === 'entry' ? { path: question.path, isPrefix: false } : { path: question.prefix, isPrefix: true };
-  const wait = await waits.begin(subject);
+  const wait = await waits.begin([subject]);
   const ends = services.waits.signal(call.gone());
   try {
     for (let isSure = false; ;) {

@@ -12,6 +12,8 @@ import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import { timeOf } from '../../services/rows.ts';
+import { keysIn } from '../../services/lists/read-layer.ts';
+import { throughLink } from '../../services/rules/links.ts';
 import { factsOf } from '../../services/lists/fan-out.ts';
 
 /** Most entries, and most bytes of values, that one scan returns. */
@@ -28,6 +30,8 @@ export interface CompareInput {
   readonly prefix: string;
   readonly search: string;
   readonly previews: boolean;
+  /** Whether an inherited value counts in place of a missing entry. */
+  readonly inherited?: boolean | undefined;
   readonly offset: number;
   readonly limit: number;
   /** Last key of the previous page. */
@@ -37,6 +41,8 @@ export interface CompareInput {
 interface Side {
   readonly read: ReadResult<unknown>;
   readonly entries: ReadonlyMap<string, PrintRow>;
+  /** What the sources have, if that counts. */
+  readonly inherited?: ReadonlyMap<string, PrintRow> | undefined;
   /** Keys of long values, by the hash of the value. */
   readonly keysOf: ReadonlyMap<string, readonly string[]>;
   /** Required keys that the namespace lacks. */
@@ -64,7 +70,8 @@ async function sideOf(services: Services, call: Call, namespace: string, { prefi
       else keys.push(row.key);
     }
     if (!more) {
-      const lacks = missingKeys(namespace, services.rules.policyOf, [...entries.keys()]).map(({ value }) => value);
+      const inherited = await keysIn(services, call, services.rules.sources(namespace));
+      const lacks = missingKeys(namespace, services.rules.policyOf, [...entries.keys(), ...inherited]).map(({ value }) => value);
       return { read, entries, keysOf, lacks: new Set(lacks.filter((key) => key.startsWith(prefix))) };
     }
     if (entries.size >= ENTRIES_MAX)
@@ -72,6 +79,15 @@ async function sideOf(services: Services, call: Call, namespace: string, { prefi
     after = rows.at(-1)?.key ?? after;
     asOf ??= read.applied.index;
   }
+}
+
+async function resolvedSideOf(services: Services, call: Call, namespace: string, input: CompareInput): Promise<Side> {
+  const own = await sideOf(services, call, namespace, input);
+  const sources = input.inherited === true ? services.rules.sources(namespace) : [];
+  const layers = await Promise.all(
+    sources.map(async (source) => sideOf(services, throughLink(services, call, namespace, source), source, { ...input, previews: false })),
+  );
+  return { ...own, inherited: new Map(layers.flatMap(({ entries }) => [...entries])) };
 }
 
 function stateOf(cells: readonly (PrintRow | undefined)[]): ComparedRow['state'] {
@@ -139,7 +155,7 @@ async function deletionsOf(
 
 /** All keys, with the required ones, in the order of their UTF-8 bytes like every list of keys. */
 function allKeys(sides: readonly Side[]): readonly string[] {
-  const keys = [...new Set(sides.flatMap(({ entries, lacks }) => [...entries.keys(), ...lacks]))];
+  const keys = [...new Set(sides.flatMap(({ entries, inherited, lacks }) => [...entries.keys(), ...(inherited?.keys() ?? []), ...lacks]))];
   const plain = keys.every((key) => /^[\x20-\x7e]*$/.test(key));
   return plain ? keys.toSorted((a, b) => (a < b ? -1 : 1)) : keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
 }
@@ -160,7 +176,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   for (const namespace of namespaces) requireNamespace(call.principal, 'read', namespace);
   const twice = namespaces.find((namespace, at) => namespaces.indexOf(namespace) !== at);
   if (twice !== undefined) throw new ServiceError('invalid-parameter', `${twice} is named twice: choose different namespaces`);
-  const sides = await Promise.all(namespaces.map((namespace) => sideOf(services, call, namespace, input)));
+  const sides = await Promise.all(namespaces.map((namespace) => resolvedSideOf(services, call, namespace, input)));
   const policies = namespaces.map((namespace) => services.rules.inForce(namespace));
 
   const counts: Comparison['counts'] = { missing: 0, type: 0, different: 0, same: 0, own: 0 };
@@ -169,7 +185,7 @@ export async function compareNamespaces(services: Services, call: Call, input: C
   const isBehind = (key: string): boolean => cursor === null || Buffer.compare(Buffer.from(key), Buffer.from(cursor)) > 0;
   let total = 0;
   for (const key of allKeys(sides)) {
-    const state = stateOf(sides.map(({ entries }) => entries.get(key)));
+    const state = stateOf(sides.map(({ entries, inherited }) => entries.get(key) ?? inherited?.get(key)));
     const own = policies.some((policy) => isOwnKey(policy, key));
     const counted = own && state === 'different' ? 'own' : state;
     counts[counted] = (counts[counted] ?? 0) + 1;

@@ -2,13 +2,11 @@
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { decodeCursor, encodeCursor, isText, reachingCursor, sameLog } from '../../services/lists/cursor.ts';
+import { PAGE_BYTES_MAX } from '../../services/lists/read-layer.ts';
 import { ServiceError } from '../../services/errors.ts';
 import { requireNamespace } from '../../services/guards.ts';
 import type { AnswerOf, EntryRow } from '../../state/types.ts';
 import { historyExpired, resolvePointInTime } from './point-in-time.ts';
-
-/** Most bytes of values in one page. A page that would exceed it ends earlier. */
-export const PAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface ListEntriesInput {
   readonly namespace: string;

@@ -1,4 +1,5 @@
 /** Routes of namespaces. */
+import { tellingSources } from './tell-sources.ts';
 import * as entries from '../../../lib/contract/schemas/entries.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { deleteNamespace } from './delete-namespace.ts';
@@ -31,7 +32,10 @@ export const namespaceRoutes = [
     summary: 'Get a namespace',
     description: 'Returns its description, owner and number of entries.',
     answers: { 200: { description: 'The namespace', schema: entries.Namespace } },
-    handle: async ({ api, call, params }) => readAnswer(await getNamespace(api.services, call, params)),
+    handle: async (context) => {
+      const { read, headers } = await tellingSources(context, async () => getNamespace(context.api.services, context.call, context.params));
+      return readAnswer(read, headers);
+    },
   }),
   route<Record<string, never>, entries.PutNamespaceRequest>({
     id: 'putNamespace',

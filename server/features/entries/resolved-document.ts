@@ -1,5 +1,6 @@
 /** All values of a namespace as one document. Nodes and the agent share this. */
 import { hash } from 'node:crypto';
+import type { Resolution } from '../../../lib/contract/inheritance.ts';
 import type { Entry } from '../../../lib/contract/model.ts';
 import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
 import type { ResolvedQuery } from '../../../lib/contract/schemas/queries.ts';
@@ -15,11 +16,13 @@ export interface ResolvedDocument {
   readonly etag: string;
 }
 
-type Item = Pick<Entry, 'key' | 'type' | 'revision' | 'value' | 'description' | 'restricted'>;
+type Item = Resolution<Pick<Entry, 'namespace' | 'key' | 'type' | 'revision' | 'value' | 'description' | 'restricted'>>;
 
 function textOf(namespace: string, items: readonly Item[], { format, plain }: ResolvedQuery): string {
   if (format === 'entries') {
-    const entries = items.map(({ key, type, revision, value, restricted }) => ({ key, type, revision, value, restricted }));
+    const entries = items.map(({ namespace: from, key, type, revision, value, restricted, overrides }) => {
+      return { key, type, revision, value, restricted, origin: from === namespace ? undefined : from, overrides };
+    });
     return JSON.stringify({ namespace, entries } satisfies Resolved);
   }
   const entries = items.flatMap((item) => (item.restricted === true ? [] : { ...item, value: item.value ?? '' }));

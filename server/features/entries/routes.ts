@@ -10,7 +10,7 @@ import { type EntryRead, getEntry, getRevision } from './get-entry.ts';
 import { listDeleted } from './list-deleted.ts';
 import { listEntries } from './list-entries.ts';
 import { dryRunPut, putEntry } from './put-entry.ts';
-import { resolvedRoute } from './resolved.ts';
+import { tellingSources } from './tell-sources.ts';
 import { restoreEntry } from './restore-entry.ts';
 import { searchEntries } from './search-entries.ts';
 import { dryRunBatch, writeBatch } from './write-batch.ts';
@@ -105,20 +105,23 @@ export const entryRoutes = [
     right: 'read',
     kind: 'read',
     summary: 'List entries',
-    description: 'In key order. `at` reads the namespace at an earlier version or time, as far as history is retained.',
+    description:
+      'In key order. `at` reads the namespace at an earlier version or time, as far as history is retained. Own entries only: `X-Confman-Inherits` names any sources.',
     query: queries.ListEntriesQuery,
     answers: { 200: { description: 'A page of entries', schema: entries.EntryList } },
-    handle: async ({ api, call, params, query }) => {
-      const read = await listEntries(api.services, call, { namespace: params.namespace, ...query });
+    handle: async (context) => {
+      const { api, call, params, query } = context;
+      const { read, headers } = await tellingSources(context, async () =>
+        listEntries(api.services, call, { namespace: params.namespace, ...query }),
+      );
       const { data } = read;
       const body = cachedJsonBody(read, (): entries.EntryList => ({
         items: data.rows.map((row) => toEntry(read.group, row)),
         nextCursor: data.nextCursor,
       }));
-      return { status: 200, body, headers: null, read, wrote: null };
+      return { status: 200, body, headers, read, wrote: null };
     },
   }),
-  resolvedRoute,
   route<queries.PrefixQuery>({
     id: 'listDeleted',
     method: 'GET',

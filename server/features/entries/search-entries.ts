@@ -8,7 +8,7 @@ import { type FanOutResult, factsOf, fanOut } from '../../services/lists/fan-out
 import { fanOutPage } from '../../services/lists/fan-out-page.ts';
 import { decodeGroupCursor, encodeGroupCursor, reachingGroups, sameOwners } from '../../services/lists/group-cursor.ts';
 import { requireRight } from '../../services/guards.ts';
-import { PAGE_BYTES_MAX } from './list-entries.ts';
+import { PAGE_BYTES_MAX } from '../../services/lists/read-layer.ts';
 import { toEntry } from '../../services/rows.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { MergedPage, MergeOrder } from '../../services/lists/merge-pages.ts';

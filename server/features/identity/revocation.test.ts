@@ -139,3 +139,43 @@ test.each(TABLE)('%s works on all channels while nothing is withdrawn', async (k
 test.each(TABLE.flatMap(([kind, ways]) => ways.map((way) => [kind, way] as const)))('%s, %s: no channel works', async (kind, way) => {
   expect(await working(kind, way)).toEqual([]);
 });
+
+/** Like `working`, for the values that `shop` inherits from `shared`. */
+async function inheriting(kind: Kind, withdrawal: Withdrawal | 'unlinked'): Promise<readonly string[]> {
+  const bed = await IdentityFixture.start();
+  await bed.rule('editor', ['shop']);
+  for (const namespace of ['shop', 'shared']) await bed.ok(`PUT /namespaces/${namespace}/config/${namespace}`, { value: 'before' });
+  await bed.ok('PUT /namespaces/shared/policy', { sharedWith: ['shop'] });
+  await bed.ok('PUT /namespaces/shop/policy', { inherits: ['shared'] });
+  const issued: Issued = await CREDENTIALS[kind](bed);
+  const url = `${bed.urls[1]}/api/v1`;
+  const get = async (path: string, more = {}): Promise<Response> => fetch(url + path, { headers: { ...issued.credential, ...more } });
+  const reads = async (path: string, more = {}): Promise<boolean> => (await (await get(path, more)).text()).includes(SECRET);
+  const watch = await EventReader.open(`${url}/watch?namespace=shared&subtree=false&values=true&via=shop`, issued.credential);
+  const etag = (await get('/namespaces/shop/resolved')).headers.get('etag');
+  const polled = reads('/namespaces/shop/resolved', { 'if-none-match': etag, prefer: 'wait=60' });
+  await until('the poll waits', async () =>
+    /^confman_blocking_queries\S* 1$/m.test(await (await fetch(`${bed.urls[1]}/metrics`, { headers: bed.admin })).text()),
+  );
+  const follower = bed.apis.cluster.engine('n2');
+  follower.holdApply(true);
+  await (withdrawal === 'unlinked' ? bed.ok('DELETE /namespaces/shop/policy') : WITHDRAWALS[withdrawal](bed, issued));
+  const { version } = await bed.ok('PUT /namespaces/shared/config/shared', { value: SECRET });
+  const waiting = reads('/namespaces/shop/inherited?from=shared', { 'x-confman-min-version': version, 'x-confman-max-wait': '30s' });
+  follower.holdApply(false);
+  const worked = {
+    'waiting read': await waiting,
+    'long poll': await polled,
+    watch: (await watch.next(({ data }) => JSON.stringify(data).includes(SECRET))) !== null,
+    read: await reads('/namespaces/shop/resolved'),
+  };
+  return Object.entries(worked).flatMap(([channel, works]) => (works ? [channel] : []));
+}
+
+test('inherited values arrive on all channels while nothing is withdrawn', async () => {
+  expect(await inheriting('user session', 'nothing')).toEqual(['waiting read', 'long poll', 'watch', 'read']);
+});
+
+test.each(['unlinked', ...OF_USERS] as const)('inherited values, %s: no channel works', async (way) => {
+  expect(await inheriting('user session', way)).toEqual([]);
+});

@@ -1,5 +1,12 @@
 /** Policies of paths. A policy holds for a namespace and everything below it, in whatever group that is. */
-import { PATHS_LEVEL, PEOPLE_LEVEL, REQUIRED_LEVEL, REVIEW_LEVEL, SERVICES_LEVEL } from '../../../lib/contract/command-levels.ts';
+import {
+  INHERITANCE_LEVEL,
+  PATHS_LEVEL,
+  PEOPLE_LEVEL,
+  REQUIRED_LEVEL,
+  REVIEW_LEVEL,
+  SERVICES_LEVEL,
+} from '../../../lib/contract/command-levels.ts';
 import { type PolicyContent, type PolicyInForce, policyPaths } from '../../../lib/contract/policy.ts';
 import type {
   PolicyAnswer,
@@ -24,6 +31,9 @@ import { needsServices } from '../rollouts/policy.ts';
 import { type PolicyEdit, weakened } from './weakened.ts';
 import { cancelAutoPublish, releasedRequests } from './cancel-auto-publish.ts';
 import { requiredInForce } from '../../../lib/contract/required.ts';
+import { requireSoundLinks } from '../inheritance/link-rules.ts';
+import { type Relinked, relink, requireReason } from '../inheritance/relink.ts';
+import type { RolloutServices } from '../rollouts/runtime.ts';
 import { requireMayChange } from '../restricted/policy.ts';
 
 const KIND = 'policy';
@@ -95,6 +105,7 @@ export async function policyHistory(
 }
 
 const restricts = (policy: PolicyContent | null): boolean => (policy?.restricted ?? []).length > 0;
+const isLinking = (policy: PolicyContent | null): boolean => policy?.inherits !== undefined || policy?.sharedWith !== undefined;
 
 interface Findings {
   readonly warnings: string[];
@@ -116,6 +127,7 @@ async function validateContent(services: Services, call: Call, { path, body }: P
     await requireDocuments(services, call, REQUIRED_LEVEL, group);
   for (const group of needsServices(body?.rollout) ? services.engine.groups() : [])
     await requireDocuments(services, call, SERVICES_LEVEL, group);
+  for (const group of isLinking(body) ? services.engine.groups() : []) await requireDocuments(services, call, INHERITANCE_LEVEL, group);
   if (restricts(body)) {
     for (const group of services.engine.groups()) await requireDocuments(services, call, REVIEW_LEVEL, group);
   }
@@ -149,6 +161,8 @@ export interface PutPolicyInput {
   readonly expected: number | null;
   /** Whether the caller accepts that too few users could approve. */
   readonly confirmed: boolean;
+  /** Reason for a change of links that alters values without review. */
+  readonly emergency: string | null;
 }
 
 function judge(services: Services, call: Call, shortage: string | null, input: PutPolicyInput, current: DocumentRow | null): PolicyEdit {
@@ -158,6 +172,7 @@ function judge(services: Services, call: Call, shortage: string | null, input: P
   if (body === null) {
     if (current === null) throw new ServiceError('document-not-found', `${path === '' ? 'the cluster' : path} has no policy`);
     requireMayChange(services, call, path, before, {});
+    requireSoundLinks(services, call, { path, after: {} });
     return { path, before, after: {} };
   }
   const { message: _message, ...content } = body;
@@ -168,40 +183,48 @@ function judge(services: Services, call: Call, shortage: string | null, input: P
   if (shortage !== null && !input.confirmed && was !== is)
     throw new ServiceError('confirmation-needed', `${shortage}: add users, or save it anyway with ?confirm=true`);
   requireMayChange(services, call, path, before, content);
+  requireSoundLinks(services, call, { path, after: content });
   return { path, before, after: content };
 }
 
 /** Changes or deletes the policy of a path. */
-export async function putPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
+export async function putPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<WriteResult<PolicyChange>> {
   const { path, body } = input;
   requirePath(call, 'admin', path);
   const { warnings, approvers, shortage } = await validateContent(services, call, input);
   let edit: PolicyEdit = { path, before: {}, after: {} };
+  let relinked: Relinked = { warnings: [] };
   const stopped: RequestRow[] = [];
   const written = await changeDocument(services, call, { kind: KIND, name: path }, async (current) => {
     edit = judge(services, call, shortage, input, current);
+    relinked = await relink(services, call, edit);
+    requireReason(path, relinked, input.emergency);
     const released = await releasedRequests(services, call, edit);
     await cancelAutoPublish(services, call, path, released);
     stopped.push(...released);
     const content = body === null ? null : JSON.stringify(edit.after);
-    const weakens = weakened(path, edit.before, edit.after).length > 0;
-    return { content, message: body?.message ?? '', weakens, restricts: restricts(body) || undefined };
+    const isEmergency = relinked.links?.emergency === true;
+    const weakens = isEmergency || weakened(path, edit.before, edit.after).length > 0;
+    const message = isEmergency ? `Emergency: ${input.emergency}` : (body?.message ?? '');
+    // Like a restriction, a link has to be known to a node before it serves what was written afterwards.
+    return { content, message, weakens, restricts: restricts(body) || isLinking(body) || undefined };
   });
   const { revision, pending } = written.data;
   const version = formatVersion(CLUSTER_GROUP, written.position);
   const effect = await effectOf(services, call, edit, stopped, false);
-  const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, ...effect };
-  return { ...written, data: { ...data, warnings: [...warnings, ...effect.warnings] } };
+  const data = { path, revision, dryRun: false, pending: [...pending], version, approvers, links: relinked.links, ...effect };
+  return { ...written, data: { ...data, warnings: [...warnings, ...relinked.warnings, ...effect.warnings] } };
 }
 
-export async function dryRunPolicy(services: Services, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
+export async function dryRunPolicy(services: RolloutServices, call: WriteCall, input: PutPolicyInput): Promise<ReadResult<PolicyChange>> {
   const { path } = input;
   requirePath(call, 'admin', path);
   const { warnings, approvers } = await validateContent(services, call, input);
   const read = await readDocument(services, call, KIND, path);
   const { document } = read.data;
   const edit = judge(services, call, null, input, document?.content === null ? null : document);
+  const { links, warnings: linkWarnings } = await relink(services, call, edit);
   const effect = await effectOf(services, call, edit, await releasedRequests(services, call, edit), true);
-  const data = { path, revision: (document?.revision ?? 0) + 1, dryRun: true, pending: [], version: null, approvers, ...effect };
-  return { ...read, data: { ...data, warnings: [...warnings, ...effect.warnings] } };
+  const data = { path, revision: (document?.revision ?? 0) + 1, dryRun: true, pending: [], version: null, approvers, links, ...effect };
+  return { ...read, data: { ...data, warnings: [...warnings, ...linkWarnings, ...effect.warnings] } };
 }

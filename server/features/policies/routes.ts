@@ -3,6 +3,7 @@ import * as policies from '../../../lib/contract/schemas/policies.ts';
 import * as queries from '../../../lib/contract/schemas/queries.ts';
 import { listPolicies } from './list-policies.ts';
 import { dryRunPolicy, getPolicy, policyHistory, putPolicy } from './policies.ts';
+import { type RolloutRuntime, rolloutRoute } from '../rollouts/runtime.ts';
 import { checkNamespace } from '../schemas/stored-entries.ts';
 import { type Answer, readAnswer, wroteAnswer } from '../../http/response.ts';
 import { expectedRevision } from '../../http/preconditions.ts';
@@ -15,14 +16,14 @@ const HEADERS = {
   'If-None-Match': '`*`: only when there is no policy',
 };
 
-type Context<B> = RouteContext<queries.PolicyQuery, B>;
+type Context<B> = RouteContext<queries.PolicyQuery, B, RolloutRuntime>;
 
 async function change(
   { api, write, query, request }: Context<never>,
   path: string,
   body: policies.PutPolicyRequest | null,
 ): Promise<Answer> {
-  const input = { path, body, expected: expectedRevision(request), confirmed: query.confirm };
+  const input = { path, body, expected: expectedRevision(request), confirmed: query.confirm, emergency: query.emergency };
   if (query.dryRun) return readAnswer(await dryRunPolicy(api.services, write(), input));
   const result = await putPolicy(api.services, write(), input);
   return wroteAnswer(result, 200, body === null ? null : { etag: `"${result.data.revision}"` });
@@ -34,7 +35,7 @@ function routesOf(
   suffix: string,
   of: string,
   pathOf: (params: { readonly namespace: string }) => string,
-): readonly ApiRoute[] {
+): readonly ApiRoute<RolloutRuntime>[] {
   return [
     route({
       id: `get${suffix}`,
@@ -50,7 +51,7 @@ function routesOf(
         return readAnswer(read, read.data.own === null ? null : { etag: `"${read.data.own.revision}"` });
       },
     }),
-    route<queries.PolicyQuery, policies.PutPolicyRequest>({
+    rolloutRoute<queries.PolicyQuery, policies.PutPolicyRequest>({
       id: `put${suffix}`,
       method: 'PUT',
       path: base,
@@ -65,7 +66,7 @@ function routesOf(
       answers: { 200: { description: 'Changed; with `dryRun` only what that would do', schema: policies.PolicyChange } },
       handle: async (context) => change(context as unknown as Context<never>, pathOf(context.params), context.body),
     }),
-    route<queries.PolicyQuery>({
+    rolloutRoute<queries.PolicyQuery>({
       id: `delete${suffix}`,
       method: 'DELETE',
       path: base,

@@ -1,6 +1,7 @@
 /** Compares two revisions of a policy. */
 import { isWithin } from '../../../lib/contract/names.ts';
 import type { PolicyContent } from '../../../lib/contract/policy.ts';
+import { covers } from '../../../lib/contract/scope.ts';
 import { weakenedReview } from '../change-requests/review-policy.ts';
 import { restrictedOnlyBy } from '../restricted/policy.ts';
 import { weakenedRollout } from '../rollouts/policy.ts';
@@ -28,6 +29,8 @@ export function weakened(path: string, before: PolicyContent, after: PolicyConte
   weaker.push(...unmasked(before, after).map((pattern) => `${pattern} is no longer masked by the policy of ${where}`));
   const optional = (before.required ?? []).filter((key) => after.required?.includes(key) !== true);
   weaker.push(...optional.map((key) => `${key} is no longer required by the policy of ${where}`));
+  const opened = (after.sharedWith ?? []).filter((pattern) => !covers(before.sharedWith ?? [], pattern));
+  weaker.push(...opened.map((pattern) => `administrators of ${pattern} can let their readers see the values of ${where}`));
   const known = before.except ?? [];
   const lost = rulesOf(before).filter((rule) => rulesOf(after).includes(rule));
   const excepted = lost.length === 0 ? [] : (after.except ?? []).filter((one) => !known.some((exempt) => isWithin(one, exempt)));

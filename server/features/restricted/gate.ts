@@ -83,20 +83,23 @@ class ValueGate implements ReadGate {
     const { restrictions } = this.#rules;
     const findings = result.rendered?.findings;
     if (redactor === undefined || call.restricted === 'unchecked' || restrictions.length === 0) return result;
-    if (findings?.unrestrictedBy === restrictions) return result;
+    if (findings?.unrestrictedBy === restrictions && call.via === undefined) return result;
     let found = 0;
+    const restricting = (namespace: string, key: string): readonly string[] =>
+      [namespace, ...(call.via ?? [])].filter((one) => this.#matches(one, key));
     const by: Redaction = {
       mayReveal: (namespace) => canReveal(call, namespace),
       isRestricted: (namespace, key) => {
-        const matches = this.#matches(namespace, key);
+        const matches = call.via === undefined ? this.#matches(namespace, key) : restricting(namespace, key).length > 0;
         if (matches) found += 1;
         return matches;
       },
       hides: (name) => {
         if (!by.isRestricted(name.namespace, name.key)) return false;
         if (call.restricted === 'omit') return true;
-        if (call.restricted === 'compare') return !by.mayReveal(name.namespace);
-        if (!by.mayReveal(name.namespace)) throw this.#audit.refuse(call, 'reading', name.namespace, name.key);
+        const closed = restricting(name.namespace, name.key).find((one) => !by.mayReveal(one));
+        if (call.restricted === 'compare') return closed !== undefined;
+        if (closed !== undefined) throw this.#audit.refuse(call, 'reading', closed, name.key);
         revealed.push(name);
         return false;
       },

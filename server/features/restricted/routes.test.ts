@@ -44,10 +44,11 @@ const PROBES: Readonly<Record<string, readonly Probe[]>> = {
   supersedeChangeRequest: [[403, '', { ...STEP, reason: 'Later' }]],
   revertChangeRequest: [[403, '', STEP]],
   getRollout: [[404]],
+  getReach: [[200, '', {}]],
   backup: [[403]],
   ...Object.fromEntries(
     `listDeleted listNamespaces getNamespace listAudit listNamespaceAudit checkSchemas listChangeRequests listAllChangeRequests
-    previewRollout getPolicy historyPolicy listPolicies`
+    listInherited previewRollout getPolicy historyPolicy listPolicies`
       .split(/\s+/)
       .map((id) => [id, [[200] as const]]),
   ),

@@ -34,12 +34,17 @@ interface NodeCensus {
   readonly otherReaders: number;
   readonly others?: readonly OtherReader[];
   readonly disconnected?: readonly Connected[];
+  readonly layering?: ReturnType<Readers['layering']>;
   /** Only the driver knows this. */
   readonly progress: { readonly stageSequence: number; readonly bakeRemainingMs: number | null; readonly silent: readonly string[] } | null;
 }
 
 export interface Census extends Pick<Observation, 'connected' | 'reports' | 'missing'>, Pick<NodeCensus, 'otherReaders' | 'progress'> {
   readonly consulReaders: number;
+  /** Streams that follow the namespace as a source, by consumer. */
+  readonly inheriting: ReadonlyMap<string, number>;
+  /** Names of the readers that do not resolve inherited values. */
+  readonly ownOnly: readonly string[];
   /** Instances whose streams have ended lately, unless one of their name is connected. */
   readonly disconnected: readonly Connected[];
 }
@@ -71,6 +76,13 @@ export function instanceOf(
     ...((service ?? traits) === undefined ? {} : { checked: has('health-check') }),
     ...(has('canary') ? { canary: true } : {}),
   };
+}
+
+/** An instance of a consumer, as its source sees it. The services of each consumer count separately, so that each gets a canary. */
+export function inheritingInstance(instance: Connected, consumer: string): Connected {
+  const service = `${instance.service}@${consumer}`;
+  const short = SERVICE_NAME.test(service) ? service : `${instance.service.slice(0, 100)}@${hash('sha256', service).slice(0, 12)}`;
+  return { ...instance, service: short, inherits: true };
 }
 
 /** Counts the readers that a rollout does not cover. A reader may be known to several nodes, as after a reconnect. */
@@ -176,6 +188,10 @@ export class Instances {
       reports: new Map(oldestFirst.map(([instance, status, ageMs, failure]) => [instance, { status, atMs: askedMs - ageMs, failure }])),
       missing,
       ...uncovered(parts, connected),
+      inheriting: parts
+        .flatMap(({ layering }) => layering?.inheriting ?? [])
+        .reduce((counts, consumer) => counts.set(consumer, (counts.get(consumer) ?? 0) + 1), new Map<string, number>()),
+      ownOnly: [...new Set(parts.flatMap(({ layering }) => layering?.ownOnly ?? []))].toSorted(),
       progress: parts.find(({ progress }) => progress !== null)?.progress ?? null,
     };
   }
@@ -209,7 +225,15 @@ export class Instances {
         .filter(([name, consul]) => consul > 0 || !names.has(name));
       this.#forget();
       const disconnected = [...this.#disconnected].filter((one) => one.namespace === namespace).map((one) => one.instance);
-      return { connected, reports: [], otherReaders: others.length, others, disconnected, progress: null };
+      return {
+        connected,
+        reports: [],
+        otherReaders: others.length,
+        others,
+        disconnected,
+        layering: this.#readers.layering(namespace),
+        progress: null,
+      };
     }
     const [known, timers] = [this.#reports.get(namespace), this.timers.get(namespace)];
     const reports = [...(known?.id === id ? known.byInstance : [])].map(([one, report]) => told(one, report));

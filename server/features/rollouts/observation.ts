@@ -11,6 +11,8 @@ export interface Connected extends Pick<InstanceRow, 'instance' | 'name' | 'call
   /** Whether it has a health check; undefined for a client that declares nothing about itself. */
   readonly checked?: boolean | undefined;
   readonly canary?: boolean | undefined;
+  /** Whether it has the namespace as a source. */
+  readonly inherits?: boolean | undefined;
 }
 
 export interface Report {

@@ -21,7 +21,7 @@ export function shareOf(service: Service, stage: number, { active }: Pick<Timers
   const total = totalOf(service);
   // Unaffected instances count until one accepts. Otherwise ever smaller steps would search a service that does not use the keys.
   // Unnamed instances may be of several programs, so the unaffected ones say nothing about the rest.
-  const isOneProgram = hasServices(head.plan) && service.name !== UNNAMED_SERVICE;
+  const isOneProgram = hasServices(head.plan) && service.name.split('@')[0] !== UNNAMED_SERVICE;
   const isSearched = isOneProgram && !service.active.some(({ instance }) => active.get(instance)?.hasAccepted === true);
   const share = Math.ceil(((head.plan.stages[stage - 1] ?? 0) * (total + (isSearched ? service.unaffected : 0))) / 100);
   return Math.min(share, total, service.active.length + SELECTED_MAX - head.selected);
@@ -46,6 +46,21 @@ function standingOf(service: Service, timers: Timers, seen: Observation): Standi
   return { service, stage, lost, quota: Math.max(service.active.length, share, canaries - lost) };
 }
 
+/** A shared value bakes on one instance before every service gets its canaries. Otherwise a bad one would hit all consumers at once. */
+function isProbing(timers: Timers, seen: Observation): boolean {
+  return seen.head.stage === 1 && seen.connected.some(({ inherits }) => inherits === true) && !isBaked(timers, seen);
+}
+
+/** Narrows the targets to one instance. Services that have shown not to be affected go on, or searching them would take long. */
+function probe(targets: readonly Target[]): readonly Target[] {
+  const open = targets.filter(({ service }) => service.unaffected === 0);
+  const active = sum(open, ({ service }) => service.active.length);
+  if (active > 1) return targets;
+  const wanting = open.filter(({ quota }) => quota > 0).toSorted((a, b) => (a.service.name < b.service.name ? -1 : 1));
+  const first = wanting.find(({ service }) => service.spare.some(({ canary }) => canary === true)) ?? wanting[0];
+  return [...targets.filter((one) => !open.includes(one)), ...(active === 0 && first !== undefined ? [{ ...first, quota: 1 }] : [])];
+}
+
 function select(
   targets: readonly Target[],
   stage: number,
@@ -63,7 +78,7 @@ function select(
       timers.active.size + SELECTED_MAX - selected,
     ),
     total: sum(targets, ({ service }) => totalOf(service)),
-    instances: pick(targets, stage, timers, seen),
+    instances: pick(isProbing(timers, seen) ? probe(targets) : targets, stage, timers, seen),
   };
 }
 

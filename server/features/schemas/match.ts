@@ -4,10 +4,16 @@ import { type InForce, type SchemaRule } from '../../../lib/contract/policy.ts';
 import { isSecretKey } from '../../../lib/contract/secrets.ts';
 import type { SchemaError } from '../../../lib/contract/schemas/policies.ts';
 import { textOf, toSchemaErrors } from '../../schema-match/schema-errors.ts';
+import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
+import { isRestricted } from '../../../lib/contract/restricted.ts';
+import { mayIn } from '../../auth/principal.ts';
+import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
 
 const ERRORS_MAX = 20;
+/** Stands for the path of a consumer that the caller may not read. */
+const HIDDEN = '*';
 
 export interface TypedValue {
   readonly key: string;
@@ -18,6 +24,20 @@ export interface TypedValue {
 /** Returns the schemas that the value of a key has to match. */
 export type SchemasOf = (key: string) => readonly InForce<SchemaRule>[];
 
+/** The schemas that a write has to match: those of its namespace, and those of the consumers, unless the key is restricted. */
+export function schemasOfWrite({ rules }: Pick<Services, 'rules'>, namespace: string, key: string): readonly InForce<SchemaRule>[] {
+  const own = rules.schemas(namespace, key);
+  const consumers = rules.consumers(namespace);
+  if (consumers.length === 0 || isRestricted(rules.restrictions, namespace, key)) return own;
+  const byText = new Map(own.map((rule) => [textOf(rule.value), rule]));
+  for (const consumer of consumers) {
+    const added = rules.schemas(consumer, key).filter(({ value }) => !byText.has(textOf(value)));
+    if (added.length > 0 && !isRestricted(rules.restrictions, consumer, key))
+      for (const rule of added) byText.set(textOf(rule.value), rule);
+  }
+  return [...byText.values()];
+}
+
 /**
  * Returns the errors of those entries that do not match their schemas, by key.
  *
@@ -27,7 +47,7 @@ export async function schemaErrors(
   services: Pick<Services, 'rules' | 'values'>,
   namespace: string,
   all: readonly TypedValue[],
-  schemasOf: SchemasOf = (key) => services.rules.schemas(namespace, key),
+  schemasOf: SchemasOf,
 ): Promise<ReadonlyMap<string, SchemaError[]>> {
   const entries = all.map(({ key, type, value }) => ({ key, type, value, own: schemasOf(key) })).filter(({ own }) => own.length > 0);
   const errors = new Map<string, SchemaError[]>();
@@ -62,17 +82,22 @@ export async function schemaErrors(
  */
 export async function requireSchemas(
   services: Pick<Services, 'rules' | 'values'>,
+  { principal }: Call,
   namespace: string,
   entries: readonly TypedValue[],
   pointerTo: (key: string) => string | undefined = () => undefined,
 ): Promise<void> {
-  const found = [...(await schemaErrors(services, namespace, entries)).values()].flat().slice(0, ERRORS_MAX);
+  const isShown = (path: string): boolean => keyPrefixBelow(path, namespace) !== null || mayIn(principal.grants, 'read', path);
+  const found = [...(await schemaErrors(services, namespace, entries, (key) => schemasOfWrite(services, namespace, key))).values()]
+    .flat()
+    .slice(0, ERRORS_MAX)
+    .map((error) => (isShown(error.policy) ? error : { ...error, policy: HIDDEN }));
   const [first] = found;
   if (first === undefined) return;
   const { key, policy, valuePointer, detail } = first;
   throw new ServiceError(
     'schema-mismatch',
-    `${key} does not match its schema in the policy of ${policy === '' ? 'the cluster' : policy}: ${valuePointer === '' ? 'the value' : valuePointer} ${detail}`,
+    `${key} does not match its schema in the policy of ${policy === HIDDEN ? 'a namespace that inherits it' : policy || 'the cluster'}: ${valuePointer === '' ? 'the value' : valuePointer} ${detail}`,
     { errors: found.map((error) => ({ ...error, pointer: pointerTo(error.key) })) },
   );
 }

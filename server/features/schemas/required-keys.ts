@@ -5,20 +5,50 @@ import { joinTruncated } from '../../../lib/kernel/truncate.ts';
 import type { Call } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { ServiceError } from '../../services/errors.ts';
+import { mayIn } from '../../auth/principal.ts';
+import { keysIn } from '../../services/lists/read-layer.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
 import { scanBelow } from '../entries/scan-below.ts';
 
 const SCAN_MS_MAX = 2000;
 const NAMED_MAX = 10;
 
-/** @throws ServiceError `required-key` if an operation deletes one */
+type Operations = readonly { readonly op: string; readonly key: string }[];
+
+/** @throws ServiceError `required-key` if an operation deletes one. @param inherited keys that remain, because a source has them */
 export function keepRequiredKeys(
   { rules }: Pick<Services, 'rules'>,
   namespace: string,
-  operations: readonly { readonly op: string; readonly key: string }[],
+  operations: Operations,
+  inherited: readonly string[] = [],
 ): void {
   for (const [at, { op, key }] of operations.entries()) {
     const path = op === 'delete' ? requiredBy(namespace, rules.policyOf, key) : null;
-    if (path !== null) throw new ServiceError('required-key', requiredText(path, namespace, key), { operation: at });
+    if (path !== null && !inherited.includes(key))
+      throw new ServiceError('required-key', requiredText(path, namespace, key), { operation: at });
+  }
+}
+
+/** Like `keepRequiredKeys`, across links: an inherited key may lose its own entry, and a source keeps what a consumer requires. */
+export async function keepResolvedKeys(services: Services, call: Call, namespace: string, operations: Operations): Promise<void> {
+  const { rules } = services;
+  const isRequiredIn = (one: string, { op, key }: Operations[number]): boolean =>
+    op === 'delete' && requiredBy(one, rules.policyOf, key) !== null;
+  const sources = rules.sources(namespace);
+  const needsSources = sources.length > 0 && operations.some((operation) => isRequiredIn(namespace, operation));
+  keepRequiredKeys(
+    services,
+    namespace,
+    operations,
+    needsSources ? await keysIn(services, 'write' in call ? linearizable(call) : call, sources) : [],
+  );
+  for (const consumer of rules.consumers(namespace)) {
+    const at = operations.findIndex((operation) => isRequiredIn(consumer, operation));
+    if (at < 0) continue;
+    const who = mayIn(call.principal.grants, 'read', consumer) ? consumer : 'a namespace';
+    throw new ServiceError('required-key', `${who} inherits from ${namespace}, and its policy requires ${operations[at]?.key}`, {
+      operation: at,
+    });
   }
 }
 
@@ -36,10 +66,10 @@ export async function missingWarnings(services: Services, call: Call, path: stri
     }
   };
   const scan = { values: false, limit: 1000, deadlineMs: services.sources.tickMs() + SCAN_MS_MAX };
-  const complete = await scanBelow(services, call, path, scan, (namespace, rows) => {
+  const complete = await scanBelow(services, call, path, scan, async (namespace, rows) => {
     if (namespace !== open.namespace) {
       close();
-      open = { namespace, keys: [] };
+      open = { namespace, keys: [...(await keysIn(services, call, services.rules.sources(namespace)))] };
     }
     open.keys.push(...rows.map(({ key }) => key));
   });

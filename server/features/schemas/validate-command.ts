@@ -5,7 +5,7 @@ import type { WriteCall } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
 import { checkValue } from '../entries/validate-put.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { requireSchemas, type TypedValue } from './match.ts';
+import { requireSchemas, schemasOfWrite, type TypedValue } from './match.ts';
 import { withRestricted } from '../../services/reveal-permission.ts';
 import type { PointerTo } from '../../services/write/stages.ts';
 
@@ -26,10 +26,10 @@ export async function validateCommand(
 /** A put without a type becomes valid for the entry's present type alone, so a concurrent change of type forces a new validation. */
 async function validatePuts(services: Services, call: WriteCall, body: Body<'write'>, pointerTo: PointerTo): Promise<CommandBody> {
   const { namespace } = body;
-  const hasSchema = ({ op, key }: Operation): boolean => op === 'put' && services.rules.schemas(namespace, key).length > 0;
-  if (!body.operations.some(hasSchema)) return body;
+  const covered = new Set(body.operations.filter(({ op, key }) => op === 'put' && schemasOfWrite(services, namespace, key).length > 0));
+  if (covered.size === 0) return body;
   const typed = async (operation: Operation, at: number): Promise<readonly [Operation, TypedValue | null]> => {
-    if (operation.op !== 'put' || !hasSchema(operation)) return [operation, null];
+    if (operation.op !== 'put' || !covered.has(operation)) return [operation, null];
     const { key, value } = operation;
     const type =
       operation.type ?? (await services.reads.read(namespace, { type: 'entryType', namespace, key }, linearizable(call))).data ?? 'text';
@@ -41,12 +41,12 @@ async function validatePuts(services: Services, call: WriteCall, body: Body<'wri
   };
   const pairs = await Promise.all(body.operations.map(typed));
   const entries = pairs.flatMap(([, entry]) => entry ?? []);
-  await requireSchemas(services, namespace, entries, (key) => pointerTo(pairs.findIndex(([, entry]) => entry?.key === key)));
+  await requireSchemas(services, call, namespace, entries, (key) => pointerTo(pairs.findIndex(([, entry]) => entry?.key === key)));
   return { ...body, operations: pairs.map(([operation]) => operation) };
 }
 
 async function validateRestore(services: Services, call: WriteCall, { namespace, key, revision }: Body<'restore'>): Promise<void> {
-  if (services.rules.schemas(namespace, key).length === 0) return;
+  if (schemasOfWrite(services, namespace, key).length === 0) return;
   const read = await services.reads.read(
     namespace,
     { type: 'revision', namespace, key, revision },
@@ -56,5 +56,5 @@ async function validateRestore(services: Services, call: WriteCall, { namespace,
   if (read.data?.purged === true) return;
   if (read.data === null || read.data.value === null)
     throw new ServiceError('revision-not-found', `${key} has no revision ${revision} with a value`, {}, { read });
-  await requireSchemas(services, namespace, [{ key, type: read.data.type, value: read.data.value }]);
+  await requireSchemas(services, call, namespace, [{ key, type: read.data.type, value: read.data.value }]);
 }

@@ -2,7 +2,7 @@
 import { TokenError } from '../../../lib/contract/token.ts';
 import * as schemas from '../../../lib/contract/schemas/readers.ts';
 import { ServiceError } from '../../services/errors.ts';
-import { requireNamespace } from '../../services/guards.ts';
+import { requireSubscriber } from '../../services/rules/links.ts';
 import { listReaders } from './list-readers.ts';
 import { plainAnswer } from '../../http/response.ts';
 import { header } from '../../http/request-context.ts';
@@ -63,7 +63,7 @@ export const readerRoutes = [
     },
     answers: { 200: { description: 'Noted in memory; a final report on a rollout is committed', schema: schemas.ReportReaderAnswer } },
     handle: async ({ api, call, write, body, request }) => {
-      requireNamespace(call.principal, 'read', body.namespace);
+      requireSubscriber(api.services, call, body.namespace);
       const name = readerName(request, call);
       const { namespace, rollout: id, status, reason = null, failure } = body;
       if (id !== undefined && status !== undefined) {

@@ -14,6 +14,7 @@ import { route } from '../../http/route.ts';
 import { readerName } from './reader-routes.ts';
 import type { RouteContext } from '../../http/route.ts';
 import { SERVICE_HEADER, TRAITS_HEADER } from '../../../lib/contract/instances.ts';
+import { INHERITS_HEADER } from '../../../lib/contract/inheritance.ts';
 import { INSTANCE_HEADER } from '../../../lib/contract/rollouts.ts';
 import { instanceOf } from '../rollouts/instances.ts';
 import { rolloutRoute } from '../rollouts/runtime.ts';
@@ -62,6 +63,7 @@ export const streamRoutes = [
       'X-Confman-Instance': 'Random id with which the reader takes part in rollouts',
       'X-Confman-Service': 'Service of the instance; by default `unnamed`',
       'X-Confman-Traits': 'With commas: `canary`, `health-check`',
+      'X-Confman-Inherits': 'The sources that the client follows, or `()`. If they are others, the stream ends with `compacted`',
     },
     answers: { 200: { description: 'Events `change`, `bookmark`, `compacted`, `rollout`', media: [EVENT_STREAM] } },
     handle: async (context) => {
@@ -74,10 +76,13 @@ export const streamRoutes = [
           'invalid-parameter',
           'an instance watches one whole namespace: send namespace, subtree=false, values=true and no prefix',
         );
+      const inherits = header(context.request.raw, INHERITS_HEADER);
+      if ((query.via !== null || inherits !== undefined) && (query.namespace === null || query.subtree))
+        throw new ServiceError('invalid-parameter', 'a layer is one namespace: send namespace and subtree=false');
       const reader = readerName(context.request, call);
       const declared = { service: header(context.request.raw, SERVICE_HEADER), traits: header(context.request.raw, TRAITS_HEADER) };
       const instance = id === undefined ? undefined : instanceOf(call.principal, id, reader, declared);
-      const input: WatchInput = { ...query, reader, instance, since: sinceOf(context as never, query.since) };
+      const input: WatchInput = { ...query, reader, instance, inherits, since: sinceOf(context as never, query.since) };
       return streaming(context as never, async () => startWatch(api.services, api.readers, call, input));
     },
   }),

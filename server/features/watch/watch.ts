@@ -1,6 +1,8 @@
 /** Streams changes to consumers: one event per applied command, in log order and without gaps. */
 import { DEFAULT_GROUP, TokenError, parseToken } from '../../../lib/contract/token.ts';
 import type { Token } from '../../../lib/contract/token.ts';
+import { formatSources } from '../../../lib/contract/inheritance.ts';
+import { mayIn } from '../../auth/principal.ts';
 import { keyMissing, missingKeyIds } from '../../encryption/keyring.ts';
 import type { Call, ReadResult } from '../../services/call.ts';
 import type { Services } from '../../services/context.ts';
@@ -13,7 +15,10 @@ import { requireNamespace, requireRight } from '../../services/guards.ts';
 import type { StartPosition } from '../../services/streams/moved-changes.ts';
 import type { Readers } from '../../services/streams/readers.ts';
 import type { EventSink, EventStream } from '../../services/streams/stream-event.ts';
-import { Subscription } from '../../services/streams/subscription.ts';
+import { StreamOutdated, Subscription } from '../../services/streams/subscription.ts';
+import { throughLink } from '../../services/rules/links.ts';
+import { isCurrentSince } from '../inheritance/replay.ts';
+import { inheritingInstance } from '../rollouts/instances.ts';
 import type { Connected } from '../rollouts/observation.ts';
 import { Offers } from '../rollouts/offers.ts';
 import type { RolloutServices } from '../rollouts/runtime.ts';
@@ -28,6 +33,10 @@ export interface WatchInput {
   readonly reader: string;
   /** Set if the watcher takes part in rollouts. */
   readonly instance?: Connected | undefined;
+  /** The consumer through whose link the namespace is watched. */
+  readonly via?: string | null | undefined;
+  /** The header with the sources that the watcher follows, if it resolves inherited values. */
+  readonly inherits?: string | undefined;
   /** Position to resume from, and the parameter that named it; null to start now. */
   readonly since: { readonly text: string; readonly parameter: string } | null;
 }
@@ -75,11 +84,20 @@ export async function startWatch(
   call: Call,
   input: WatchInput,
 ): Promise<ReadResult<EventStream>> {
-  if (input.namespace === null) requireRight(call.principal, 'read');
-  else requireNamespace(call.principal, 'read', input.namespace);
+  const { namespace, via = null } = input;
+  if (namespace === null) requireRight(call.principal, 'read');
+  else requireNamespace(call.principal, 'read', via ?? namespace);
   const { positions, ...facts } = await streamStart(services, call, sinceToken(input.since));
   if (input.values) requireKeys(services);
-  return { ...facts, data: (sink) => watch(services, readers, call, input, positions, sink) };
+  if (namespace === null || via === null) return { ...facts, data: (sink) => watch(services, readers, call, input, positions, sink) };
+  services.rules.hasReached(services.engine.read(DEFAULT_GROUP, { type: 'guard' }).data);
+  const linked = throughLink(services, call, via, namespace);
+  const inherits = formatSources(services.rules.sources(via));
+  const instance = input.instance && inheritingInstance(input.instance, via);
+  const mayReplay = mayIn(call.principal.grants, 'read', namespace) || (await isCurrentSince(services, call, namespace, positions));
+  // No list of sources is empty text, so such a stream is outdated from its start.
+  const layer = { ...input, instance, inherits: mayReplay ? inherits : '' };
+  return { ...facts, data: (sink) => watch(services, readers, linked, layer, positions, sink) };
 }
 
 /** Sends the changes after a position, until the client leaves, loses access, or the history no longer reaches back. */
@@ -91,20 +109,25 @@ async function watch(
   start: ReadonlyMap<string, StartPosition>,
   sink: EventSink,
 ): Promise<void> {
-  const { namespace, instance } = input;
+  const { namespace, instance, inherits } = input;
+  const consumer = inherits === undefined ? undefined : (input.via ?? namespace ?? undefined);
+  const isOutdated = consumer === undefined ? undefined : () => formatSources(services.rules.sources(consumer)) !== inherits;
   const filter = { namespacePrefix: namespace, subtree: input.subtree, keyPrefix: input.prefix, values: input.values };
-  const reader = readers.follow(input.reader, input);
-  const subscription = new Subscription(services, call, start, sink, { filter, kind: 'watch', reader });
+  const reader = readers.follow(input.reader, input, consumer);
+  const subscription = new Subscription(services, call, start, sink, { filter, kind: 'watch', reader, isOutdated });
   const offers = instance === undefined || namespace === null ? null : new Offers(services, call, subscription, namespace, instance);
   try {
     await subscription.untilToken();
     await subscription.send(bookmarkEvent(subscription.feed.position));
     await subscription.run(offers);
   } catch (error) {
-    if (!(error instanceof ServiceError) || error.code !== 'reveal-required') throw error;
+    const isRestricted = error instanceof ServiceError && error.code === 'reveal-required';
+    if (!isRestricted && !(error instanceof StreamOutdated)) throw error;
     // Clients of every version respond to this by listing again, which tells them the reason.
-    const { token, version } = subscription.feed.position;
-    await subscription.send({ event: 'compacted', data: { oldest: version, token: token ?? version, restricted: true } });
+    const { position } = subscription.feed;
+    const { token, version } = isRestricted ? position : position.at(DEFAULT_GROUP, services.replicas.position(DEFAULT_GROUP));
+    const why = isRestricted ? { restricted: true } : { inherits: [...services.rules.sources(consumer ?? '')] };
+    await subscription.send({ event: 'compacted', data: { oldest: version, token: token ?? version, ...why } });
   } finally {
     reader.end();
     offers?.close();

@@ -47,6 +47,8 @@ export async function callAll(baseUrl: string, key: string, namespace: string, c
   await api.writeBatch(namespace, { operations: [{ op: 'put', key: 'b', value: 'x' }, { op: 'delete', key: 'k' }] });
   await api.listEntries(namespace, { limit: '10' });
   await api.getResolved(namespace);
+  await api.listInherited(namespace);
+  await api.getReach(namespace, {});
   await api.listDeleted(namespace);
   await api.entryHistory(namespace, 'k');
   await api.searchEntries({ search: 'x' });

@@ -48,12 +48,27 @@ function foldersOf(policies: ReadonlyMap<string, PolicyContent>): ReadonlyMap<st
   return folders;
 }
 
+interface Link {
+  readonly consumer: string;
+  readonly source: string;
+}
+
+const NONE: readonly string[] = [];
+
+function consumersOf(links: readonly Link[]): ReadonlyMap<string, readonly string[]> {
+  const consumers = new Map<string, string[]>(links.map(({ source }) => [source, []]));
+  for (const { consumer, source } of links) consumers.get(source)?.push(consumer);
+  return consumers;
+}
+
 export class Rules {
   readonly #engine: Pick<Engine, 'read' | 'view' | 'waitApplied'>;
   readonly #tickMs: () => number;
   #policies: ReadonlyMap<string, PolicyContent> = new Map();
   #folders: ReadonlyMap<string, readonly string[]> = new Map();
   #restrictions: readonly Restriction[] = [];
+  #links: readonly Link[] = [];
+  #consumers: ReadonlyMap<string, readonly string[]> = new Map();
   #encryptionKeyId: string | null = null;
   #epoch = 0;
   /** Common index of the replica when the epoch was last read. */
@@ -77,6 +92,8 @@ export class Rules {
     const { epoch, rows } = this.#engine.read(GROUP, { type: 'documents', kind: 'policy' }).data;
     this.#policies = new Map(rows.map(({ name, content }) => [name, JSON.parse(content ?? '{}') as PolicyContent]));
     this.#folders = foldersOf(this.#policies);
+    this.#links = [...this.#policies].flatMap(([consumer, { inherits = [] }]) => inherits.map((source) => ({ consumer, source })));
+    this.#consumers = consumersOf(this.#links);
     const restrictions = [...this.#policies].flatMap(([path, { restricted: patterns = [] }]) =>
       patterns.length === 0 ? [] : [{ path, patterns }],
     );
@@ -113,6 +130,22 @@ export class Rules {
   folders(namespace: string): readonly string[] {
     this.epoch();
     return this.#folders.get(namespace) ?? [];
+  }
+
+  links(): readonly Link[] {
+    this.epoch();
+    return this.#links;
+  }
+
+  /** The namespaces from which one inherits. Later ones win. */
+  sources(consumer: string): readonly string[] {
+    this.epoch();
+    return this.#policies.get(consumer)?.inherits ?? NONE;
+  }
+
+  consumers(source: string): readonly string[] {
+    this.epoch();
+    return this.#consumers.get(source) ?? NONE;
   }
 
   /** The policies in force for a namespace, as this node has applied them. */

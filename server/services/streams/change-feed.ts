@@ -58,10 +58,10 @@ export async function readPage(services: Routing, call: Call, group: string, que
 
 /** The call for reads that accept any state of a replica. */
 export function anyState(call: Call): Call {
-  const { principal, requestId, gone, relayed, restricted } = call;
+  const { principal, requestId, gone, relayed, restricted, via } = call;
   const { maxWaitMs, onTimeout, node } = call.consistency;
   // Streams keep this object, and one made by spreading is larger.
-  return { principal, requestId, gone, relayed, restricted, consistency: { mode: 'eventual', token: [], maxWaitMs, onTimeout, node } };
+  return { principal, requestId, gone, relayed, restricted, via, consistency: { mode: 'eventual', token: [], maxWaitMs, onTimeout, node } };
 }
 
 export class ChangeFeed {

@@ -59,7 +59,8 @@ export class Delivery {
     if (ahead !== null) return this.#unseenBy(ahead, this.#shown, call);
     const { rules } = this.#routing;
     rules.epoch();
-    if (this.#open?.restrictions === rules.restrictions) return this.#open.frames;
+    if (this.#open?.restrictions === rules.restrictions && (call.via === undefined || rules.restrictions.length === 0))
+      return this.#open.frames;
     const passed = this.#pass(this.#shown, call);
     if (passed === null) return null;
     const hidden = passed.flatMap(({ command }) => command.changes.map(({ restricted }) => (restricted === true ? 1 : 0))).join('');

@@ -33,6 +33,8 @@ export class PathWaits {
   readonly #dispatcher: Dispatcher;
   readonly #waitsMax: number;
   readonly #waiting = new PrefixIndex<Alarm>();
+  /** Waits that some changes of the rules end, each with its test for that. */
+  readonly #ruled = new Map<Alarm, () => boolean>();
   #count = 0;
   #unlisten: (() => void) | null = null;
 
@@ -48,20 +50,22 @@ export class PathWaits {
   /**
    * Begins a wait. A read that follows misses no change.
    *
+   * @param isOutdated asked after each change of the rules, which wakes the wait if it returns true
    * @throws ServiceError `too-many-waiters`
    */
-  async begin({ path, isPrefix }: PathSubject): Promise<PathWait> {
+  async begin(subjects: readonly PathSubject[], isOutdated?: () => boolean): Promise<PathWait> {
     if (this.#count >= this.#waitsMax)
       throw new ServiceError('too-many-waiters', `${this.#count} blocking queries and long polls are already waiting on this node`, {
         retryAfterMs: 1_000,
       });
     const dispatcher = this.#dispatcher;
-    const prefix = isPrefix ? path : path + END;
+    const prefixes = subjects.map(({ path, isPrefix }) => (isPrefix ? path : path + END));
     const alarm = new Alarm();
     this.#count += 1;
     this.#unlisten ??= dispatcher.listen((round) => this.#wake(round));
     const end = (): void => {
-      this.#waiting.delete(prefix, alarm);
+      for (const prefix of prefixes) this.#waiting.delete(prefix, alarm);
+      this.#ruled.delete(alarm);
       this.#count -= 1;
       if (this.#count > 0) return;
       this.#unlisten?.();
@@ -73,7 +77,8 @@ export class PathWaits {
       end();
       throw error;
     }
-    this.#waiting.add(prefix, alarm);
+    for (const prefix of prefixes) this.#waiting.add(prefix, alarm);
+    if (isOutdated !== undefined) this.#ruled.set(alarm, isOutdated);
     const next = async (ms: number, signal: AbortSignal): Promise<void> => {
       if (dispatcher.position !== null) await alarm.sleep(ms, signal);
       if (signal.aborted) return;
@@ -84,7 +89,8 @@ export class PathWaits {
     return { next, end };
   }
 
-  #wake({ commands, hasGap }: Round): void {
+  #wake({ commands, hasGap, haveRulesChanged }: Round): void {
+    if (haveRulesChanged) for (const [alarm, isOutdated] of this.#ruled) if (isOutdated()) alarm.wake();
     if (hasGap) this.#waiting.below('', wake);
     for (const { changes } of commands) for (const change of changes) this.#wakeFor(change);
   }

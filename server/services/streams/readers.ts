@@ -63,6 +63,8 @@ interface Row {
 /** An open stream. Its token is only parsed when somebody asks for the list, or when it ends. */
 export interface Following {
   readonly token: string | null;
+  /** The consumer for which it resolves inherited values; undefined if it takes own entries only. */
+  readonly consumer: string | undefined;
   /** Records that everything up to a token was sent. */
   told(token: string): void;
   end(): void;
@@ -96,10 +98,12 @@ export interface KnownReader {
 export class Readers {
   static readonly #Stream = class implements Following {
     token: string | null = null;
+    readonly consumer: string | undefined;
     readonly #readers: Readers;
     readonly #row: Row;
 
-    constructor(readers: Readers, row: Row) {
+    constructor(readers: Readers, row: Row, consumer: string | undefined) {
+      this.consumer = consumer;
       this.#readers = readers;
       this.#row = row;
     }
@@ -146,9 +150,9 @@ export class Readers {
   }
 
   /** Records that a stream has begun. */
-  follow(name: string, { namespace, subtree, prefix = '' }: Scope): Following {
+  follow(name: string, { namespace, subtree, prefix = '' }: Scope, consumer?: string): Following {
     const row = this.#open(name, { namespace, subtree, prefix });
-    const stream = new Readers.#Stream(this, row);
+    const stream = new Readers.#Stream(this, row, consumer);
     row.isRefused = false;
     (row.streams ??= new Set()).add(stream);
     this.#changes++;
@@ -200,10 +204,25 @@ export class Readers {
 
   /** Readers that follow a namespace, or one entry of it, each once. */
   of(namespace: string, key: string | null = null): readonly KnownReader[] {
+    return mergeReaders(this.#rowsOf(namespace, key).map((row) => readerOf(row, key)));
+  }
+
+  /** The connected readers of a namespace: the consumer of each stream that follows it as a source, and the names of those that do not resolve. */
+  layering(namespace: string): { readonly inheriting: readonly string[]; readonly ownOnly: readonly string[] } {
+    const rows = this.#rowsOf(namespace, null).filter(({ open }) => open > 0);
+    const consumersOf = ({ streams }: Row): readonly (string | undefined)[] =>
+      streams === null ? [undefined] : Array.from(streams, ({ consumer }) => consumer);
+    return {
+      inheriting: rows.flatMap(consumersOf).flatMap((consumer) => (consumer === undefined || consumer === namespace ? [] : consumer)),
+      ownOnly: rows.filter((row) => consumersOf(row).includes(undefined)).map(({ name }) => name),
+    };
+  }
+
+  #rowsOf(namespace: string, key: string | null): readonly Row[] {
     this.#forget();
     const topics = [...topicsOfNamespace(namespace), `${BELOW}${namespace === ROOT_NAMESPACE ? '/' : `${namespace}/`}`];
     const rows = new Set(topics.flatMap((topic) => [...(this.#byTopic.get(topic) ?? [])]));
-    return mergeReaders([...rows].filter(({ follows }) => concerns(follows, namespace, key)).map((row) => readerOf(row, key)));
+    return [...rows].filter(({ follows }) => concerns(follows, namespace, key));
   }
 
   #open(name: string, follows: Row['follows']): Row {

@@ -32,6 +32,12 @@ export interface SubscriptionOptions {
   readonly kind: 'watch' | 'console';
   /** Gets the token of what is sent. */
   readonly reader?: { told(token: string): void } | undefined;
+  /** Whether the links have changed with which the stream began. It then fails with `StreamOutdated`, before it sends any more. */
+  readonly isOutdated?: (() => boolean) | undefined;
+}
+
+export class StreamOutdated extends Error {
+  override readonly name = 'StreamOutdated';
 }
 
 export class Subscription implements Member {
@@ -42,6 +48,7 @@ export class Subscription implements Member {
   readonly #kind: SubscriptionOptions['kind'];
   readonly #reader: SubscriptionOptions['reader'];
   readonly #access: Access;
+  readonly #isOutdated: SubscriptionOptions['isOutdated'];
   #filter: Filter;
   /** Whether the feed may have read changes that the dispatcher has yet to deliver. */
   #isAhead = false;
@@ -55,9 +62,10 @@ export class Subscription implements Member {
     this.#sink = sink;
     this.#kind = options.kind;
     this.#reader = options.reader;
+    this.#isOutdated = options.isOutdated;
     this.#access = new Access(services, call.principal);
     const { namespacePrefix, subtree, keyPrefix, values } = options.filter;
-    this.#filter = { namespacePrefix, subtree, keyPrefix, values, scope: call.principal.scope };
+    this.#filter = { namespacePrefix, subtree, keyPrefix, values, scope: call.via === undefined ? call.principal.scope : null };
     sink.onClose(() => {
       services.dispatcher.leave(this);
       this.#resume?.();
@@ -71,6 +79,7 @@ export class Subscription implements Member {
 
   /** Sends an event if the caller still has access, and waits until the client can take more. */
   async send(event: StreamEvent): Promise<void> {
+    if (event.event !== 'compacted') this.#requireCurrent();
     this.#authorize();
     this.#write(framesOf(event));
     if (this.#sink.isBusy) await this.#sink.flushed();
@@ -107,6 +116,7 @@ export class Subscription implements Member {
       if (this.feed.behind) continue;
       const hasBegun = await this.feed.begin();
       for (const event of hasBegun ? ((await ordered?.events(this.feed.position)) ?? []) : []) await this.send(event);
+      this.#requireCurrent();
       // Clients take the second bookmark as the sign that they have caught up.
       if (toEnd && hasBegun && this.#kind === 'watch' && this.#authorize() !== 'ended')
         this.#write(dispatcher.bookmarks.of(this.feed.position, this.#filter, false));
@@ -148,14 +158,14 @@ export class Subscription implements Member {
   }
 
   deliver(delivery: Delivery, position: StreamPosition): number | null {
-    if (this.#sink.isBusy || this.#authorize() !== 'same') return null;
+    if (this.#sink.isBusy || this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
     this.#isAhead &&= !position.covers(this.feed.position);
     const frames = delivery.framesFor(this.#call, this.#isAhead ? this.feed : null);
     return frames === null ? null : this.#write(frames);
   }
 
   check(isBookmarkDue: boolean, position: StreamPosition): number | null {
-    if (this.#authorize() !== 'same') return null;
+    if (this.#authorize() !== 'same' || this.#isOutdated?.() === true) return null;
     if (!isBookmarkDue || this.#kind !== 'watch' || this.#sink.isBusy) return 0;
     this.#isAhead &&= !position.covers(this.feed.position);
     return this.#write(
@@ -168,6 +178,10 @@ export class Subscription implements Member {
     this.#resume?.(failure);
   }
 
+  #requireCurrent(): void {
+    if (this.#isOutdated?.() === true) throw new StreamOutdated();
+  }
+
   /** Ends the stream if the caller has lost any permission, and follows its scope if that has grown. */
   #authorize(): 'same' | 'wider' | 'ended' {
     const caller = this.#sink.isClosed ? null : this.#access.current();
@@ -175,6 +189,7 @@ export class Subscription implements Member {
       this.#sink.close();
       return 'ended';
     }
+    if (this.#call.via !== undefined) return 'same';
     const [{ scope }, before] = [caller, this.#filter.scope];
     if (scope === before || (scope?.length === before?.length && scope?.every((one, at) => one === before?.[at]) === true)) return 'same';
     this.#filter = { ...this.#filter, scope };

@@ -23,6 +23,7 @@ const sharedOptions = [
   ['--service <name>', 'rollouts and restart limits count per service; by default named after the program or the files'],
   ['--canary', 'volunteer for the first stage of rollouts'],
   ['--no-rollout', 'take no part in rollouts: get new values only when they are published'],
+  ['--own', 'use only the own entries of the namespaces, without inherited values'],
   ['--hand-on-key', 'pass CONFMAN_KEY on to programs and commands'],
 ] as const;
 

@@ -1,4 +1,5 @@
 /** `requests show`: a change request with its diff and its discussion. */
+import { reachLines } from '../../inherited.ts';
 import { policyInForce } from '../../../../lib/contract/policy.ts';
 import { masksAmong, secrecyOf } from '../../../../lib/contract/secrets.ts';
 import { type MaskedPair, maskFields } from '../../../../lib/values/mask-fields.ts';
@@ -43,7 +44,7 @@ function changeLines(change: Change): readonly string[] {
   return [`${sign} ${key}${types}`, ...indented(description === null ? '' : `description: ${description}`), ...indented(diffOf(change))];
 }
 
-function textOf(request: ChangeRequest): string {
+function textOf(request: ChangeRequest, reach: readonly string[]): string {
   const { namespace, number, title, author, iteration, whenApproved, publishedVersion } = request;
   const lines = [
     `${namespace} #${number}: ${title}`,
@@ -55,6 +56,7 @@ function textOf(request: ChangeRequest): string {
     '',
     ...request.changes.flatMap(changeLines),
     '',
+    ...(reach.length === 0 ? [] : [...reach.map((line, at) => (at === 0 ? line : `    ${line}`)), '']),
     ...request.steps.flatMap(({ time, actor, kind, subject, text }) => [
       `${time}  ${actor.name}  ${kind}  ${subject ?? ''}`.trimEnd(),
       ...indented(text),
@@ -83,6 +85,8 @@ export async function show(run: Run, args: readonly string[]): Promise<undefined
       return { ...change, value: null, base: null, masked: true, maskedFields: maskedFields ?? undefined };
     };
     const shown = flagOption(run, 'reveal') ? data : { ...data, changes: data.changes.map(mask) };
-    await print(run.io, output, shown, () => textOf(shown));
+    const keys = data.state === 'open' || data.state === 'draft' ? data.changes.map(({ key }) => key) : null;
+    const reach = keys === null ? [] : await reachLines(client, policyOf, name.namespace, { ...read, keys });
+    await print(run.io, output, shown, () => textOf(shown, reach));
   });
 }

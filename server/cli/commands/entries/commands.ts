@@ -15,6 +15,7 @@ export const entryCommands: readonly Declaration[] = [
     kind: 'read',
     options: [
       ['--revision <n>', 'an old revision'],
+      ['--own', 'do not fall back on an inherited value'],
       new Option('--description', 'print the description instead of the value').conflicts('revision'),
     ],
     examples: ['get shop/prod db/pool', 'get shop/prod db/pool --min-version 4:464'],
@@ -65,7 +66,12 @@ export const entryCommands: readonly Declaration[] = [
     description: 'list namespaces, or the entries of one',
     section: 'Entries',
     kind: 'read',
-    options: [['--prefix <text>', 'only names that start with this'], ['--values', 'with the values'], limitOption],
+    options: [
+      ['--prefix <text>', 'only names that start with this'],
+      ['--values', 'with the values'],
+      ['--own', 'without inherited entries'],
+      limitOption,
+    ],
     examples: ['ls shop/prod --values'],
     load: async () => (await import('./ls.ts')).ls,
   },

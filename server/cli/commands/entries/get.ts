@@ -1,3 +1,6 @@
+import { isConfmanError } from '../../../../lib/client/errors.ts';
+import type { Entry } from '../../../../lib/contract/model.ts';
+import { inheritedEntries } from '../../inherited.ts';
 import { flagOption, keyArgument, namespaceArgument, numberArgument, textOption } from '../../arguments.ts';
 import { CommandError, EXIT } from '../../exit.ts';
 import { print } from '../../print.ts';
@@ -10,14 +13,20 @@ export async function get(run: Run, [namespaceText, keyText]: readonly string[])
   const [namespace, key] = [namespaceArgument(namespaceText), keyArgument(keyText)];
   const revisionText = textOption(run, 'revision');
   await withClient(run, async ({ client, read, output }) => {
+    const orInherited = async (error: unknown): Promise<{ readonly data: Entry }> => {
+      const mayInherit = isConfmanError(error, 'entry-not-found') && !flagOption(run, 'own');
+      const [entry] = mayInherit ? await inheritedEntries(client, namespace, { ...read, key }) : [];
+      if (entry === undefined) throw error;
+      return { data: entry };
+    };
     const { data } =
       revisionText === undefined
-        ? await client.config.get(namespace, key, read)
+        ? await client.config.get(namespace, key, read).catch(orInherited)
         : await client.config.getRevision(namespace, key, numberArgument(revisionText, '--revision', 1), read);
     if (output === 'json' || output === 'yaml') await print(run.io, output, data, () => '');
     else if (flagOption(run, 'description')) await printValue(run.io, 'description' in data ? (data.description ?? '') : '');
     else if (data.value === null) throw new CommandError(`revision ${data.revision} deleted the entry: it has no value`, EXIT.notFound);
-    else await printValue(run.io, data.value);
+    else await printValue(run.io, data.value ?? '');
   });
 }
 

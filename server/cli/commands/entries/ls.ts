@@ -1,3 +1,7 @@
+import { type Resolution, inKeyOrder, resolveLayers } from '../../../../lib/contract/inheritance.ts';
+import type { Entry } from '../../../../lib/contract/model.ts';
+import { DEFAULT_GROUP } from '../../../../lib/contract/token.ts';
+import { inheritedEntries } from '../../inherited.ts';
 import { flagOption, namespaceArgument, textOption, warnOfOptions } from '../../arguments.ts';
 import { printList } from '../../print-list.ts';
 import { ago, preview } from '../../text-table.ts';
@@ -31,16 +35,36 @@ async function listNamespaces(run: Run, { client, read, output }: Connection): P
 
 async function listEntries(run: Run, { client, read, output }: Connection, namespace: string): Promise<void> {
   const values = flagOption(run, 'values');
+  const options = { ...read, values, restricted: 'omit', prefix: textOption(run, 'prefix') } as const;
+  let isLinked = false;
+  async function* open(limit: number): AsyncGenerator<Resolution<Entry>> {
+    const own: Entry[] = [];
+    let inherited: readonly Resolution<Entry>[] | undefined;
+    for await (const { data, meta } of client.config.list(namespace, { ...options, limit }).pages()) {
+      // Another group than `default` may respond before its node knows of a link.
+      const mayInherit = !flagOption(run, 'own') && (meta.inherits !== undefined || meta.replicas[0]?.group !== DEFAULT_GROUP);
+      inherited ??= mayInherit ? await inheritedEntries(client, namespace, options) : [];
+      isLinked = inherited.length > 0;
+      if (isLinked) own.push(...data.items);
+      else yield* data.items;
+    }
+    yield* inKeyOrder(resolveLayers([inherited ?? [], own]).values());
+  }
+  const originOf = ({ namespace: origin, overrides }: Resolution<Pick<Entry, 'namespace'>>): string =>
+    origin === namespace ? (overrides === undefined ? '' : `overrides ${overrides[0]}`) : origin;
   await printList(run, output, {
-    open: (limit) => client.config.list(namespace, { ...read, limit, values, restricted: 'omit', prefix: textOption(run, 'prefix') }),
-    header: ['KEY', 'TYPE', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(values ? ['VALUE'] : [])],
-    row: ({ key, type, revision, version, updatedAt, updatedBy, value, restricted }) => [
+    open,
+    get header() {
+      return ['KEY', 'TYPE', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(isLinked ? ['FROM'] : []), ...(values ? ['VALUE'] : [])];
+    },
+    row: ({ key, type, revision, version, updatedAt, updatedBy, value, restricted, ...entry }) => [
       key,
       type,
       String(revision),
       version,
       ago(updatedAt, Date.now()),
       updatedBy,
+      ...(isLinked ? [originOf(entry)] : []),
       ...(values ? [restricted === true ? RESTRICTED : preview(value ?? '', 60)] : []),
     ],
   });

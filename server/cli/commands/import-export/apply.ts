@@ -1,4 +1,5 @@
 /** `plan` and `apply`: make the cluster equal to files. */
+import { inheritedKeys, reachLines } from '../../inherited.ts';
 import { resolve } from 'node:path';
 import type { RequestName } from '../../../../lib/client/resources/change-requests.ts';
 import type { RequestReceipt } from '../../../../lib/contract/schemas/change-requests.ts';
@@ -185,7 +186,18 @@ async function checked(run: Run, connection: Connection, plan: Plan, mayPropose:
     if (length > 1) plan.refused.push({ path, reason });
   }
   const policyOf = await readPolicies(connection.client, planReads(connection));
-  const compared = checkFiles(run, plan, policyOf);
+  const { client } = connection;
+  const inherited = await inheritedKeys(client, policyOf, plan.namespaces.keys(), planReads(connection));
+  const compared = checkFiles(run, plan, policyOf, inherited);
+  for (const [path, operations] of operationsOf(plan)) {
+    const keys = operations.map(({ key }) => key);
+    const remaining = operations.filter(({ op, key }) => op === 'delete' && inherited.get(path)?.includes(key) === true);
+    const notes = [
+      ...remaining.map(({ key }) => `${key} gets its inherited value`),
+      ...(await reachLines(client, policyOf, path, { ...planReads(connection), keys })),
+    ];
+    compared.notes.push(...notes.map((text) => ({ path, text })));
+  }
   return flagOption(run, 'readOnly') ? validateLocally(run, compared, policyOf) : validatePlan(run, connection, compared, mayPropose);
 }
 

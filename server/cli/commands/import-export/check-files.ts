@@ -25,7 +25,7 @@ function ambiguityOf(change: Change, policyOf: PolicyOf): readonly Note[] {
 }
 
 /** Adds missing required keys, documents that flattening takes out of their schemas, and ambiguous YAML to a plan. */
-export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf): Plan {
+export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf, inherited: ReadonlyMap<string, readonly string[]>): Plan {
   const ambiguous = original.changes.flatMap((change) => ambiguityOf(change, policyOf));
   const plan: Plan = { ...original, refused: [...original.refused], notes: [...original.notes, ...ambiguous] };
   const changesOf = groupBy(plan.changes, ({ namespace }) => namespace);
@@ -33,7 +33,11 @@ export function checkFiles(run: Run, original: Plan, policyOf: PolicyOf): Plan {
   const { separator } = importShape(run, null);
   for (const [namespace, planned] of [...plan.namespaces].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
     if (!planned.hasSource) continue;
-    for (const { value: key, from } of missingKeys(namespace, policyOf, [...planned.current.keys(), ...planned.wanted.keys()])) {
+    for (const { value: key, from } of missingKeys(namespace, policyOf, [
+      ...planned.current.keys(),
+      ...planned.wanted.keys(),
+      ...(inherited.get(namespace) ?? []),
+    ])) {
       const [path, text] = [`${namespace} ${key}`, `it is missing, and the policy of ${from || 'the cluster'} requires it`];
       if (planned.demands(key)) plan.refused.push({ path, reason: `${text} (required-key)` });
       else plan.notes.push({ path, text });

@@ -18,6 +18,7 @@ import type { Run } from '../../declaration.ts';
 import type { Change, Plan } from '../../plan/plan.ts';
 import type { Origin } from '../../plan/source.ts';
 import { isProposing, proposeAll } from '../change-requests/propose.ts';
+import { inheritedKeys } from '../../inherited.ts';
 
 const LINES_MAX = 20;
 
@@ -37,7 +38,12 @@ export async function importPath(run: Run, [path = '']: readonly string[]): Prom
   return withClient(run, async (connection) => {
     const made = await makePlan(connection, source, { ...valueOptions(run), strict: false, deletes: deletes ? 'namespaces' : 'none' });
     const policyOf = await readPolicies(connection.client, planReads(connection));
-    const compared = checkFiles(run, made, policyOf);
+    const compared = checkFiles(
+      run,
+      made,
+      policyOf,
+      await inheritedKeys(connection.client, policyOf, made.namespaces.keys(), planReads(connection)),
+    );
     if (dryRun && (await connection.client.signIn.whoAmI({ ...connection.read, session: false })).data.role === 'viewer') {
       compared.notes.push({ path, text: 'you may not write, so the changes were validated only against the policies' });
       return report(run, connection, validateLocally(run, compared, policyOf));

@@ -38,7 +38,8 @@ export function validateValue(
 function errorsOf(change: Change, policyOf: PolicyOf, lineOf: LineOf): readonly Refused[] {
   const { namespace, operation, now } = change;
   const { key } = operation;
-  const path = operation.op === 'delete' ? requiredBy(namespace, policyOf, key) : null;
+  // Only the server knows whether a source has the key.
+  const path = operation.op === 'delete' && policyOf(namespace)?.inherits === undefined ? requiredBy(namespace, policyOf, key) : null;
   if (path !== null) return [{ ...originOf(change), reason: `${requiredText(path, namespace, key)} (required-key)` }];
   if (operation.op !== 'put') return [];
   const { value, type = now?.type ?? 'text' } = operation;

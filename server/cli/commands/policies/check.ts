@@ -5,6 +5,7 @@ import type { SchemaCheck } from '../../../../lib/contract/schemas/policies.ts';
 import { flagOption, namespaceArgument } from '../../arguments.ts';
 import type { Connection } from '../../connect.ts';
 import { CommandError, EXIT } from '../../exit.ts';
+import { inheritedKeys } from '../../inherited.ts';
 import { print } from '../../print.ts';
 import type { Run } from '../../declaration.ts';
 import { readPolicies } from '../../read-policies.ts';
@@ -29,7 +30,8 @@ async function checkNamespace({ client, read }: Connection, namespace: string, p
     result.skipped += data.skipped ?? 0;
   }
   const keys = (await client.config.list(namespace, { ...read, values: false, limit: 1000 }).all()).map(({ key }) => key);
-  for (const { value, from } of missingKeys(namespace, policyOf, keys))
+  const inherited = (await inheritedKeys(client, policyOf, [namespace], read)).get(namespace) ?? [];
+  for (const { value, from } of missingKeys(namespace, policyOf, [...keys, ...inherited]))
     result.items.push({ namespace, key: value, errors: [], requiredBy: from });
   return result;
 }

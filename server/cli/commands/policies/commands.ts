@@ -1,6 +1,8 @@
 import { dryRunOption, messageOption, yesOption } from '../../shared-options.ts';
 import type { Declaration } from '../../declaration.ts';
 
+const emergencyOption = ['--emergency <reason>', 'change inherits although that alters values without review'] as const;
+
 export const policyCommands: readonly Declaration[] = [
   {
     usage: 'policy',
@@ -31,11 +33,13 @@ export const policyCommands: readonly Declaration[] = [
           ['--file <file>', 'replace the whole policy by this JSON or YAML file; "-" reads standard input'],
           dryRunOption,
           messageOption,
+          emergencyOption,
           ['-y, --yes', 'save even if the change weakens the policy, or too few users could approve'],
         ],
         examples: [
           'policy set shop/prod protected=true label=production secret=db/url,pin',
           'policy set shop/prod rollout.paceWrites=true rollout.maxUnavailable=25% rollout.requireHealthCheck=true',
+          'policy set shop/prod inherits=shared/prod,shop/base',
           'policy set shop schemas=@schemas.json --dry-run',
           'policy set shop/prod --file policy.yaml',
         ],
@@ -45,7 +49,7 @@ export const policyCommands: readonly Declaration[] = [
         usage: 'rm <path>',
         description: 'delete the policy of a path',
         kind: 'write',
-        options: [dryRunOption, yesOption],
+        options: [dryRunOption, emergencyOption, yesOption],
         examples: ['policy rm shop/prod --yes'],
         load: async () => (await import('./policy.ts')).deletePolicy,
       },

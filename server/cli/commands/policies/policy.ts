@@ -58,7 +58,13 @@ export async function setPolicy(run: Run, [pathText, ...assignments]: readonly s
     let policy: Fields = whole ?? own?.policy ?? {};
     for (const assignment of assignments) policy = await assign(run, policy, assignment);
     const condition = own === null ? { ifNoneMatch: '*' as const } : { ifMatch: String(own.revision) };
-    const options = { ...write, ...condition, dryRun: flagOption(run, 'dryRun'), confirm: flagOption(run, 'yes') || undefined };
+    const options = {
+      ...write,
+      ...condition,
+      dryRun: flagOption(run, 'dryRun'),
+      confirm: flagOption(run, 'yes') || undefined,
+      emergency: textOption(run, 'emergency'),
+    };
     const body = { message: textOption(run, 'message'), ...policy };
     if (!options.dryRun && options.confirm !== true)
       await confirmWeaker(run, (await client.policies.put(path, body, { ...options, dryRun: true })).data, whole !== undefined);
@@ -92,21 +98,33 @@ export async function deletePolicy(run: Run, [pathText]: readonly string[]): Pro
       const effect = effectText((await client.policies.delete(path, { ...write, dryRun: true })).data);
       if (!(await confirm(run.io, `${effect}Delete the policy of ${pathText}?`))) throw new CommandError('nothing was deleted');
     }
-    const { data } = await client.policies.delete(path, { ...write, dryRun });
+    const { data } = await client.policies.delete(path, { ...write, dryRun, emergency: textOption(run, 'emergency') });
     await print(run.io, output, data, () => changeText(data, 'deleted'));
   });
 }
 
 /** Formats a change, followed by whatever else the server reports, such as what gets weaker. */
-function changeText({ path, revision, dryRun, version, matches, mismatches, ...report }: PolicyChange, verb: string): string {
-  const details = Object.entries<unknown>({ matches: matchLines(matches), ...report, mismatches: mismatchLines(mismatches) }).filter(
-    ([, value]) => value !== null && JSON.stringify(value) !== '[]',
-  );
+function changeText({ path, revision, dryRun, version, matches, mismatches, links, ...report }: PolicyChange, verb: string): string {
+  const details = Object.entries<unknown>({
+    matches: matchLines(matches),
+    links: linkLines(links),
+    ...report,
+    mismatches: mismatchLines(mismatches),
+  }).filter(([, value]) => value !== null && JSON.stringify(value) !== '[]');
   const result = dryRun ? `would be ${verb}` : `${verb}, revision ${revision}, version ${version}`;
   const sections = details.map(([name, value]) =>
     Array.isArray(value) ? `${name}:\n${value.map((line) => `  - ${String(line)}\n`).join('')}` : stringify({ [name]: value }),
   );
   return `policy of ${path || '/'}: ${result}\n${sections.join('')}`;
+}
+
+function linkLines(links: PolicyChange['links']): readonly string[] {
+  if (links === undefined) return [];
+  const { altered, count, emergency } = links;
+  if (count === 0) return ['no resolved value changes'];
+  return [
+    `resolved values change${emergency ? ' without review, as an emergency' : ''}: ${truncateList(altered, altered.length, count).join(', ')}`,
+  ];
 }
 
 function mismatchLines(mismatches: PolicyChange['mismatches']): readonly string[] {

@@ -7,6 +7,7 @@ import { ServiceError } from '../../../services/errors.ts';
 import { requireNamespace, requireRight } from '../../../services/guards.ts';
 import { reachesLevel } from '../../../services/levels.ts';
 import { CLUSTER_GROUP } from '../../../services/routing/placement.ts';
+import { requireSubscriber } from '../../../services/rules/links.ts';
 import { timeOf } from '../../../services/rows.ts';
 import { refusalOf } from '../../../services/write/refusals.ts';
 import { writeCommand } from '../../../services/write/write-command.ts';
@@ -29,7 +30,7 @@ export async function requestPermit(
 ): Promise<Permit> {
   const { agent } = services.restarts;
   const { status } = request;
-  for (const { namespace } of namespaces) requireNamespace(call.principal, 'read', namespace);
+  for (const { namespace } of namespaces) requireSubscriber(services, call, namespace);
   const claims = async (): Promise<Ask['claims']> => claimsOf(services, namespaces);
   const ask: Ask = { ...request, instance, name, callerId, service, claims: await claims() };
   if (ask.claims.length === 0) {

@@ -54,7 +54,7 @@ class Paths {
     // Of two entries with one path, that of the longer namespace comes last and wins.
     const all = this.#of
       .toSorted((a, b) => a.namespace.length - b.namespace.length)
-      .flatMap((snapshot) => this.#served.table(snapshot).entries)
+      .flatMap((snapshot) => this.#served.table(snapshot).entries.map(({ key, value }) => ({ namespace: snapshot.namespace, key, value })))
       .map((entry) => ({ path: pathOf(entry), value: entry.value, bytes: Buffer.from(pathOf(entry)) }))
       .toSorted((a, b) => Buffer.compare(a.bytes, b.bytes));
     this.#entries = new Map(

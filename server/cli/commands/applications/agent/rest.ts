@@ -1,4 +1,5 @@
 /** The reads of the REST API that the agent serves from memory: an entry, a list, and `resolved`. */
+import { type Resolution, resolveLayers } from '../../../../../lib/contract/inheritance.ts';
 import { hash, randomUUID } from 'node:crypto';
 import type { FullEntry } from '../../../../../lib/client/resources/config.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
@@ -197,7 +198,12 @@ export class Rest {
   #document(snapshot: Snapshot, query: ResolvedQuery): ResolvedDocument {
     const documents = this.#documents.get(snapshot) ?? new Map<string, ResolvedDocument>();
     const name = `${query.format} ${query.plain}`;
-    const items = (): readonly FullEntry[] => this.#served.table(snapshot).entries.map((entry) => ({ ...entry, description: undefined }));
+    const items = (): readonly Resolution<FullEntry>[] => {
+      const resolved = resolveLayers((snapshot.layers ?? []).map(({ entries }) => entries.values()));
+      return this.#served
+        .table(snapshot)
+        .entries.map((entry) => ({ ...entry, description: undefined, overrides: resolved.get(entry.key)?.overrides }));
+    };
     const document = documents.get(name) ?? resolvedDocument(snapshot.namespace, items(), query);
     this.#documents.set(snapshot, documents.set(name, document));
     return document;

@@ -128,7 +128,8 @@ export class Served {
     const state = this.now(namespace, mode) ?? loaded;
     const latest = view.snapshot();
     if (latest.deleted && latest.rollout === undefined) throw new ServiceError('namespace-not-found', `there is no namespace ${namespace}`);
-    if (!this.isBehind(view) || (!state.snapshot.fromCache && includes(state.token, token))) return state;
+    const isComparable = !state.snapshot.fromCache && (mode !== 'linearizable' || latest.layers === undefined);
+    if (!this.isBehind(view) || (isComparable && includes(state.token, token))) return state;
     // A candidate is served only once the supervisor has switched to it.
     const snapshot = latest.rollout?.id === state.snapshot.rollout?.id ? latest : publishedOf(latest);
     return { snapshot, token: view.token, staleMs: view.stale ? view.ageMs : null, mode };
@@ -159,9 +160,13 @@ export class Served {
       signal: ends.signal,
       timeoutMs: Math.max(1, Math.ceil(this.waits.restMs(deadlineMs))),
     });
+    let isLinked = false;
     const confirmed = async (): Promise<string> =>
       client.namespaces.get(namespace, { consistency: 'linearizable', minVersion: demanded, ...limits() }).then(
-        ({ meta }) => meta.token ?? demanded,
+        ({ meta }) => {
+          isLinked = meta.inherits !== undefined;
+          return meta.token ?? demanded;
+        },
         (error: unknown) => {
           if (isConfmanError(error, 'namespace-not-found') && error.token !== null) return error.token;
           throw error;
@@ -171,6 +176,8 @@ export class Served {
       .counted(async () => {
         const token = mode === 'linearizable' ? await confirmed() : demanded;
         await view.atLeast(token, limits());
+        // Links and sources can be in other groups.
+        if (mode === 'linearizable' && (view.snapshot().layers !== undefined || isLinked)) await view.catchUp(limits());
         return { token, view };
       })
       .catch((error: unknown) => {

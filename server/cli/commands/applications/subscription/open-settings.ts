@@ -168,6 +168,7 @@ export async function openSettings(run: Run, options: OpenOptions): Promise<Open
     const reading = {
       ...read,
       ...skipRestricted(run),
+      inherit: !flagOption(run, 'own'),
       signal: closing.signal,
       cache: saved,
       maxAgeMs: isStrict ? 0 : maxAgeMs,

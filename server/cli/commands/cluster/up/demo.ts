@@ -1,4 +1,4 @@
-/** Sample data for `confman up --demo`: three services of an online shop, each with dev, staging and prod. */
+/** Sample data for `confman up --demo`: three services of an online shop, each with dev, staging and prod, and values that they share. */
 import type { ConfmanClient } from '../../../../../lib/client/create-client.ts';
 import type { Snapshot } from '../../../../../lib/client/view/state.ts';
 import type { EntryType } from '../../../../../lib/contract/model.ts';
@@ -82,6 +82,14 @@ const CHANGES: readonly (readonly [namespace: string, message: string, values: R
   ['shop/checkout/prod', 'Add capacity for the spring sale', { 'db/pool-size': '40', limits: limits(600, 60) }],
 ];
 
+const PRODUCTION = { label: 'production', colour: 'red', protected: true } as const;
+const SHARED = 'shop/shared/prod';
+const SHARED_VALUES = {
+  'broker/url': 'amqps://broker.prod.example',
+  'tracing/endpoint': 'https://traces.prod.example',
+  'log-level': 'error',
+};
+
 const REVIEWED = 'shop/search/prod';
 const DEMO_USERS = ['demo-reviewer', 'demo-editor'] as const;
 
@@ -93,9 +101,12 @@ export async function loadDemoReview({ users, policies, changeRequests, signIn }
   for (const username of DEMO_USERS.filter((name) => items.every((user) => user.username !== name)))
     invitations.push((await users.invite({ username, role: 'editor', namespaces: ['shop'] })).data);
   const review = { approvals: 1, trustedProposers: [(await signIn.whoAmI()).data.key.name] };
-  const { own } = (await policies.get(REVIEWED)).data;
-  // Invited users do not count as approvers yet.
-  await policies.put(REVIEWED, { ...own?.policy, review, rollout: { bake: '10s' } }, { confirm: true });
+  // A source has to require what its consumers do.
+  for (const path of [SHARED, REVIEWED]) {
+    const { own } = (await policies.get(path)).data;
+    // Invited users do not count as approvers yet.
+    await policies.put(path, { ...own?.policy, review, rollout: { bake: '10s' } }, { confirm: true });
+  }
   await changeRequests.create(REVIEWED, {
     title: 'Show longer result pages',
     description: 'Staging has run with 48 results per page without slower searches.',
@@ -126,7 +137,6 @@ export async function loadDemo({ config, namespaces, policies }: ConfmanClient):
   for (const { path, rows, ...about } of SERVICES) {
     // A new cluster accepts policies only after it has raised its command level.
     await policies.put(path, { own: ['*/url', 'log-level'] }, { maxWaitMs: 10_000 });
-    await policies.put(`${path}/prod`, { label: 'production', colour: 'red', protected: true });
     for (const [column, environment] of ENVIRONMENTS.entries()) {
       const operations = rows.flatMap(([key, type, ...values]) => {
         const value = values[values.length === 1 ? 0 : column] ?? null;
@@ -136,6 +146,11 @@ export async function loadDemo({ config, namespaces, policies }: ConfmanClient):
       await config.batch(`${path}/${environment}`, { operations, message: 'Initial configuration' });
     }
   }
+  await namespaces.put(SHARED, { description: 'Values that all services inherit in production', owner: 'Platform team' });
+  const shared = Object.entries(SHARED_VALUES).map(([key, value]) => ({ op: 'put' as const, key, value }));
+  await config.batch(SHARED, { operations: shared, message: 'Initial configuration' });
+  await policies.put(SHARED, { ...PRODUCTION, sharedWith: ['shop/*/prod'] });
+  for (const { path } of SERVICES) await policies.put(`${path}/prod`, { ...PRODUCTION, inherits: [SHARED] });
   for (const [namespace, message, values] of CHANGES) {
     const operations = Object.entries(values).map(([key, value]) =>
       value === null ? { op: 'delete' as const, key } : { op: 'put' as const, key, value },

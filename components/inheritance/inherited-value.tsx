@@ -1,0 +1,63 @@
+'use client';
+
+import { CornerDownRight } from 'lucide-react';
+import type { ReactElement, ReactNode } from 'react';
+import type { Entry } from '../../lib/contract/model.ts';
+import { isSecretKey } from '../../lib/contract/secrets.ts';
+import { useEnvironment } from '../policies/environment.tsx';
+import { SecretLine, useMasks } from '../policies/secret-masking.tsx';
+import { RestrictedTag } from '../restricted/restricted-tag.tsx';
+import { Badge } from '../ui/badge.tsx';
+import { Button } from '../ui/button.tsx';
+
+export interface InheritedValueProps {
+  readonly consumer: string;
+  readonly entry: Entry;
+  /** Name of the cell for screen readers. */
+  readonly name: string;
+  readonly tabIndex: number;
+  /** undefined if the user may not write. */
+  readonly onOverride: (() => void) | undefined;
+  /** The value. */
+  readonly children: ReactNode;
+}
+
+/** A cell without an own entry: the inherited value, its origin, and the way to override it. */
+export function InheritedValue({ consumer, entry, name, tabIndex, onOverride, children }: InheritedValueProps): ReactElement {
+  const { namespace: origin, key, value, restricted } = entry;
+  const isSecret = [useMasks(consumer), useEnvironment(origin)].some((masks) => isSecretKey(masks, key, value));
+  return (
+    <span className="@container flex h-7 min-w-0 flex-1 items-center gap-2">
+      <span className="flex min-w-8 shrink items-center italic">
+        {restricted === true ? (
+          <RestrictedTag />
+        ) : isSecret ? (
+          <SecretLine entryKey={name} tabIndex={tabIndex}>
+            {children}
+          </SecretLine>
+        ) : (
+          children
+        )}
+      </span>
+      <span title={`Inherited from ${origin}`} className="relative z-1 flex">
+        <Badge className="border-dashed">
+          <CornerDownRight aria-hidden />
+          <span className="sr-only">Inherited from</span>
+          <span className="@max-xs:sr-only">{origin}</span>
+        </Badge>
+      </span>
+      {onOverride === undefined ? null : (
+        <Button
+          size="sm"
+          look="quiet"
+          tabIndex={tabIndex}
+          aria-label={`Override ${name}`}
+          onClick={onOverride}
+          className="relative z-1 ml-auto"
+        >
+          Override
+        </Button>
+      )}
+    </span>
+  );
+}

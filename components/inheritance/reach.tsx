@@ -1,0 +1,118 @@
+'use client';
+
+import { useQuery } from '@tanstack/react-query';
+import { Fragment, type ReactElement } from 'react';
+import { counted, reachText } from '../../lib/contract/reach-text.ts';
+import type { Reach } from '../../lib/contract/schemas/inheritance.ts';
+import { covers } from '../../lib/contract/scope.ts';
+import { joinTruncated } from '../../lib/kernel/truncate.ts';
+import { usePolicies } from '../policies/environment.tsx';
+import { useConsole } from '../shell/console-provider.tsx';
+import { paths } from '../shell/paths.ts';
+import { keys as queryKeys } from '../shell/queries/keys.ts';
+import { Link } from '../ui/link.tsx';
+import { Notice } from '../ui/notice.tsx';
+
+/** Instances come and go without an event. */
+const POLL_MS = 10_000;
+const KEYS_NAMED_MAX = 5;
+
+/** @param keys undefined for all keys of the source */
+function useReach(
+  namespace: string,
+  keys: readonly string[] | undefined,
+): { readonly reach: Reach | undefined; readonly error: Error | null } {
+  const { client } = useConsole().reader;
+  const enabled = usePolicies().get(namespace)?.sharedWith !== undefined;
+  const { data, error } = useQuery({
+    queryKey: [...queryKeys.inherited(), namespace, 'reach', keys],
+    queryFn: async ({ signal }) => (await client.inheritance.reach(namespace, { keys, signal })).data,
+    refetchInterval: POLL_MS,
+    enabled,
+  });
+  return { reach: enabled ? data : undefined, error };
+}
+
+function NamespaceLink({ namespace }: { readonly namespace: string }): ReactElement {
+  if (!useConsole().session.grants.some(({ scope }) => covers(scope, namespace))) return <span className="font-medium">{namespace}</span>;
+  return (
+    <Link href={paths.namespace(namespace)} className="font-medium underline underline-offset-2">
+      {namespace}
+    </Link>
+  );
+}
+
+function Consumers({ reach: { consumers } }: { readonly reach: Reach }): ReactElement {
+  return (
+    // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the list must scroll by keyboard too
+    <ul tabIndex={0} aria-label="Consumers" className="scroll-thin max-h-32 overflow-auto break-words">
+      {consumers.map(({ namespace, instances, overrides, reached }) => (
+        <li key={namespace}>
+          <NamespaceLink namespace={namespace} />:{' '}
+          {[
+            ...(reached ? [counted(instances, 'instance')] : []),
+            ...(overrides.length === 0 ? [] : [`overrides ${joinTruncated(overrides, KEYS_NAMED_MAX)}`]),
+          ].join('; ')}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** Shows whom a change of some keys reaches; nothing unless the namespace is a source. */
+export function ReachNotice({
+  namespace,
+  changes,
+}: {
+  readonly namespace: string;
+  readonly changes: readonly { readonly key: string }[];
+}): ReactElement | null {
+  const { reach, error } = useReach(
+    namespace,
+    changes.map(({ key }) => key),
+  );
+  if (error !== null)
+    return <Notice look="warn" title={`${namespace} is shared, and the reach of this change is unknown: ${error.message}`} />;
+  const text = reach === undefined ? null : reachText(reach);
+  if (reach === undefined || text === null) return null;
+  return (
+    <Notice look="info" live="polite" title={text}>
+      <Consumers reach={reach} />
+    </Notice>
+  );
+}
+
+/** The sources of a consumer, or the consumers of a source. */
+export function LinksBar({ namespace }: { readonly namespace: string }): ReactElement {
+  const { inherits, sharedWith = [] } = usePolicies().get(namespace) ?? {};
+  const { reach } = useReach(namespace, undefined);
+  const count = reach === undefined ? null : reach.consumers.length + reach.hidden.namespaces;
+  return (
+    <section aria-label="Shared values" className="shrink-0 border-b bg-sunken px-4 py-1.5 text-xs text-ink-soft">
+      {inherits !== undefined ? (
+        <p>
+          Inherits from{' '}
+          {inherits.map((source, at) => (
+            <Fragment key={source}>
+              {at === 0 ? null : ', '}
+              <NamespaceLink namespace={source} />
+            </Fragment>
+          ))}
+          . {inherits.length > 1 ? 'Later sources win, and own entries last.' : 'Own entries win.'}
+        </p>
+      ) : reach === undefined || count === null || count === 0 ? (
+        <p>
+          Shared with {sharedWith.join(', ')}. {count === 0 ? 'No namespace inherits from it yet.' : null}
+        </p>
+      ) : (
+        <details>
+          <summary className="cursor-pointer">
+            Inherited by {counted(count, 'namespace')}
+            {reach.hidden.namespaces === 0 ? null : `, of which you cannot read ${reach.hidden.namespaces}`}
+          </summary>
+          <Consumers reach={reach} />
+        </details>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,80 @@
+import { paths } from '../../components/shell/paths.ts';
+import { createClient } from '../../lib/client/create-client.ts';
+import { ServicePage } from '../pages/service-page.ts';
+import { SettingsPage } from '../pages/settings-page.ts';
+import { expect, test } from '../support/fixtures.ts';
+
+// The new namespace is looked up before it exists.
+test.use({ tolerated: /status of 404/ });
+
+const BROKER = 'amqp://broker';
+
+test(
+  'moves a value of three services into a shared namespace, overrides and resets it',
+  { tag: '@quick:inheritance' },
+  async ({ as, api, namespace }) => {
+    const shared = `${namespace}/shared`;
+    const services = ['cart', 'search', 'web'].map((name) => `${namespace}/${name}/prod`);
+    const client = createClient({
+      endpoints: api.cluster.nodes.map(({ url }) => url),
+      key: api.cluster.adminKey,
+      onNotice: () => undefined,
+    });
+    const closed = new AbortController();
+    const seen = services.map((): unknown[] => []);
+    for (const [at, one] of services.entries()) {
+      await api.fill(one, { broker: BROKER, port: 80 });
+      await client.subscribe(one, { signal: closed.signal, apply: ({ entries }) => void seen[at]?.push(entries.get('broker')?.value) });
+    }
+    const page = await as('admin');
+    const [settings, table] = [new SettingsPage(page), new ServicePage(page)];
+    const row = page.getByRole('row', { name: /broker/ });
+    const reset = async (): Promise<void> => {
+      await row.getByRole('button', { name: /^Actions/ }).click();
+      await page.getByRole('menuitem', { name: /^Reset.* to inherited/ }).click();
+      await table.dialog.getByRole('button', { name: 'Reset to inherited' }).click();
+      await expect(row).toContainText(`Inherited from${shared}`);
+    };
+    try {
+      await page.goto(paths.newEntry(shared, 'broker'));
+      await page.getByRole('textbox', { name: /^Value/ }).fill(BROKER);
+      await page.keyboard.press('Control+s');
+      await table.dialog.getByRole('button', { name: /^(?:Save|Create)/ }).click();
+      await expect(table.dialog).toBeHidden();
+      await page.goto(paths.settings(shared));
+      await settings.field('Shared with').fill(`${namespace}/*/prod`);
+      await settings.confirm('can let their readers see');
+      for (const one of services) {
+        await page.goto(paths.settings(one));
+        await settings.field('Inherits from').fill(shared);
+        await settings.unsaved.getByRole('button', { name: 'Save' }).click();
+        await expect(settings.unsaved).toBeHidden();
+        await page.goto(paths.namespace(one));
+        await expect(row).toContainText('Overridden');
+        await reset();
+      }
+      expect(new Set(seen.flat())).toEqual(new Set([BROKER]));
+
+      await page.goto(paths.service(`${namespace}/web`));
+      await row.getByRole('button', { name: 'Override broker in prod' }).click();
+      await page.getByLabel('New value of broker in prod').fill('amqp://mine');
+      await page.keyboard.press('Enter');
+      await table.review.click();
+      await table.save.click();
+      await expect.poll(() => seen.map((values) => values.at(-1))).toEqual([BROKER, BROKER, 'amqp://mine']);
+
+      await page.goto(paths.namespace(shared));
+      await expect(page.getByRole('region', { name: 'Shared values' })).toContainText('Inherited by 3 namespaces');
+      await table.edit('broker', 'amqp://next');
+      await table.review.click();
+      await expect(table.dialog).toContainText('Reaches 2 inheriting namespaces with 2 running instances; 1 overrides it.');
+      await table.save.click();
+      await expect(table.dialog).toBeHidden();
+      await page.goto(paths.service(`${namespace}/web`));
+      await reset();
+      await expect.poll(() => seen.map((values) => values.at(-1))).toEqual(services.map(() => 'amqp://next'));
+    } finally {
+      closed.abort();
+    }
+  },
+);

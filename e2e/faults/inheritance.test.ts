@@ -1,0 +1,184 @@
+/** Three services inherit from one source, on real nodes that encrypt their values. The tests of each log build on each other. */
+import { spawn } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { type ConfmanClient, createClient } from '../../lib/client/create-client.ts';
+import { startAgent } from '../../server/cli/commands/applications/agent/testing/test-agent.ts';
+import { TestWorkspace } from '../../server/cli/testing/test-io.ts';
+import { STORE_PASSWORD } from '../../server/external-log/testing/credentials.ts';
+import { confman } from '../cluster/cli.ts';
+import { RealCluster } from '../cluster/cluster.ts';
+import type { NodeProcess } from '../cluster/node-process.ts';
+import { changeRegistry, movesEnd } from '../cluster/registry.ts';
+import { until } from '../cluster/until.ts';
+import { POSTGRES, RAFT, type Store } from '../encryption/logs.ts';
+import { CLI } from '../rollouts/fleet.ts';
+
+const SOURCE = 'shared/prod';
+const [CART, SEARCH, WEB, OWN] = ['cart/prod', 'search/prod', 'web/prod', 'own/prod'] as const;
+
+let bed: TestWorkspace;
+let cluster: RealCluster;
+let viewerKey: string;
+
+const node = (at = 0): NodeProcess => cluster.nodes[at] as NodeProcess;
+const envOf = (key = cluster.adminKey, at = 0): Record<string, string> => ({ CONFMAN_ENDPOINT: node(at).url, CONFMAN_KEY: key });
+const clientOf = (key = cluster.adminKey, at = 0): ConfmanClient =>
+  createClient({ endpoints: [node(at).url], key, onNotice: () => undefined });
+const keyFlags = (): readonly string[] => ['--encryption-key-file', join(bed.cwd, 'keys')];
+
+async function cli(...argv: string[]): Promise<string> {
+  const { code, stdout, stderr } = await bed.run(argv, { env: envOf() });
+  return `${code === 0 ? 'ok' : 'refused'} ${stdout}${stderr}`;
+}
+
+async function ok(...argv: string[]): Promise<string> {
+  const output = await cli(...argv);
+  if (!output.startsWith('ok ')) throw new Error(output);
+  return output.slice(3);
+}
+
+async function start(store: Store | undefined): Promise<void> {
+  bed = new TestWorkspace();
+  const keyId = /\b[0-9a-f]{16}\b/.exec((await confman(['encryption', 'keygen', join(bed.cwd, 'keys')])).out)?.[0] ?? '';
+  if (store !== undefined) await confman(['log', 'create', '--log', store.url], { CONFMAN_LOG_PASSWORD: STORE_PASSWORD });
+  cluster = await RealCluster.start({ log: store?.url, flags: keyFlags() });
+  await until('values are encrypted', async () => ok('encryption', 'activate', keyId, '--yes'));
+  if (store === undefined) {
+    await changeRegistry(cluster, '/groups', 'POST', { id: 'g' });
+    await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'shared', group: 'g' });
+    await movesEnd(cluster, node());
+  }
+  await ok('put', SOURCE, 'v', 'first');
+  await until('the source is shared', async () => ok('policy', 'set', SOURCE, 'sharedWith=*/prod', '--yes'));
+  for (const namespace of [CART, SEARCH, WEB, OWN]) {
+    await ok('put', namespace, namespace === OWN ? 'v' : 'port', '80');
+    await ok('policy', 'set', namespace, `inherits=${SOURCE}`);
+  }
+  viewerKey = (await clientOf().keys.create({ name: 'services', role: 'viewer', scope: [CART, SEARCH, WEB, OWN] })).data.secret ?? '';
+}
+
+/** Runs a program that prints its value and crashes with `bad`. @returns the values with which it has started */
+function run(namespace: string, at: number): () => string {
+  const program = ['sh', '-c', 'echo "$V"; [ "$V" != bad ] && exec cat'];
+  const flags = ['-n', namespace, '--service', 'app', '--name', `app-${at}`, '--min-uptime', '1s', '--no-state'];
+  const env = { PATH: process.env['PATH'], HOME: bed.cwd, ...envOf(viewerKey, at % 3) } as unknown as NodeJS.ProcessEnv;
+  const child = spawn(process.execPath, [CLI, 'run', ...flags, '--', ...program], { env, stdio: ['pipe', 'pipe', 'ignore'] });
+  onTestFinished(() => void child.kill());
+  let output = '';
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  return () => output.trim().replaceAll('\n', ' ');
+}
+
+describe.each([RAFT, POSTGRES].filter(({ isInstalled }) => isInstalled))('$title', ({ startStore }) => {
+  let store: Store | undefined;
+  beforeAll(async () => start((store = await startStore?.())));
+  afterAll(async () => {
+    await cluster.stop();
+    await store?.remove();
+    bed.remove();
+  });
+
+  test('a token of the source holds at a lagging node, across a move and a change of leader', async () => {
+    const reader = clientOf(viewerKey, 2);
+    const view = await until('the key is known there', async () => reader.subscribe(CART));
+    onTestFinished(() => view.close());
+    const move = async (): Promise<void> => {
+      await changeRegistry(cluster, '/routes', 'PUT', { prefix: 'cart', group: 'g' });
+      await movesEnd(cluster, node());
+    };
+    const lead = (id: string) => async (): Promise<unknown> =>
+      until(`${id} leads`, async () => {
+        for (const group of store === undefined ? ['default', 'g'] : ['default']) await clientOf().cluster.transferLeader(group, id);
+        return true;
+      });
+    for (const [at, event] of [lead('n1'), ...(store === undefined ? [move] : []), lead('n2')].entries()) {
+      await event();
+      await cluster.lab(node(2), { holdApply: true });
+      const value = `v${at}`;
+      const token = (await clientOf().config.put(SOURCE, 'v', { value })).meta.token ?? '';
+      const headers = { 'x-confman-min-version': token, 'x-confman-max-wait': '30s' };
+      const results = Promise.all([
+        view.atLeast(token, { timeoutMs: 30_000 }).then(() => view.get('v')),
+        cluster
+          .api(node(2), `/namespaces/${encodeURIComponent(CART)}/resolved?format=json&plain=true`, { key: viewerKey, headers })
+          .then(({ json }) => json['v']),
+      ]);
+      await until('they wait', async () => (await cluster.metric(node(2), 'confman_read_waiters')) > 0);
+      await cluster.lab(node(2), { holdApply: false });
+      expect(await results).toEqual([value, value]);
+    }
+  });
+
+  test('a bad value reaches one instance; a good one reaches all, and restarts none that overrides it', async () => {
+    await ok('put', SOURCE, 'v', 'good');
+    const instances = [CART, CART, SEARCH, SEARCH, WEB, OWN].map(run);
+    const starts = (): readonly string[] => instances.map((one) => one());
+    await until(
+      'all run',
+      async () => starts().every(Boolean) && (await clientOf().changeRequests.previewRollout(SOURCE)).data.instances === 6,
+    );
+    expect(await cli('put', SOURCE, 'v', 'bad', '--rollout', '--bake', '1s')).toMatch(/^refused [^]*rolled back/i);
+    await until('the canary is back', () => starts().every((one) => !one.endsWith('bad')));
+    expect(starts().filter((one) => one.includes('bad'))).toEqual(['good bad good']);
+
+    const request = { title: 'Better', operations: [{ op: 'put' as const, key: 'v', value: 'better' }] };
+    const { data } = await clientOf().changeRequests.create(SOURCE, request);
+    expect(await ok('requests', 'show', SOURCE, String(data.number))).toMatch(
+      /Reaches 3 inheriting namespaces with 5 running instances; 1 overrides it/,
+    );
+    await clientOf().changeRequests.publish(data, { iteration: 1, rollout: { bake: '1s', stages: [1, 100] } });
+    const rollout = await until('it has ended', async () => {
+      const { data: now } = await clientOf().changeRequests.rollout(data);
+      return now.state !== 'running' && now;
+    });
+    expect(rollout.state, rollout.status).toBe('published');
+    const canaries = rollout.instances.filter(({ stage }) => stage === 1).map(({ service = '' }) => service);
+    expect(canaries.toSorted()).toEqual([CART, OWN, SEARCH, WEB].map((namespace) => `app@${namespace}`));
+    expect(starts().map((one) => one.replace('bad good ', ''))).toEqual([...Array.from({ length: 5 }, () => 'good better'), '80']);
+  });
+
+  test('get, ls and the agent resolve; export, promote, plan and the Consul port of a node mean own entries', async () => {
+    expect([await ok('get', CART, 'v'), await cli('get', CART, 'v', '--own')]).toEqual(['better', expect.stringMatching(/^refused/)]);
+    expect(await ok('ls', CART, '--values')).toMatch(/FROM[^]*\nport [^\n]*80\nv [^\n]*shared\/prod +better\n$/);
+    expect(await ok('ls', OWN)).toContain('overrides shared/prod');
+    expect(await ok('export', CART)).not.toContain('better');
+    await ok('put', 'cart/dev', 'port', '8080');
+    await ok('promote', CART, 'cart/dev', 'port', '--yes');
+    expect(await cli('promote', CART, 'cart/dev', 'v', '--yes')).toMatch(/^refused/);
+    expect((await fetch(`${node().url}/v1/kv/${CART}/v`, { headers: { 'x-consul-token': viewerKey } })).status).toBe(404);
+
+    const agent = await startAgent(bed.cwd, envOf(viewerKey, 1), ['-n', OWN]);
+    onTestFinished(async () => void (await agent.stop()));
+    const path = `/api/v1/namespaces/${encodeURIComponent(OWN)}/resolved`;
+    const texts = await Promise.all(
+      [agent.url, node().url].map(async (url) =>
+        (await fetch(url + path, { headers: { 'x-confman-consistency': 'linearizable', authorization: `Bearer ${viewerKey}` } })).text(),
+      ),
+    );
+    expect(texts).toEqual([expect.stringContaining('"overrides":["shared/prod"]'), texts[0]]);
+    writeFileSync(join(bed.cwd, 'own.json'), '{"port":"81"}');
+    expect(await ok('apply', 'own.json', '-n', OWN, '--prune', '--yes')).toContain('v gets its inherited value');
+    expect(await (await fetch(`${agent.url}/v1/kv/${OWN}/v?raw&consistent`)).text()).toBe('better');
+    writeFileSync(join(bed.cwd, 'shared.json'), '{"v":"planned"}');
+    expect(await ok('plan', 'shared.json', '-n', SOURCE)).toMatch(/Reaches 4 inheriting namespaces[^]*own\/prod: 1 instance/);
+  });
+
+  test('a purge in the source leaves no old value, and the links survive a backup and its restore', async () => {
+    const { revision } = (await clientOf().config.put(SOURCE, 'v', { value: 'last' })).data;
+    await clientOf().config.purge(SOURCE, 'v', { revisions: [revision - 1] }, { confirm: SOURCE });
+    await ok('backup', 'all.confman-backup');
+    await cluster.stop();
+    cluster = await RealCluster.prepare({ nodes: 1, adminKey: cluster.adminKey, flags: keyFlags() });
+    expect((await confman(['restore-backup', join(bed.cwd, 'all.confman-backup'), ...node().spec.flags])).code).toBe(0);
+    node().start();
+    await cluster.ready();
+    const view = await clientOf(viewerKey).subscribe(WEB);
+    onTestFinished(() => view.close());
+    expect(view.entry('v')).toMatchObject({ value: 'last', namespace: SOURCE });
+    await expect(clientOf().namespaces.delete(SOURCE)).rejects.toMatchObject({ code: 'link-conflict' });
+    await view.atLeast((await clientOf().policies.delete(WEB)).meta.token ?? '');
+    expect([view.entry('v'), view.stale]).toEqual([undefined, false]);
+  });
+});

@@ -1,0 +1,36 @@
+import { namespacePath } from '../../contract/api-paths.ts';
+import type { InheritedList } from '../../contract/schemas/entries.ts';
+import type { Reach } from '../../contract/schemas/inheritance.ts';
+import type { Exchange } from '../exchange.ts';
+import { query } from '../request.ts';
+import type { Answer, ReadOptions } from '../types.ts';
+
+export interface InheritedOptions extends ReadOptions {
+  readonly key?: string | undefined;
+  readonly prefix?: string | undefined;
+  readonly values?: boolean | undefined;
+}
+
+/** Methods for values that namespaces inherit. Links are fields of policies. */
+export class Inheritance {
+  readonly #exchange: Exchange;
+
+  constructor(exchange: Exchange) {
+    this.#exchange = exchange;
+  }
+
+  /** Lists the entries that a namespace inherits, including those that it overrides. Their `namespace` is their origin. */
+  async list(namespace: string, { key, prefix, values, ...options }: InheritedOptions = {}): Promise<Answer<InheritedList>> {
+    const path = `${namespacePath(namespace)}/inherited${query({ key, prefix, values })}`;
+    return this.#exchange.call({ kind: 'read', method: 'GET', path, options, cacheable: false });
+  }
+
+  /** Returns the consumers that a change of some keys in a source reaches; by default, of all its keys. */
+  async reach(
+    namespace: string,
+    { keys, ...options }: ReadOptions & { readonly keys?: readonly string[] | undefined } = {},
+  ): Promise<Answer<Reach>> {
+    const path = `${namespacePath(namespace)}/reach`;
+    return this.#exchange.call({ kind: 'read', method: 'POST', path, body: { keys }, options, cacheable: false });
+  }
+}

@@ -1,0 +1,59 @@
+/** One namespace of a view, with its stream, its candidate and its reports. */
+import type { RejectionReason } from '../../contract/rollouts.ts';
+import { type LinkedSignal, linkedSignal, onAbort } from '../../kernel/on-abort.ts';
+import type { Exchange } from '../exchange.ts';
+import { Candidate } from './candidate.ts';
+import { Feed } from './feed.ts';
+import { instanceHeaders, instanceId } from './identity.ts';
+import { type SubscribeOptions, isInstance } from './options.ts';
+import { Reporter } from './reporter.ts';
+import type { Listed, Loaded } from './source.ts';
+import { type EntryChange, NamespaceState } from './state.ts';
+
+export interface LayerParts {
+  readonly exchange: Exchange;
+  readonly options: SubscribeOptions;
+  readonly closed: AbortSignal;
+  readonly onChange: (layer: Layer, changes: readonly EntryChange[]) => void;
+  /** Called with a new list, just before it replaces the entries. */
+  readonly onList: (loaded: Loaded) => void;
+  readonly onStatus: () => void;
+  readonly onReject: (reason: RejectionReason) => void;
+}
+
+export class Layer {
+  readonly namespace: string;
+  readonly state: NamespaceState;
+  readonly candidate: Candidate;
+  readonly feed: Feed;
+  readonly reporter: Reporter;
+  readonly #lifetime: LinkedSignal;
+
+  constructor({ exchange, options, closed: viewClosed, onList, onStatus, onReject, ...parts }: LayerParts, { source, loaded }: Listed) {
+    const { namespace } = loaded.snapshot;
+    const state = new NamespaceState(loaded.snapshot);
+    const instance = isInstance(options) ? instanceId(exchange, namespace) : '';
+    const checked = options.healthy !== undefined || options.checked;
+    const headers = instance === '' ? undefined : instanceHeaders(instance, { ...options, checked });
+    const onChange = (changes: readonly EntryChange[]): void => parts.onChange(this, changes);
+    const candidate = new Candidate({ exchange, state, instance, onReject, onChange, onUnavailable: () => this.feed.reopen() });
+    this.#lifetime = linkedSignal(viewClosed);
+    const shared = { exchange, state, prefix: options.prefix, closed: this.#lifetime.signal };
+    this.namespace = namespace;
+    this.state = state;
+    this.candidate = candidate;
+    this.feed = new Feed({ ...shared, source, candidate, instanceHeaders: headers, onChange, onList, onStatus }, loaded.error);
+    this.reporter = new Reporter(shared);
+    onAbort(shared.closed, () => this.reporter.stop());
+  }
+
+  get isClosed(): boolean {
+    return this.#lifetime.signal.aborted;
+  }
+
+  /** Ends the layer of a source that is no longer linked. */
+  close(): void {
+    this.#lifetime.abort();
+    void this.candidate.leave();
+  }
+}

@@ -1,0 +1,290 @@
+/**
+ * The layers of a view, resolved: its own namespace, and the sources that it inherits from. Each has its own stream, so they are not atomic
+ * together. A deletion therefore stays invisible until the other layers have caught up, in case the key has moved there.
+ */
+import type { Failure } from '../../contract/instances.ts';
+import type { RejectionReason } from '../../contract/rollouts.ts';
+import { onAbort } from '../../kernel/on-abort.ts';
+import { pauseBefore } from '../backoff.ts';
+import { startDeadline } from '../deadline.ts';
+import { pause } from '../environment.ts';
+import { type ConfmanError, isConfmanError } from '../errors.ts';
+import type { FullEntry } from '../resources/config.ts';
+import type { CallOptions } from '../types.ts';
+import { Layer, type LayerParts } from './layer.ts';
+import { ID_SEPARATOR, commonToken, isWithoutEffect, mergeLayers } from './merge.ts';
+import type { UsageReport } from './reporter.ts';
+import type { Listed, Loaded } from './source.ts';
+import { type EntryChange, type Snapshot, differences } from './state.ts';
+import type { Trial } from './trial.ts';
+
+interface LayersParts extends Omit<LayerParts, 'onChange' | 'onList'> {
+  readonly onChange: (changes: readonly EntryChange[]) => void;
+}
+
+/** Deletions that wait for the other layers. */
+interface Barrier {
+  /** By key, the layer that has deleted it. */
+  readonly deleted: Map<string, Layer>;
+  readonly waiting: Set<() => void>;
+  error: ConfmanError | null;
+}
+
+export class Layers {
+  readonly #parts: LayersParts;
+  readonly #own: Layer;
+  #sources: readonly Layer[] = [];
+  /** What readers see; null without sources, when that is the own layer. */
+  #shown: Snapshot | null = null;
+  #barrier: Barrier | null = null;
+  #isLeaving = false;
+
+  constructor(parts: LayersParts, first: Listed) {
+    this.#parts = parts;
+    first.source.adopt(first.loaded);
+    this.#own = this.#open(first);
+    this.#sources = (first.loaded.sources ?? []).flatMap((one) => (typeof one === 'string' ? [] : this.#open(one)));
+    if (this.#sources.length > 0) this.#shown = this.#merged();
+  }
+
+  get #all(): readonly Layer[] {
+    return [...this.#sources, this.#own];
+  }
+
+  get namespace(): string {
+    return this.#own.namespace;
+  }
+
+  get isLinked(): boolean {
+    return this.#shown !== null;
+  }
+
+  run(): void {
+    for (const { feed } of this.#all) void feed.run();
+  }
+
+  /** The rollout whose candidate the view has; null if it has none. */
+  get id(): string | null {
+    return this.#shown === null ? this.#own.candidate.id : (this.#shown.rollout?.id ?? null);
+  }
+
+  entry(key: string): FullEntry | undefined {
+    return this.#shown === null ? this.#own.candidate.entry(key) : this.#shown.entries.get(key);
+  }
+
+  /** Returns the same object until the entries change. */
+  snapshot(): Snapshot {
+    return this.#shown ?? this.#own.candidate.snapshot();
+  }
+
+  /** The snapshot without any candidate. */
+  published(): Snapshot {
+    return this.#shown === null ? this.#own.state.snapshot() : (this.#shown.rollout?.published ?? this.#shown);
+  }
+
+  get size(): number {
+    return (this.#shown ?? this.#own.state).entries.size;
+  }
+
+  /** Version of the last change of the own layer. */
+  get changeToken(): string | null {
+    return this.#own.state.changeToken;
+  }
+
+  get head(): Pick<Snapshot, 'token' | 'confirmedAtMs'> {
+    if (this.#shown === null) return this.#own.state.head;
+    if (this.#barrier !== null) return this.#shown;
+    return { token: commonToken(this.#all.map(({ state }) => state.head.token)), confirmedAtMs: this.#shown.confirmedAtMs };
+  }
+
+  /** A source may learn that it is unlinked a moment before the own layer does, which then removes it. */
+  get #linked(): readonly Layer[] {
+    return this.#all.filter(({ feed }) => feed.error?.code !== 'not-linked');
+  }
+
+  get error(): ConfmanError | null {
+    return this.#linked.find(({ feed }) => feed.error !== null)?.feed.error ?? this.#barrier?.error ?? null;
+  }
+
+  get stale(): boolean {
+    return this.#linked.some(({ feed }) => feed.stale) || (this.#barrier?.error ?? null) !== null;
+  }
+
+  /** The own layer comes first, because the version may have changed the links. @param token null for the latest version */
+  async atLeast(token: string | null, { signal, timeoutMs }: Pick<CallOptions, 'signal' | 'timeoutMs'>): Promise<void> {
+    const { environment, timeouts } = this.#parts.exchange;
+    const endMs = environment.now() + (timeoutMs ?? timeouts.totalMs);
+    const limits = (): { signal?: AbortSignal | undefined; timeoutMs: number } => ({
+      signal,
+      timeoutMs: Math.max(1, endMs - environment.now()),
+    });
+    const reach = async ({ feed }: Layer): Promise<void> => (token === null ? feed.catchUp(limits()) : feed.atLeast(token, limits()));
+    await reach(this.#own);
+    for (let done: readonly Layer[] = []; this.#sources.some((layer) => !done.includes(layer));) {
+      done = this.#sources;
+      await this.#each(done, reach);
+    }
+    await this.#untilShown(limits());
+  }
+
+  /** Waits until a write of this client to one of the layers is visible, as `Feed.afterWrite` does. */
+  async afterWrite(token: string, namespace: string): Promise<void> {
+    const written = this.#all.find((layer) => layer.namespace === namespace);
+    if (written === undefined) return;
+    await written.feed.afterWrite(token);
+    await this.#untilShown({ timeoutMs: this.#parts.exchange.timeouts.beforeCacheMs }).catch((error: unknown) => {
+      if (this.#barrier !== null && isConfmanError(error)) this.#fail(this.#barrier, error);
+    });
+  }
+
+  /** The trials of the candidates in a snapshot, unless it has been superseded by others. */
+  trials(snapshot: Snapshot | null): readonly Trial[] {
+    if (snapshot?.rollout?.id !== this.id) return [];
+    return (snapshot.layers ?? [snapshot]).flatMap((part) => this.#all.flatMap(({ candidate }) => candidate.trial(part) ?? []));
+  }
+
+  decline(id: string, why: RejectionReason | 'unaffected', failure?: Failure): void {
+    for (const part of id.split(ID_SEPARATOR)) for (const { candidate } of this.#all) candidate.decline(part, why, failure);
+    this.#withdraw();
+  }
+
+  async leave(): Promise<void> {
+    this.#isLeaving = true;
+    await Promise.all(this.#all.map(async ({ candidate }) => candidate.leave()));
+  }
+
+  /** Reports to each layer its own version in `used`. Without that, the version counts for the own layer alone. */
+  report(usage: UsageReport, used?: Snapshot): void {
+    if (used?.layers === undefined) {
+      this.#own.reporter.report(usage);
+      if (usage.version === '0:0' || usage.fallback !== undefined)
+        for (const { reporter } of this.#sources) reporter.report({ ...usage, version: '0:0', pinned: undefined });
+    }
+    for (const { namespace, token } of used?.layers ?? [])
+      this.#all.find((layer) => layer.namespace === namespace)?.reporter.report({ ...usage, version: token ?? '0:0', pinned: undefined });
+  }
+
+  #open(listed: Listed): Layer {
+    const onChange = (layer: Layer, changes: readonly EntryChange[]): void => this.#changed(layer, changes);
+    return new Layer({ ...this.#parts, onChange, onList: (loaded) => this.#relink(loaded) }, listed);
+  }
+
+  #relink({ sources }: Loaded): void {
+    if (sources === undefined) return;
+    if (sources.length > 0) this.#shown ??= this.#own.candidate.snapshot();
+    const before = this.#sources;
+    this.#sources = sources.flatMap((one) =>
+      typeof one === 'string' ? before.filter(({ namespace }) => namespace === one) : this.#open(one),
+    );
+    for (const layer of before) if (!this.#sources.includes(layer)) layer.close();
+    for (const layer of this.#sources.filter((one) => !before.includes(one))) {
+      if (this.#isLeaving) void layer.candidate.leave();
+      void layer.feed.run();
+    }
+  }
+
+  #changed(layer: Layer, changes: readonly EntryChange[]): void {
+    if (layer !== this.#own && !this.#sources.includes(layer)) return;
+    layer.feed.advance();
+    if (this.#shown === null) return this.#parts.onChange(changes);
+    // A key that only a withdrawn candidate had does not count, so nothing delays a rollback.
+    const isShown = (key: string): boolean =>
+      [this.#shown, this.published()].every((one) => one?.entries.get(key)?.namespace === layer.namespace);
+    const deleted = this.#sources.length === 0 ? [] : changes.filter(({ key, entry }) => entry === null && isShown(key));
+    if (deleted.length > 0 && !this.#own.state.head.deleted) {
+      const isFirst = this.#barrier === null;
+      this.#barrier ??= { deleted: new Map(), waiting: new Set(), error: null };
+      for (const { key } of deleted) this.#barrier.deleted.set(key, layer);
+      if (isFirst) void this.#catchUp(this.#barrier);
+    }
+    if (this.#barrier === null) this.#show();
+    else if (this.#barrier.error !== null) this.#withdraw();
+  }
+
+  /** Ends, because only the keys that were shown at its start can be deleted, and each is waited for once. */
+  async #catchUp(barrier: Barrier): Promise<void> {
+    const { exchange, closed } = this.#parts;
+    const { environment, retry } = exchange;
+    const covered = new Set<string>();
+    for (let failures = 0; covered.size < barrier.deleted.size && !closed.aborted;) {
+      const round = [...barrier.deleted].filter(([key]) => !covered.has(key));
+      try {
+        const others = this.#all.filter((layer) => round.some(([, by]) => by !== layer));
+        await this.#each(others, async ({ feed }) => feed.catchUp());
+        for (const [key] of round) covered.add(key);
+      } catch (error) {
+        if (isConfmanError(error)) this.#fail(barrier, error);
+        await pause(
+          environment,
+          pauseBefore(failures++, retry, null, () => environment.random()),
+          closed,
+        ).catch(() => undefined);
+      }
+    }
+    if (closed.aborted) return;
+    this.#barrier = null;
+    this.#show();
+    for (const resolve of barrier.waiting) resolve();
+    this.#parts.onStatus();
+  }
+
+  #fail(barrier: Barrier, error: ConfmanError): void {
+    barrier.error = error;
+    this.#withdraw();
+    this.#parts.onStatus();
+  }
+
+  /** The failure of a layer that has been unlinked meanwhile does not count. */
+  async #each(layers: readonly Layer[], work: (layer: Layer) => Promise<void>): Promise<void> {
+    const run = async (layer: Layer): Promise<void> =>
+      work(layer).catch((error: unknown) => {
+        if (!layer.isClosed || this.#parts.closed.aborted) throw error;
+      });
+    await Promise.all(layers.map(run));
+  }
+
+  async #untilShown({ signal, timeoutMs }: { readonly signal?: AbortSignal | undefined; readonly timeoutMs: number }): Promise<void> {
+    const barrier = this.#barrier;
+    if (barrier === null) return;
+    const deadline = startDeadline(this.#parts.exchange.environment, timeoutMs, signal);
+    const releases: (() => void)[] = [];
+    await new Promise<void>((resolve) => {
+      barrier.waiting.add(resolve);
+      releases.push(() => barrier.waiting.delete(resolve), onAbort(deadline.signal, resolve), onAbort(this.#parts.closed, resolve));
+    });
+    for (const release of releases) release();
+    deadline.close();
+    if (this.#barrier === barrier) throw deadline.error(barrier.error);
+  }
+
+  #merged(): Snapshot {
+    return mergeLayers(
+      this.#sources.map(({ candidate }) => candidate.snapshot()),
+      this.#own.candidate.snapshot(),
+      this.#shown,
+    );
+  }
+
+  #show(): void {
+    const snapshots = this.#all.map(({ candidate }) => candidate.snapshot());
+    const idle = this.#all.find(
+      ({ candidate }) => candidate.id !== null && isWithoutEffect(snapshots, candidate.snapshot(), candidate.keys),
+    );
+    // That comes back here.
+    if (idle !== undefined) return idle.candidate.decline(idle.candidate.id ?? '', 'unaffected');
+    this.#switchTo(this.#merged());
+  }
+
+  /** While a deletion waits, takes away a shown candidate that has ended. */
+  #withdraw(): void {
+    const rollout = this.#shown?.rollout;
+    const hasEnded = (id: string): boolean => !this.#all.some(({ candidate }) => candidate.id === id);
+    if (rollout?.id.split(ID_SEPARATOR).some(hasEnded) === true) this.#switchTo(rollout.published);
+  }
+
+  #switchTo(next: Snapshot): void {
+    const before = this.#shown;
+    this.#shown = this.#sources.length === 0 && this.#barrier === null ? null : next;
+    if (before !== null && before !== next) this.#parts.onChange(differences(before.entries, next.entries));
+  }
+}

@@ -1,0 +1,59 @@
+/** Resolves the snapshots of layers to one. Pure. */
+import { formatToken, parseToken } from '../../contract/token.ts';
+import type { Snapshot } from './state.ts';
+
+/** Joins the ids of the rollouts whose candidates a snapshot has at the same time. */
+export const ID_SEPARATOR = '+';
+
+/** The latest version that all the tokens include; null if there is none. */
+export function commonToken(tokens: readonly (string | null)[]): string | null {
+  const [first = [], ...others] = tokens.map((token) => (token === null ? [] : parseToken(token)));
+  const common = first.flatMap((element) => {
+    const same = others.flatMap(
+      (token) => token.find(({ group, history }) => group === element.group && history === element.history) ?? [],
+    );
+    return same.length < others.length ? [] : same.reduce((oldest, one) => (one.index < oldest.index ? one : oldest), element);
+  });
+  return common.length === 0 ? null : formatToken(common);
+}
+
+function resolve(own: Snapshot, layers: readonly Snapshot[], rollout?: Snapshot['rollout']): Snapshot {
+  const { namespace, deleted, fromCache } = own;
+  return {
+    namespace,
+    deleted,
+    fromCache,
+    token: commonToken(layers.map(({ token }) => token)),
+    entries: deleted ? own.entries : new Map(layers.flatMap(({ entries }) => [...entries])),
+    get confirmedAtMs() {
+      return Math.min(...layers.map((layer) => (layer.rollout?.published ?? layer).confirmedAtMs));
+    },
+    layers,
+    ...(rollout === undefined ? {} : { rollout }),
+  };
+}
+
+function hasLayers(snapshot: Snapshot, layers: readonly Snapshot[]): boolean {
+  return snapshot.layers?.length === layers.length && snapshot.layers.every((layer, at) => layer === layers[at]);
+}
+
+/** @param before the last result, whose objects are reused as far as they still apply */
+export function mergeLayers(sources: readonly Snapshot[], own: Snapshot, before: Snapshot | null): Snapshot {
+  if (sources.length === 0) return own;
+  const layers = [...sources, own];
+  if (before !== null && hasLayers(before, layers)) return before;
+  const bases = layers.map((layer) => layer.rollout?.published ?? layer);
+  const known = before?.rollout?.published ?? before;
+  const published = known !== null && hasLayers(known, bases) ? known : resolve(own.rollout?.published ?? own, bases);
+  const ids = layers.flatMap(({ rollout }) => rollout?.id ?? []);
+  return ids.length === 0 ? published : resolve(own, layers, { id: ids.join(ID_SEPARATOR), published });
+}
+
+/** Whether the candidate of a layer changes no resolved value, because later layers override its keys or earlier ones have the same values. */
+export function isWithoutEffect(layers: readonly Snapshot[], candidate: Snapshot, keys: readonly string[]): boolean {
+  const without = layers.map((layer) => (layer === candidate ? (layer.rollout?.published ?? layer) : layer));
+  return keys.every((key) => {
+    const [a, b] = [layers, without].map((all) => all.findLast(({ entries }) => entries.has(key))?.entries.get(key));
+    return a?.value === b?.value && a?.type === b?.type;
+  });
+}

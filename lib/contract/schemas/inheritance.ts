@@ -1,0 +1,28 @@
+/** Schemas of inherited values, and of the reach of a change. */
+import * as z from 'zod';
+import { KeyName, NamespaceName } from './common.ts';
+
+const REACH_KEYS_MAX = 10_000;
+
+export const ReachRequest = z
+  .strictObject({ keys: z.array(KeyName).max(REACH_KEYS_MAX).optional().meta({ description: 'By default all that the namespace has' }) })
+  .meta({ id: 'ReachRequest' });
+export type ReachRequest = z.infer<typeof ReachRequest>;
+
+const instances = z.int().meta({ description: 'Connected subscribers that follow the source' });
+
+export const Reach = z
+  .object({
+    consumers: z.array(
+      z.object({
+        namespace: NamespaceName,
+        instances,
+        overrides: z.array(KeyName).meta({ description: 'The keys that it has itself, or from a later source' }),
+        reached: z.boolean().meta({ description: 'False if it overrides all the keys' }),
+      }),
+    ),
+    hidden: z.object({ namespaces: z.int(), instances }).meta({ description: 'Consumers that the caller may not read' }),
+    missing: z.array(z.string()).meta({ description: 'Nodes whose subscribers could not be counted' }),
+  })
+  .meta({ id: 'Reach' });
+export type Reach = z.infer<typeof Reach>;

@@ -1,0 +1,58 @@
+/** What commands need to know of inherited values. */
+import type { ConfmanClient } from '../../lib/client/create-client.ts';
+import { isConfmanError } from '../../lib/client/errors.ts';
+import type { InheritedOptions } from '../../lib/client/resources/inheritance.ts';
+import type { ReadOptions } from '../../lib/client/types.ts';
+import type { PolicyOf } from '../../lib/contract/policy.ts';
+import { counted, reachText } from '../../lib/contract/reach-text.ts';
+import type { InheritedList } from '../../lib/contract/schemas/entries.ts';
+import { truncateList } from '../../lib/kernel/truncate.ts';
+
+const LISTED_MAX = 50;
+
+/** The entries that a namespace inherits. Nodes of earlier releases and agents lack the route, and have none. */
+export async function inheritedEntries(
+  client: ConfmanClient,
+  namespace: string,
+  options: InheritedOptions,
+): Promise<InheritedList['items']> {
+  try {
+    return (await client.inheritance.list(namespace, options)).data.items;
+  } catch (error) {
+    if (isConfmanError(error) && error.status === 404) return [];
+    throw error;
+  }
+}
+
+/** The inherited keys of those namespaces that have sources. */
+export async function inheritedKeys(
+  client: ConfmanClient,
+  policyOf: PolicyOf,
+  namespaces: Iterable<string>,
+  read: ReadOptions,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const found = new Map<string, readonly string[]>();
+  for (const namespace of [...namespaces].filter((one) => policyOf(one)?.inherits !== undefined))
+    found.set(
+      namespace,
+      (await inheritedEntries(client, namespace, { ...read, values: false })).map(({ key }) => key),
+    );
+  return found;
+}
+
+/** Describes whom a change of some keys reaches; empty unless the namespace is a source. */
+export async function reachLines(
+  client: ConfmanClient,
+  policyOf: PolicyOf,
+  namespace: string,
+  options: ReadOptions & { readonly keys: readonly string[] },
+): Promise<readonly string[]> {
+  if (policyOf(namespace)?.sharedWith === undefined) return [];
+  const { data } = await client.inheritance.reach(namespace, options);
+  const text = reachText(data);
+  const lines = data.consumers.map(({ namespace: consumer, instances, overrides, reached }) => {
+    const own = overrides.length === 0 ? [] : [`overrides ${truncateList(overrides, 5).join(', ')}`];
+    return `${consumer}: ${[...(reached ? [counted(instances, 'instance')] : []), ...own].join('; ')}`;
+  });
+  return text === null ? [] : [text, ...truncateList(lines, LISTED_MAX)];
+}

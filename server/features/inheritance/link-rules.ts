@@ -1,0 +1,107 @@
+/** The rules that all links satisfy at all times. Every change of a policy is checked against them. */
+import { keyPrefixBelow } from '../../../lib/contract/coverage.ts';
+import { CONSUMERS_MAX } from '../../../lib/contract/inheritance.ts';
+import { type PolicyContent, type PolicyOf, reviewInForce } from '../../../lib/contract/policy.ts';
+import { counted } from '../../../lib/contract/reach-text.ts';
+import { pacingInForce, rolloutInForce } from '../../../lib/contract/rollouts.ts';
+import { covers } from '../../../lib/contract/scope.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import { mayIn } from '../../auth/principal.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+
+const NAMED_MAX = 5;
+
+type Rules = Pick<Services, 'rules'>;
+
+/** A policy as it would be. */
+export interface LinkEdit {
+  readonly path: string;
+  readonly after: PolicyContent;
+}
+
+export function policiesAfter({ rules }: Rules, { path, after }: LinkEdit): PolicyOf {
+  return (from) => (from === path ? after : rules.policyOf(from));
+}
+
+/** Names the consumers that the caller may read, and counts the others. */
+function named({ principal }: Call, consumers: readonly string[]): string {
+  const names = consumers.filter((one) => mayIn(principal.grants, 'read', one));
+  const hidden = consumers.length - names.length;
+  return joinTruncated([...(hidden === 0 ? [] : [`${counted(hidden, 'namespace')} that you cannot read`]), ...names], NAMED_MAX);
+}
+
+/** @throws ServiceError `link-conflict` if the namespace is a source */
+export function requireUnlinked({ rules }: Rules, call: Call, namespace: string): void {
+  const consumers = rules.consumers(namespace);
+  if (consumers.length === 0) return;
+  throw new ServiceError('link-conflict', `${namespace} is inherited by ${named(call, consumers)}: remove it from their inherits first`);
+}
+
+function linkFault({ rules }: Rules, consumer: string, source: string): string | null {
+  const others = rules.consumers(source).filter((one) => one !== consumer);
+  if (source === consumer) return `${consumer} cannot inherit from itself`;
+  if (!covers(rules.policyOf(source)?.sharedWith ?? [], consumer))
+    return `${source} is not shared with ${consumer}: its administrator has to add that to sharedWith`;
+  if (rules.sources(source).length > 0) return `${source} inherits values itself, and links do not chain: name its sources too`;
+  if (rules.consumers(consumer).length > 0) return `others inherit from ${consumer}, and links do not chain`;
+  return others.length < CONSUMERS_MAX ? null : `${source} has ${CONSUMERS_MAX} consumers, which is the limit`;
+}
+
+/** What changes of some keys need. Higher numbers are stricter. */
+function demands(namespace: string, policyOf: PolicyOf, keys: readonly string[]): readonly (readonly [level: number, text: string])[] {
+  const { review, emergency } = reviewInForce(namespace, policyOf, keys);
+  const { plan, requiredBy } = rolloutInForce(namespace, policyOf, keys);
+  const approvals = Math.max(0, ...review.map(({ value }) => value.approvals));
+  const isRequired = requiredBy !== null;
+  const instances = isRequired ? (plan.minInstances ?? 1) : 0;
+  return [
+    [approvals, counted(approvals, 'approval')],
+    [Number(isRequired), 'a rollout'],
+    [Number(isRequired && plan.requireHealthCheck === true), 'health checks in rollouts'],
+    [instances, `${counted(instances, 'instance')} in rollouts`],
+    [Number(pacingInForce(namespace, policyOf, keys) !== null), 'paced writes'],
+    [Number(!emergency && (approvals > 0 || isRequired)), 'a ban on emergency publications'],
+  ];
+}
+
+/** The first demand of a consumer that its source lacks, for any key. */
+function shortfall(services: Rules, edit: LinkEdit, consumer: string, source: string): string | null {
+  const policyOf = policiesAfter(services, edit);
+  const paths = [edit.path, ...(edit.after.except ?? []), ...(edit.after.review?.except ?? [])];
+  const foldersOf = (namespace: string): readonly string[] => [
+    ...services.rules.folders(namespace),
+    ...paths.flatMap((path) => keyPrefixBelow(path, namespace) ?? []),
+  ];
+  for (const folder of new Set(['', ...foldersOf(consumer), ...foldersOf(source)])) {
+    const offered = demands(source, policyOf, [folder]);
+    const lacking = demands(consumer, policyOf, [folder]).find(([level], at) => level > (offered[at]?.[0] ?? 0));
+    if (lacking !== undefined) return lacking[1] + (folder === '' ? '' : ` for ${folder}`);
+  }
+  return null;
+}
+
+/** @throws ServiceError `link-conflict` */
+export function requireSoundLinks(services: Rules, call: Call, edit: LinkEdit): void {
+  const { rules } = services;
+  const { path, after } = edit;
+  const { inherits = [], sharedWith = [] } = after;
+  if (path === '' && inherits.length + sharedWith.length > 0)
+    throw new ServiceError('link-conflict', 'inherits and sharedWith apply to one namespace: set them in its policy');
+  const [fault] = inherits.flatMap((source) => linkFault(services, path, source) ?? []);
+  if (fault !== undefined) throw new ServiceError('link-conflict', fault);
+  const dropped = rules.consumers(path).filter((consumer) => !covers(sharedWith, consumer));
+  if (dropped.length > 0)
+    throw new ServiceError('link-conflict', `${path} has to stay shared with ${named(call, dropped)}: remove it from their inherits first`);
+  const links = [...rules.links().filter(({ consumer }) => consumer !== path), ...inherits.map((source) => ({ consumer: path, source }))];
+  for (const { consumer, source } of links) {
+    if (keyPrefixBelow(path, consumer) === null && keyPrefixBelow(path, source) === null) continue;
+    const lacking = shortfall(services, edit, consumer, source);
+    if (lacking === null) continue;
+    throw new ServiceError(
+      'link-conflict',
+      `${named(call, [consumer])} requires ${lacking}, and its source ${source} would not: a source has to require at least what its consumers do`,
+    );
+  }
+}

@@ -1,0 +1,123 @@
+/** Checks a change of the sources of a namespace against the values that exist, and finds what it alters. */
+import { resolveLayers } from '../../../lib/contract/inheritance.ts';
+import { type PolicyContent, reviewInForce, schemasOfKey } from '../../../lib/contract/policy.ts';
+import { counted } from '../../../lib/contract/reach-text.ts';
+import { requiredBy } from '../../../lib/contract/required.ts';
+import { isRestricted } from '../../../lib/contract/restricted.ts';
+import { rolloutInForce } from '../../../lib/contract/rollouts.ts';
+import type { LinkChange } from '../../../lib/contract/schemas/policies.ts';
+import { joinTruncated } from '../../../lib/kernel/truncate.ts';
+import type { Call } from '../../services/call.ts';
+import type { Services } from '../../services/context.ts';
+import { ServiceError } from '../../services/errors.ts';
+import { type Layer, readLayer } from '../../services/lists/read-layer.ts';
+import { withRestricted } from '../../services/reveal-permission.ts';
+import { linearizable } from '../../services/routing/linearizable.ts';
+import type { EntryRow } from '../../state/types.ts';
+import type { RolloutServices } from '../rollouts/runtime.ts';
+import { schemaErrors } from '../schemas/match.ts';
+import { type LinkEdit, policiesAfter } from './link-rules.ts';
+
+const LISTED_MAX = 100;
+const NAMED_MAX = 10;
+/** As many entries as a batch has, so that the same time limit fits. */
+const VALIDATED_MAX = 128;
+
+type Edit = LinkEdit & { readonly before: PolicyContent };
+
+export interface Relinked {
+  readonly links?: LinkChange;
+  readonly warnings: readonly string[];
+}
+
+/** Restricted values are not read, so two of them count as different. */
+function isSameValue(a: EntryRow | undefined, b: EntryRow | undefined): boolean {
+  return a?.namespace === b?.namespace || (a?.value !== undefined && a.value === b?.value && a.type === b.type);
+}
+
+/** Describes the first value of a source that the consumer's schemas would not accept; null if there is none. */
+async function mismatchOf(services: Services, edit: LinkEdit, { namespace, rows }: Layer): Promise<string | null> {
+  const policyOf = policiesAfter(services, edit);
+  const restrictions = [{ path: edit.path, patterns: edit.after.restricted ?? [] }];
+  const entries = rows().flatMap(({ key, type, value }) =>
+    value === undefined || isRestricted(restrictions, edit.path, key) ? [] : { key, type, value },
+  );
+  for (let at = 0; at < entries.length; at += VALIDATED_MAX) {
+    const found = await schemaErrors(services, namespace, entries.slice(at, at + VALIDATED_MAX), (key) =>
+      schemasOfKey(edit.path, policyOf, key),
+    );
+    const [first] = [...found.values()].flat();
+    if (first !== undefined)
+      return `${first.key} in ${namespace} does not match its schema in ${edit.path}: ${first.valuePointer || 'the value'} ${first.detail}`;
+  }
+  return null;
+}
+
+/** Whether changes of the keys need a change request, before or after the edit. @throws ServiceError if no emergency is allowed */
+function isEmergency(services: Services, edit: LinkEdit, keys: readonly string[]): boolean {
+  const { path } = edit;
+  const states = keys.length === 0 ? [] : [services.rules.policyOf, policiesAfter(services, edit)];
+  const guarded = states.filter(
+    (policyOf) => reviewInForce(path, policyOf, keys).review.length > 0 || rolloutInForce(path, policyOf, keys).requiredBy !== null,
+  );
+  if (guarded.some((policyOf) => !reviewInForce(path, policyOf, keys).emergency))
+    throw new ServiceError(
+      'link-conflict',
+      `this alters ${joinTruncated(keys, NAMED_MAX)} without review, and ${path} allows no emergency changes: first give it own entries with the values that it is to have, by a change request`,
+    );
+  return guarded.length > 0;
+}
+
+async function clientWarnings({ instances }: RolloutServices, call: Call, namespace: string): Promise<readonly string[]> {
+  const { ownOnly } = await instances.census(call, { namespace, id: null });
+  if (ownOnly.length === 0) return [];
+  return [`these connected clients read own entries only, and do not see inherited values: ${joinTruncated(ownOnly, LISTED_MAX)}`];
+}
+
+/** @throws ServiceError `link-conflict`, `schema-mismatch`, `required-key` */
+export async function relink(services: RolloutServices, caller: Call, edit: Edit): Promise<Relinked> {
+  const { path, before, after } = edit;
+  const [was = [], is = []] = [before.inherits, after.inherits];
+  const hasOtherSchemas = JSON.stringify(before.schemas) !== JSON.stringify(after.schemas);
+  if (was.join() === is.join() && (is.length === 0 || !hasOtherSchemas)) return { warnings: [] };
+  const layers = new Map<string, Layer>();
+  for (const namespace of new Set([path, ...was, ...is])) {
+    const call = withRestricted({ ...linearizable(caller), via: [path, ...is] }, 'omit');
+    layers.set(namespace, (await readLayer(services, call, namespace, { prefix: '', values: true })).data);
+  }
+  const added = is.filter((source) => !was.includes(source));
+  const absent = added.length === 0 ? undefined : [path, ...added].find((namespace) => layers.get(namespace)?.exists !== true);
+  if (absent !== undefined) throw new ServiceError('link-conflict', `there is no namespace ${absent}: create it first`);
+  // A deleted namespace resolves to nothing, whatever its links are.
+  if (layers.get(path)?.exists !== true) return { warnings: [] };
+  const warnings: string[] = [];
+  for (const layer of is.flatMap((source) => layers.get(source) ?? [])) {
+    const isNew = added.includes(layer.namespace);
+    const mismatch = await mismatchOf(services, edit, layer);
+    if (mismatch !== null && isNew) throw new ServiceError('schema-mismatch', mismatch);
+    if (mismatch !== null) warnings.push(mismatch);
+    const restricted = layer.rows().filter((row) => row.restricted === true).length;
+    if (isNew && restricted > 0)
+      warnings.push(
+        `${layer.namespace} has ${counted(restricted, 'restricted key')}: subscribers need the reveal permission, or have to skip them`,
+      );
+  }
+  if (was.join() === is.join()) return { warnings };
+  const resolved = (sources: readonly string[]): ReadonlyMap<string, EntryRow> =>
+    resolveLayers([...sources, path].map((namespace) => layers.get(namespace)?.rows() ?? []));
+  const [old, next] = [resolved(was), resolved(is)];
+  const altered = [...new Set([...old.keys(), ...next.keys()])].filter((key) => !isSameValue(old.get(key), next.get(key))).toSorted();
+  const lost = altered.find((key) => !next.has(key) && requiredBy(path, policiesAfter(services, edit), key) !== null);
+  if (lost !== undefined) throw new ServiceError('required-key', `${path} would lose the required key ${lost}: first give it an own entry`);
+  const links = { altered: altered.slice(0, LISTED_MAX), count: altered.length, emergency: isEmergency(services, edit, altered) };
+  return { links, warnings: [...warnings, ...(added.length === 0 ? [] : await clientWarnings(services, caller, path))] };
+}
+
+/** @throws ServiceError `emergency-required` */
+export function requireReason(path: string, { links }: Relinked, reason: string | null): void {
+  if (links?.emergency !== true || reason !== null) return;
+  throw new ServiceError(
+    'emergency-required',
+    `this alters ${joinTruncated(links.altered, NAMED_MAX)} in ${path}, where changes need a request: give a reason for an emergency change, or first give it own entries with the values that it is to have`,
+  );
+}

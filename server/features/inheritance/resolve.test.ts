@@ -1,0 +1,123 @@
+/** Resolved reads and views, with the layers in different groups and a node that lags in one of them. */
+import { expect, test } from 'vitest';
+import { SeededRandom } from '../../../e2e/cluster/seeded-random.ts';
+import type { KeptAnswer } from '../../../lib/client/cache.ts';
+import type { Snapshot } from '../../../lib/client/view/state.ts';
+import type { Resolved } from '../../../lib/contract/schemas/entries.ts';
+import { linksFixture } from './testing/links-fixture.ts';
+
+const { bed, client } = linksFixture();
+const LATE = 2;
+const late = () => bed().apis.cluster.engine('n3');
+const valuesOf = ({ entries }: Snapshot) => Object.fromEntries([...entries].map(([key, { value }]) => [key, value]));
+
+async function resolved(headers: Readonly<Record<string, string>> = {}): Promise<Resolved['entries']> {
+  const response = await fetch(`${bed().urls[LATE]}/api/v1/namespaces/shop/resolved`, {
+    headers: { authorization: `Bearer ${bed().apis.adminKey}`, ...headers },
+  });
+  return ((await response.json()) as Resolved).entries;
+}
+
+test('resolved names origins and what they override, and its long poll follows sources and links', async () => {
+  const { config, policies } = client();
+  for (const key of ['broker', 'port']) await config.put('base', key, { value: 'base' });
+  await policies.put('base', { sharedWith: ['shop'] });
+  const poll = async (change: () => Promise<unknown>) => {
+    const { headers } = await bed().api.get('/api/v1/namespaces/shop/resolved');
+    const polled = resolved({ 'if-none-match': headers.get('etag') ?? '', prefer: 'wait=60' });
+    await expect
+      .poll(async () =>
+        (await fetch(`${bed().urls[LATE]}/metrics`, { headers: { authorization: `Bearer ${bed().apis.adminKey}` } })).text(),
+      )
+      .toMatch(/^confman_blocking_queries\S* 1$/m);
+    await change();
+    return polled;
+  };
+  expect(await poll(async () => policies.put('shop', { inherits: ['base', 'shared'] }))).toMatchObject([
+    { key: 'broker', value: 'amqp://one', origin: 'shared', overrides: ['base'] },
+    { key: 'port', value: '80', overrides: ['base'] },
+  ]);
+  expect((await poll(async () => config.put('shared', 'broker', { value: 'two' })))[0]?.value).toBe('two');
+  expect(await poll(async () => policies.delete('shop'))).toEqual([{ key: 'port', type: 'text', revision: 1, value: '80' }]);
+});
+
+test('a key that moves into a lagging source is never absent', async () => {
+  const { config, policies } = client();
+  await policies.put('shop', { inherits: ['shared'] });
+  const seen: unknown[] = [];
+  const view = await client(undefined, LATE).subscribe('shop', { apply: (snapshot) => void seen.push(valuesOf(snapshot)['port']) });
+  late().holdApply(true, 'g');
+  await config.put('shared', 'port', { value: '80' });
+  const { meta } = await config.delete('shop', 'port');
+  const [read, reached] = [resolved(), view.atLeast(meta.token ?? '')];
+  await expect.poll(() => late().waiters()).toBe(2);
+  expect(view.entry('port')?.namespace).toBe('shop');
+  late().holdApply(false, 'g');
+  await reached;
+  expect([view.entry('port')?.namespace, (await read).at(-1)?.origin, new Set(seen)]).toEqual(['shared', 'shared', new Set(['80'])]);
+});
+
+test('a view starts from its last known good values with the inherited ones, and takes up its sources later', async () => {
+  await client().policies.put('shop', { inherits: ['shared'] });
+  const kept = new Map<string, KeptAnswer>();
+  const cache = {
+    load: async (path: string) => kept.get(path) ?? null,
+    store: async (one: KeptAnswer) => void kept.set(one.path, one),
+    drop: async () => undefined,
+  };
+  (await client().subscribe('shop', { cache })).close();
+  let isDown = true;
+  const offline = client(undefined, 0, {
+    timeouts: { beforeCacheMs: 50 },
+    fetch: async (url, init) => (isDown ? Promise.reject(new TypeError('refused')) : fetch(url, init)),
+  });
+  const view = await offline.subscribe('shop', { cache });
+  expect([view.stale, valuesOf(view.snapshot())]).toEqual([true, { broker: 'amqp://one', port: '80' }]);
+  const { meta } = await client().config.put('shared', 'broker', { value: 'two' });
+  isDown = false;
+  await view.atLeast(meta.token ?? '');
+  expect(valuesOf(view.snapshot())).toEqual({ broker: 'two', port: '80' });
+});
+
+test.each([1, 2, 3])('with the token of each change, views and reads equal a plain merge (seed %i)', async (seed) => {
+  const random = new SeededRandom(seed);
+  const pick = random.pick.bind(random);
+  const { config, policies, session } = client();
+  await config.put('base', 'k0', { value: 'base' });
+  await policies.put('base', { sharedWith: ['shop'] });
+  const model: Record<string, Record<string, string>> = { base: { k0: 'base' }, shared: { broker: 'amqp://one' }, shop: { port: '80' } };
+  let inherits: string[] = [];
+  const moves = [
+    ['shop', 'g'],
+    ['shared', 'default'],
+    ['base', 'g'],
+  ];
+  const view = await client(undefined, LATE).subscribe('shop');
+  await view.atLeast(session.export().token ?? '');
+  for (let step = 0; step < 40; step++) {
+    if (step % 13 === 12) await bed().routed(...(moves.shift() as [string, string]));
+    const [namespace, key, held] = [pick(Object.keys(model)), pick(['k0', 'k1', 'k2']), pick(['default', 'g'])];
+    const layer = model[namespace] ?? {};
+    late().holdApply(true, held);
+    let change: Promise<{ meta: { token: string | null } }>;
+    if (random.below(4) === 0) {
+      inherits = pick([[], ['shared'], ['base', 'shared'], ['shared', 'base']]);
+      change = policies.put('shop', inherits.length === 0 ? {} : { inherits });
+    } else if (key in layer && random.below(2) === 0) {
+      Reflect.deleteProperty(layer, key);
+      change = config.delete(namespace, key);
+    } else change = config.put(namespace, key, { value: (layer[key] = `v${step}`) });
+    const token = (await change).meta.token ?? '';
+    const results = Promise.all([
+      view.atLeast(token).then(() => valuesOf(view.snapshot())),
+      resolved({ 'x-confman-min-version': token }).then((entries) => Object.fromEntries(entries.map((one) => [one.key, one.value]))),
+    ]);
+    // Whatever does not wait for the held group has responded by then, with a wrong result.
+    let hasResponded = false;
+    void results.finally(() => (hasResponded = true));
+    await expect.poll(() => hasResponded || late().waiters() > 0, { interval: 5 }).toBe(true);
+    late().holdApply(false, held);
+    const merged = Object.assign({}, ...[...inherits, 'shop'].map((one) => model[one])) as object;
+    expect(await results, `step ${step}`).toEqual([merged, merged]);
+  }
+});

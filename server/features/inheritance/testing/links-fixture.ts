@@ -1,0 +1,38 @@
+/** Three nodes in one process, on which `shared` is a source in a group of its own, and `shop` may link it. */
+import { beforeEach, onTestFinished } from 'vitest';
+import { type ConfmanClient, createClient } from '../../../../lib/client/create-client.ts';
+import type { ClientOptions } from '../../../../lib/client/types.ts';
+import type { CreateKeyRequest } from '../../../../lib/contract/schemas/access.ts';
+import { type ShardsFixture, shardsFixture } from '../../shards/testing/shards-fixture.ts';
+
+export interface LinksFixture {
+  readonly bed: () => ShardsFixture;
+  /** A client of one node; by default the administrator's, at the leader. Its views end with the test. */
+  readonly client: (key?: string, node?: number, options?: Partial<ClientOptions>) => ConfmanClient;
+  readonly keyOf: (request: Omit<CreateKeyRequest, 'name'>) => Promise<string>;
+}
+
+export function linksFixture(): LinksFixture {
+  const bed = shardsFixture();
+  const client = (key = bed().apis.adminKey, node = 0, options: Partial<ClientOptions> = {}): ConfmanClient => {
+    const made = createClient({ endpoints: [bed().urls[node] ?? ''], key, onNotice: () => undefined, ...options });
+    const subscribe = made.subscribe.bind(made);
+    made.subscribe = async (...args) => {
+      const view = await subscribe(...args);
+      onTestFinished(() => view.close());
+      return view;
+    };
+    return made;
+  };
+  beforeEach(async () => {
+    bed().apis.cluster.raiseLevel();
+    await bed().group('g');
+    await bed().routed('shared', 'g');
+    const { config, policies } = client();
+    await config.put('shared', 'broker', { value: 'amqp://one' });
+    await config.put('shop', 'port', { value: '80' });
+    await policies.put('shared', { sharedWith: ['shop', 'search'] });
+  });
+  let keys = 0;
+  return { bed, client, keyOf: async (request) => (await client().keys.create({ name: `key-${++keys}`, ...request })).data.secret ?? '' };
+}
